@@ -52,6 +52,18 @@ test.each([
   await expect(open('b.tgz')).rejects.toThrow(words);
 });
 
+test('a copy that rclone has encrypted is not called damaged', async () => {
+  await ownArchive(() => undefined);
+  const password = execFileSync('rclone', ['obscure', 'example'], { encoding: 'utf8' }).trim();
+  const vault = `:crypt,remote='${root}/store',password='${password}':`;
+  execFileSync('rclone', ['--config=/dev/null', 'copy', join(root, 'b.tgz'), vault]);
+  const [stored] = await readdir(join(root, 'store'));
+  await expect(open(`store/${stored}`)).rejects.toMatchObject({
+    message: expect.stringContaining('is still encrypted by rclone'),
+    hint: expect.stringContaining('rclone copy vault:'),
+  });
+});
+
 test('foreign files are refused with a reason', async () => {
   await writeFile(join(root, 'text'), 'no archive');
   await expect(open('nowhere')).rejects.toThrow('there is no file');

@@ -1,4 +1,4 @@
-import { cp, lstat, mkdir, realpath, stat } from 'node:fs/promises';
+import { cp, lstat, mkdir, open, realpath, stat } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { hourMs, onVolume, parseRecord, type UnpackedData, UserError } from '@krillmanager/core';
 import {
@@ -35,6 +35,8 @@ export async function openBackup(file: string, work: string): Promise<OpenedBack
   const content = join(work, 'content');
   await mkdir(content);
   const copy = join(content, 'data');
+  // A pipe can be read only once.
+  if (found.isFile()) await refuseEncrypted(file);
   if (found.isDirectory()) await copyFiles(await realpath(file), copy);
   else await unpack(file, content);
   // Before anything is read. From here on, no path below `content` leads out of it.
@@ -104,6 +106,29 @@ function refuseLinks(file: string, linksInData: readonly string[]): void {
   throw new UserError(`${path} in ${file} is a symbolic link, so its content would be missing`, {
     hint: 'nothing was changed; if you made that link, pack the data with "tar --dereference", and restore that archive',
   });
+}
+
+/** A store's own console gives the file as it is stored. These are the first bytes of each format. */
+const encryptions = [
+  [
+    'RCLONE\0\0',
+    'rclone',
+    'fetch it through the remote of type crypt: "rclone ls vault:" lists the backups, and "rclone copy vault:HOST/NAME /root" decrypts one',
+  ],
+  ['age-encryption.org/', 'age', 'decrypt it with "age --decrypt"'],
+  ['Salted__', 'OpenSSL', 'decrypt it with "openssl enc -d"'],
+  ['-----BEGIN PGP MESSAGE', 'OpenPGP', 'decrypt it with "gpg --decrypt"'],
+] as const;
+
+async function refuseEncrypted(file: string): Promise<void> {
+  await using opened = await open(file);
+  const { buffer } = await opened.read(Buffer.alloc(32));
+  for (const [start, program, remedy] of encryptions) {
+    if (!buffer.toString('latin1').startsWith(start)) continue;
+    throw new UserError(`${file} is still encrypted by ${program}`, {
+      hint: `nothing was changed; ${remedy}`,
+    });
+  }
 }
 
 async function unpack(file: string, content: string): Promise<void> {
