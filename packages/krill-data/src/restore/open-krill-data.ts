@@ -17,6 +17,7 @@ import {
 import { readRepository } from '../repository.ts';
 import { listPublishingTasks } from '../tasks.ts';
 import { readKrillVersion } from '../version.ts';
+import { askParentsSoon } from './ask-parents-soon.ts';
 import { beginSession } from './begin-session.ts';
 import { type Owner, putData } from './put-data.ts';
 import { outdateChanged, raiseManifests } from './raise-manifests.ts';
@@ -44,6 +45,7 @@ export function openKrillData(
     stage: async ({ data, madeAtMs }, times, progress) => {
       await readPresent((latest) => raiseManifests(data, latest, { madeAtMs, ...times }));
       await beginSession(data);
+      await askParentsSoon(data, times.nowMs);
       await withoutLinks(volume, (view) => putData(data, restored(view), owner, progress, shared));
     },
     outdateChanged: (sinceMs) =>

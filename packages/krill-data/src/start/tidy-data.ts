@@ -46,7 +46,7 @@ async function dropIfEmpty(path: string, onRepair?: OnRepair): Promise<void> {
 }
 
 /** Krill reads the files of this many CAs within a second. */
-const fewCas = 100;
+export const fewCas = 100;
 
 /**
  * Krill stores when each CA last contacted its parents and its repository. It reads these files
