@@ -4,6 +4,13 @@ import type { Ask } from './surroundings.ts';
 
 const everywhere = '0.0.0.0/0,::/0';
 
+/** NGINX answers 421 for "localhost", so the browser has to ask for Krill's name. */
+const throughTunnel = (name = 'NAME'): string =>
+  `With 127.0.0.1, you reach it only through an SSH tunnel:
+  ssh -L 8443:127.0.0.1:443 THIS-SERVER
+Add "127.0.0.1 ${name}" to your computer's hosts file, and open
+  https://${name}:8443/ui`;
+
 export const clients: readonly Ask[] = [
   () => ({
     ask: async (answers) => {
@@ -28,7 +35,7 @@ export const clients: readonly Ask[] = [
     when: (answers) => answers.clients.join() !== everywhere,
     ask: async (answers) => {
       const usual = answers.clients.join(', ') || (operator ?? '127.0.0.1');
-      if (usual === '127.0.0.1') say('With 127.0.0.1, you reach it only through an SSH tunnel.');
+      if (usual === '127.0.0.1') say(throughTunnel(answers.domains.krill));
       const text = await askText({
         message: 'Their addresses or networks:',
         default: usual,
