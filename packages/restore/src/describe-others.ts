@@ -3,20 +3,22 @@ import type { OtherParties } from '@krillmanager/krill-data';
 
 const maxNamed = 8;
 
-const named = (names: readonly string[]): string =>
-  printable(names.slice(0, maxNamed).join(', ')) +
-  (names.length > maxNamed ? ` and ${names.length - maxNamed} more` : '');
+const named = (names: readonly string[], limit: number): string =>
+  printable(names.slice(0, limit).join(', ')) +
+  (names.length > limit ? ` and ${names.length - limit} more` : '');
 
 export const originalMustBeOff =
-  'the Krill that made this data must be off for good: two Krills with one CA revoke each other\'s keys at the parent. To try a backup, use "restore --dry-run"';
+  'the Krill that made this data must be off for good: two Krills with one CA revoke each other\'s keys at the parent. To try a backup, use "restore --dry-run", on any server';
 
 /**
  * What older data means for those outside the cluster.
  * @param gone the publishers and children that only the present data has
+ * @param maxGone how many of these are named
  */
 export function describeOthers(
   { withParents, children, publishers }: OtherParties,
   gone: readonly string[],
+  maxGone = maxNamed,
 ): string[] {
   const lines = [
     [
@@ -34,6 +36,8 @@ export function describeOthers(
     [gone, 'the publishers and child CAs % are removed, because they came later: add them again'],
   ] as const;
   return lines.flatMap(([names, text]) =>
-    names.length === 0 ? [] : text.replace('%', () => named(names)),
+    names.length === 0
+      ? []
+      : text.replace('%', () => named(names, names === gone ? maxGone : maxNamed)),
   );
 }

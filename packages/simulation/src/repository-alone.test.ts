@@ -47,9 +47,13 @@ test('restore says what the publishers have to do', async () => {
   expect((await krillmanager(world, h1, `restore --dry-run ${file}`)).stdout).not.toContain(
     'know this Krill',
   );
-  expect(await krillmanager(world, h1, `restore --yes ${file}`)).toMatchObject({
+  const others = { withParents: [], children: [], publishers: ['customer'] };
+  const replace = () => ({
+    rehearseData: async () => ({ formerAddress: null, warnings: [], others, gone: [] }),
+  });
+  expect(await krillmanager(world, h1, `restore --yes ${file}`, { replace })).toMatchObject({
     stdout: expect.stringContaining('Restored.\nKrill has no CA'),
-    stderr: expect.stringContaining('tell all publishers to publish again'),
+    stderr: expect.stringContaining('customer are set back, too: tell them to publish all'),
   });
   const renamed = await formedRepository({ domains: { ...domains, krill: 'new.lab' } });
   expect((await krillmanager(renamed, h1, `restore --dry-run ${file}`)).stdout).toContain(

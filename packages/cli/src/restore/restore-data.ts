@@ -27,6 +27,7 @@ import {
   bytesToRestore,
   describeMove,
   type KrillConf,
+  type OtherParties,
   readRepositoryUris,
 } from '@krillmanager/krill-data';
 import {
@@ -56,7 +57,7 @@ export async function restoreData(context: Context, file: string): Promise<numbe
   return machine.withWorkDirectory(async (work) => {
     say(`Checking ${file} …`);
     const backup = await openBackup(resolve(file), work);
-    const { conf, change, others, lost, inherits } = await judgeData(
+    const { conf, change, others, gone, lost, inherits } = await judgeData(
       context,
       backup,
       work,
@@ -64,9 +65,14 @@ export async function restoreData(context: Context, file: string): Promise<numbe
     );
     const brought = await settingsChange(machine, settings, conf);
     if (options.dryRun && !options.json) machine.stdout.write(`${lost.join('\n')}\n`);
-    // Otherwise the question has them.
-    else if (options.yes) describeKrillConf(conf).forEach(say);
-    const result = { ...change, ...(conf && { keysLeft: Object.fromEntries(conf.left) }) };
+    // Otherwise the question has them. A run after an interruption no longer knows who was removed.
+    else if (options.yes) lost.forEach(say);
+    const result = {
+      ...change,
+      others,
+      removedOthers: gone,
+      ...(conf && { keysLeft: Object.fromEntries(conf.left) }),
+    };
     const { data, trustAnchor, madeAtMs, secrets } = backup;
     const from = { data, trustAnchor, madeAtMs, ...(inherits && { secrets }) };
     const id = randomUUID();
@@ -81,7 +87,7 @@ export async function restoreData(context: Context, file: string): Promise<numbe
         hasSettings: brought !== null,
       }),
       desired: () => brought?.desired() ?? presentCluster(machine, started),
-      planFields: { ...result, others },
+      planFields: result,
       confirm: () => context.confirm({ what: "Replacing Krill's data", lost, word: 'restore' }),
       warn: (_step, what) => say(what),
       isConfirmed: ({ kind }) => kind === 'data.replace' || kind === 'parents.rejoin',
@@ -125,7 +131,7 @@ async function judgeData(
     ...(inherits && backup.cluster !== null ? [inherited] : []),
     ...describeKrillConf(conf),
   ];
-  return { conf, change, others, lost, inherits };
+  return { conf, change, others, gone, lost, inherits };
 }
 
 /** Only a CA records Krill's address in the data. @returns null if it is unknown, or that of this cluster */
@@ -172,8 +178,20 @@ async function rollBack(
 }
 
 /** "Restored." means that relying parties get the ROAs. @throws UserError if they do not */
-async function printRestored(context: Context, change: DataChange, steps: number) {
+async function printRestored(
+  context: Context,
+  change: DataChange & { readonly others: OtherParties; readonly removedOthers: readonly string[] },
+  steps: number,
+) {
   const { machine, say, print } = context;
+  // The operator has to act on this now. No later command can name those who were removed.
+  const { others, removedOthers } = change;
+  const toTell = describeOthers(
+    { ...others, withParents: [] },
+    removedOthers,
+    removedOthers.length,
+  );
+  for (const line of toTell) say(`! ${line}`);
   say('Checking the ROAs …');
   let audit = await runAudit(context).catch(() => null);
   const isSettled = async (): Promise<boolean> => {
@@ -201,7 +219,6 @@ async function printRestored(context: Context, change: DataChange, steps: number
   const result = { event: 'finished', ok: true, steps, ...change, before: record?.before ?? null };
   const roas = describeAudit(audit.summary, null);
   const headline = audit.summary.pending === 0 ? 'Restored.' : stillOnTheirWay;
-  if (audit.summary.hasNoCa) say(`! ${publishersMustSync}`);
   if (audit.summary.problems?.length)
     say('! not all that is configured is valid: see "krillmanager audit"');
   print({ ...result, audit: audit.summary }, `${headline}\n${roas}.\n${kept.join('')}`);
@@ -210,9 +227,6 @@ async function printRestored(context: Context, change: DataChange, steps: number
 /** A ROA of returned addresses, or of a suspended child, is in the data. No restore makes it valid. */
 const isRestored = ({ reasons, cannotSign }: CaAudit): boolean =>
   cannotSign === null && reasons.every(isDeliberate);
-
-const publishersMustSync =
-  'the repository has the objects of the backup: tell all publishers to publish again. In Krill, that is "krillc bulk sync"';
 
 const stillOnTheirWay =
   'The data is in place, but another repository has not published it yet. "krillmanager status" shows a problem if that takes over an hour.';

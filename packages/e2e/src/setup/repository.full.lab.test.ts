@@ -187,7 +187,7 @@ test('the removal of the publisher is held, and a restore undoes it', async () =
   const output = await lab.sh('h1', `krillmanager restore --yes ${backup} 2>&1`, {
     timeoutMs: 5 * minuteMs,
   });
-  expect(output).toMatch(/tell all publishers.*Restored\./s);
+  expect(output).toMatch(/publishers .*customer.* are set back.*Restored\./s);
   await awaitRoas(12);
   await atCustomer('krillc bulk sync');
   await awaitRoas(13);
