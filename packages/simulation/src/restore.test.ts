@@ -270,6 +270,39 @@ test('it names those outside, and lets its CAs join their parents again', async 
   expect(asked).toEqual([['ca']]);
 });
 
+test('a real restore names those that it sets back, and all that it removes', async () => {
+  const others = { withParents: [], children: ['branch'], publishers: ['customer'] };
+  const gone = Array.from({ length: 20 }, (_, at) => `late-${at}`);
+  const replace = () => ({
+    rehearseData: async () => ({ formerAddress: null, warnings: [], others, gone }),
+  });
+  const world = await changedWorld();
+  const { stderr, json } = await krillmanager(world, h1, `restore --yes --json ${file}`, {
+    replace,
+  });
+  expect(json).toMatchObject({ others, removedOthers: gone });
+  // Before the first change, in case it is interrupted, and again at the end.
+  expect(stderr).toMatch(
+    /^the publishers customer .*late-0.*^! the publishers customer .*branch.*late-19 are removed/ms,
+  );
+});
+
+test('a spare server without a cluster tries a backup, and changes nothing', async () => {
+  const world = freshWorld({ nodes: 1 });
+  const localFiles = () => [...world.at(h1).local.files.keys()];
+  const before = localFiles();
+  const { code, json } = await krillmanager(world, h1, `restore --dry-run --json ${file}`);
+  expect({ code, json }).toMatchObject({ code: 0, json: { ok: true, objects: 1, missing: [] } });
+  expect(localFiles()).toEqual(before);
+  const replace = () => ({ rehearseData: () => Promise.reject(new Error('CA ca does not load')) });
+  await expect(krillmanager(world, h1, `restore --dry-run ${file}`, { replace })).rejects.toThrow(
+    'does not load',
+  );
+  await expect(krillmanager(world, h1, `restore --yes ${file}`)).rejects.toMatchObject({
+    hint: expect.stringMatching(/init --wizard.*--dry-run/),
+  });
+});
+
 test("a new cluster gets the backup's token, authority and certificate", async () => {
   const world = await formedWorld(1);
   const unpacked = await mkdtemp(join(directory, 'secrets-'));

@@ -17,8 +17,8 @@ export interface Draft extends NamedText {
   readonly applied?: Configuration;
   /** The cluster gets Krill's data next, so no service starts before. */
   readonly awaitsData?: boolean;
-  /** They stand in for `krill.secretsFile`, which may not be written yet. */
-  readonly krillSecrets?: Secret;
+  /** Files that the draft names, by their paths. They are saved with it. */
+  readonly files?: ReadonlyMap<string, Secret>;
   /** Stands in for --join-secret-file. */
   readonly joinSecret?: Secret;
   /**

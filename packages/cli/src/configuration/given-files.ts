@@ -9,7 +9,7 @@ import {
   Secret,
   type TlsSettings,
 } from '@krillmanager/core';
-import { readSecretFile, unfit } from '@krillmanager/host';
+import { readGivenFile, readSecretFile, unfit } from '@krillmanager/host';
 import { readCertificates, readPair } from '@krillmanager/tls/certificates/read-pair';
 
 export interface GivenFiles {
@@ -20,34 +20,56 @@ export interface GivenFiles {
 
 const shortestToken = 16;
 
+/** The texts of files that are not written yet, by their paths. */
+type StandIns = ReadonlyMap<string, Secret>;
+
+export const withStandIns =
+  (standIns: StandIns, read: typeof readGivenFile): typeof readGivenFile =>
+  async (key, file) =>
+    standIns.get(file)?.reveal() ?? read(key, file);
+
 /**
  * Reads the files that the configuration names.
  * @throws UserError (usage) with all their faults
  */
 export async function readGivenFiles(
   { krill, tls, domains, publication }: Configuration,
-  { pair = true, token = true }: { readonly pair?: boolean; readonly token?: boolean } = {},
+  {
+    pair = true,
+    token = true,
+    standIns = new Map(),
+  }: { readonly pair?: boolean; readonly token?: boolean; readonly standIns?: StandIns } = {},
 ): Promise<GivenFiles> {
   const names = [...new Set(Object.values(domains))];
   const file = token ? krill.adminTokenFile : undefined;
   const given = await allOrFaults<GivenFiles>([
     ...(file === undefined ? [] : [tokenIn(file).then((adminToken) => ({ adminToken }))]),
-    ...(tls.mode === 'own' && pair ? [pairOf(tls, names)] : []),
-    ...(tls.mode === 'acme' && pair ? [acmeFilesOf(tls)] : []),
+    ...(tls.mode === 'own' && pair ? [pairOf(tls, names, standIns)] : []),
+    ...(tls.mode === 'acme' && pair ? [acmeFilesOf(tls, standIns)] : []),
     ...(publication.mode === 'mirror' ? [originAuthorities(publication).then(() => ({}))] : []),
   ]);
   return Object.assign({}, ...given);
 }
 
-async function pairOf(files: PairFiles, names: readonly string[]): Promise<GivenFiles> {
+async function pairOf(
+  files: PairFiles,
+  names: readonly string[],
+  standIns: StandIns,
+): Promise<GivenFiles> {
   const served = await readFile(`${paths.serving}/tls/server.pem`, 'utf8').catch(() => '');
-  return { certificate: await readPair(files, names, served) };
+  return {
+    certificate: await readPair(files, names, served, withStandIns(standIns, readGivenFile)),
+  };
 }
 
-async function acmeFilesOf(tls: Extract<TlsSettings, { mode: 'acme' }>): Promise<GivenFiles> {
+async function acmeFilesOf(
+  tls: Extract<TlsSettings, { mode: 'acme' }>,
+  standIns: StandIns,
+): Promise<GivenFiles> {
+  const read = withStandIns(standIns, readGivenFile);
   const [authority = null, eabKey = null] = await allOrFaults([
-    tls.authority === undefined ? none : readCertificates('tls.authority', tls.authority),
-    tls.eabKeyFile === undefined ? none : accountBinding(tls.eabKeyFile),
+    tls.authority === undefined ? none : readCertificates('tls.authority', tls.authority, read),
+    tls.eabKeyFile === undefined ? none : accountBinding(tls.eabKeyFile, standIns),
   ]);
   return { acmeFiles: { authority, eabKey } };
 }
@@ -57,8 +79,8 @@ export const originAuthorities = ({ originAuthority }: { readonly originAuthorit
 
 const none = Promise.resolve(null);
 
-async function accountBinding(file: string): Promise<string> {
-  const text = (await readSecretFile('tls.eabKeyFile', file)).trim();
+async function accountBinding(file: string, standIns: StandIns): Promise<string> {
+  const text = (await withStandIns(standIns, readSecretFile)('tls.eabKeyFile', file)).trim();
   if (/^[\w-]+=*$/.test(text)) return text;
   throw unfit(
     `tls.eabKeyFile: ${file} holds no HMAC key in base64url`,

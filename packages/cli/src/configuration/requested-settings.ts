@@ -13,7 +13,7 @@ import {
 } from '@krillmanager/core';
 import type { Context } from '../run/context.ts';
 import type { Draft } from './draft.ts';
-import { readGivenFiles } from './given-files.ts';
+import { readGivenFiles, withStandIns } from './given-files.ts';
 import { readKrillSecrets } from './krill-secrets.ts';
 import { noConfiguration, readConfiguration, surroundingsOf } from './read-configuration.ts';
 
@@ -48,9 +48,9 @@ export async function requestedSettings(
     canonicalJson(services.domains) === canonicalJson(present.domains);
   const hasToken =
     applied !== undefined && applied.krill.adminTokenFile === configuration.krill.adminTokenFile;
-  const given = await readGivenFiles(configuration, { pair: !kept, token: !hasToken });
-  const brought = draft?.krillSecrets;
-  const reader = brought ? { ...machine, readSecretFile: async () => brought.reveal() } : machine;
+  const standIns = draft?.files ?? new Map();
+  const given = await readGivenFiles(configuration, { pair: !kept, token: !hasToken, standIns });
+  const reader = { ...machine, readSecretFile: withStandIns(standIns, machine.readSecretFile) };
   const { isNew, ...secrets } = await readKrillSecrets(services.krill, present?.krill, reader);
   // Krill reads its token and its secrets only at its start.
   const restarts =

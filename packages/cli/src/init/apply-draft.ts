@@ -6,8 +6,7 @@ import { errorText } from '../render/report-error.ts';
 import type { Context } from '../run/context.ts';
 import { initMaster } from './init-master.ts';
 
-interface DraftOptions
-  extends Pick<Draft, 'applied' | 'awaitsData' | 'krillSecrets' | 'joinSecret'> {
+interface DraftOptions extends Pick<Draft, 'applied' | 'awaitsData' | 'files' | 'joinSecret'> {
   /** The configuration file to write, or null if only the cluster keeps the text. */
   readonly file: string | null;
 }
@@ -27,6 +26,8 @@ export async function applyDraft(
   const accept = async (isPlanned: boolean): Promise<void> => {
     if (isAccepted) return;
     await requireGoOn(isPlanned, options);
+    for (const [path, text] of more.files ?? [])
+      await machine.local.write(path, text.reveal(), rootOnly);
     const kept =
       file === null ? null : await saveConfiguration(machine.local, { ...draft, name: file });
     if (kept !== null) say(`The file before is now ${kept}`);

@@ -13,6 +13,18 @@ const known: Readonly<Record<string, readonly string[]>> = {
   'anycast.example.net': ['192.0.2.80'],
   'balancer.example.net': ['198.51.100.7'],
 };
+const usual = {
+  files: new Map(),
+  missing: [],
+  missingDnsHook: null,
+  notes: [],
+  nodes: [],
+  cas: [],
+  madeAtMs: 0,
+  objects: 0,
+  isLive: false,
+  others: { withParents: [], children: [], publishers: [] },
+};
 const own = (file: string): BackupOrigin => {
   const text = `# our cluster
 domains: rpki.example.net
@@ -20,25 +32,29 @@ krill: { ca: ours }
 tls: { mode: private }
 log: { level: debug }
 `;
-  return {
-    file,
-    configuration: parseConfiguration({ file: { name: file, text } }),
-    text,
-    cas: [],
-    madeAtMs: 0,
-    isLive: false,
-  };
+  const configuration = parseConfiguration({ file: { name: file, text } });
+  return { ...usual, file, configuration, text };
+};
+const withLostServers = (file: string): BackupOrigin => {
+  const text = `domains: rpki.example.net
+nodes: [192.0.2.1, 192.0.2.2, 192.0.2.3]
+managers: 3
+storage: { arbiter: 192.0.2.3 }
+tls: { mode: acme, email: noc@example.net, dnsHook: /opt/hook }
+`;
+  const configuration = parseConfiguration({ file: { name: file, text } });
+  return { ...usual, file, configuration, text, missingDnsHook: '/opt/hook' };
 };
 const plain = (file: string): BackupOrigin => {
   const [krill, domains] = [{ mode: 'own', ca: 'one' }, 'rpki.example.net'];
   const defaults = { krill, domains, tls: { mode: 'private' } };
   const configuration = parseConfiguration({ file: null, defaults });
   return {
+    ...usual,
     file,
     configuration,
     text: null,
     cas: ['one', 'two'],
-    madeAtMs: 0,
     isLive: file === '/srv/live',
   };
 };
@@ -50,6 +66,9 @@ const pages = pagesFor({
   backups: ['/var/backups/krillmanager/backup-20261223-030405.tgz'],
   readBackup: async (file) => {
     if (file.startsWith('/srv/')) return plain(file);
+    if (file === '/arbiter.tgz') return withLostServers(file);
+    if (file === '/hsm.tgz')
+      return { ...own(file), missing: [{ key: 'krill.files', path: '/dev/hsm0' }] };
     if (file.endsWith('.tgz')) return own(file);
     throw new UserError(`${file} contains no data of a Krill`);
   },

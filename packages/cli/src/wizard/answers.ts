@@ -4,9 +4,10 @@ import {
   type Ip,
   letsEncrypt,
   parseConfiguration,
+  type Secret,
   type TlsSettings,
 } from '@krillmanager/core';
-
+import { withNewServers } from '@krillmanager/restore/server-addresses';
 import type { BackupOrigin } from './read-origin.ts';
 
 type Krill = Configuration['krill'];
@@ -17,6 +18,8 @@ export interface Answers {
   readonly others: readonly Ip[];
   /** What Krill gets its data from; null for a new Krill. */
   readonly backup: BackupOrigin | null;
+  /** Of the cluster that takes a backup. */
+  readonly arbiter: Ip | null;
   readonly krill: Krill;
   readonly domains: Partial<Configuration['domains']>;
   readonly tls: TlsSettings;
@@ -42,12 +45,22 @@ export function firstAnswers(present: Configuration | null, others: readonly Ip[
     isAlone: others.length === 0,
     others,
     backup: null,
+    arbiter: null,
     krill,
     domains,
     tls,
     clients: present?.access.krill ?? [],
     ownPublishers: present?.publishers?.own,
   };
+}
+
+export const serverCount = ({ isAlone, others }: Answers): number =>
+  isAlone ? 1 : others.length + 1;
+
+/** The backup's copies of the files that the answers still name. */
+export function filesOf({ backup, krill, tls }: Answers): ReadonlyMap<string, Secret> {
+  const named: readonly unknown[] = [krill.secretsFile, ...Object.values(tls)];
+  return new Map([...(backup?.files ?? [])].filter(([path]) => named.includes(path)));
 }
 
 const smallest = parseConfiguration({
@@ -62,12 +75,15 @@ const smallest = parseConfiguration({
  * @throws UserError if the answers do not go together
  */
 export function fileOf(
-  { backup, krill, domains, tls, clients, ownPublishers: own }: Answers,
+  answers: Answers,
   present: Configuration | null,
   before: string | null,
 ): string {
+  const { backup, arbiter, krill, domains, tls, clients, ownPublishers: own } = answers;
+  const restored =
+    backup && withNewServers(backup.configuration, { count: serverCount(answers), arbiter });
   // The command line names the nodes, and the cluster keeps them.
-  const { nodes: _, ...kept } = backup?.configuration ?? present ?? smallest;
+  const { nodes: _, ...kept } = restored ?? present ?? smallest;
   const access = { ...kept.access, krill: clients };
   const isListed = own !== undefined && backup?.text == null;
   const publishers = isListed ? { ...kept.publishers, own } : kept.publishers;

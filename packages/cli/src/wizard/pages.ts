@@ -1,5 +1,6 @@
 import type { Answers } from './answers.ts';
 import type { Page } from './ask-pages.ts';
+import { arbiter } from './pages/arbiter.ts';
 import { backup } from './pages/backup.ts';
 import { certificates } from './pages/certificates.ts';
 import { clients } from './pages/clients.ts';
@@ -14,6 +15,7 @@ export const pagesFor = (around: Surroundings): readonly Page<Answers>[] =>
   [
     ...servers,
     ...backup,
+    ...arbiter,
     ...krill,
     ...ownPublishers,
     ...domains,

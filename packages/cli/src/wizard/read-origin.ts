@@ -1,94 +1,110 @@
 import { join } from 'node:path';
 import { type OpenedBackup, openBackup } from '@krillmanager/backup/archive/open-backup';
 import {
-  type Configuration,
+  type ClusterSettings,
+  type Ip,
   onVolume,
   openSettings,
   parseConfiguration,
+  printable,
   Secret,
   serviceSettings,
   settingsOfUris,
   UserError,
 } from '@krillmanager/core';
 import { orWhenMissing, readText } from '@krillmanager/host';
-import { isTestBed, type KrillConf, listCas, readRepositoryUris } from '@krillmanager/krill-data';
+import {
+  isTestBed,
+  type KrillConf,
+  listCas,
+  type OtherParties,
+  readRepository,
+  readRepositoryUris,
+} from '@krillmanager/krill-data';
 import {
   checkKrillConf,
   describeKrillConf,
   openKrillConf,
+  secretsFile,
   withKrillConf,
 } from '@krillmanager/restore/bring-settings';
+import {
+  findMissingKrillFiles,
+  findServerFiles,
+  type ServerFiles,
+} from '@krillmanager/restore/server-files';
 import { appliedText } from '../configuration/applied-text.ts';
 import { isPublicName } from '../configuration/read-configuration.ts';
 import type { CommandMachine } from '../run/machine.ts';
 
 /** Where a backup comes from, so that a new cluster can take it. */
-export interface BackupOrigin {
+export interface BackupOrigin extends ServerFiles {
   readonly file: string;
-  readonly configuration: Configuration;
   /** The configuration file of its cluster; null if the data is from a plain Krill. */
   readonly text: string | null;
+  /** The nodes of its cluster. */
+  readonly nodes: readonly Ip[];
   /** All CAs of a plain Krill. */
   readonly cas: readonly string[];
   readonly madeAtMs: number;
+  /** Objects in Krill's own repository. */
+  readonly objects: number;
   /** Its Krill talks to a parent or a repository elsewhere. */
   readonly isLive: boolean;
-  readonly krillSecrets?: Secret;
-  /** What becomes of the keys of its krill.conf. */
-  readonly notes?: readonly string[];
+  readonly others: OtherParties;
 }
 
 /**
  * Reads from a backup, or from a plain Krill's data, which cluster can take it.
  * @param work an empty directory
+ * @param krillConf the file that the operator has named
  * @throws UserError if it is damaged, or something else
  */
 export async function readOrigin(
   file: string,
   work: string,
   machine: Pick<CommandMachine, 'files' | 'rehearseData' | 'tryKrillOffline'>,
+  krillConf?: string,
 ): Promise<BackupOrigin> {
   const backup = await openBackup(file, work);
   const read = (path: string) => orWhenMissing(null, readText(join(backup.secrets, path)));
   const settings = await read(onVolume.settings);
-  const found =
+  const { conf, ...origin } =
     settings === null
-      ? await plainOrigin(backup)
-      : ownOrigin(
-          file,
-          appliedText(openSettings(JSON.parse(settings)), await read(onVolume.configuration)),
-        );
-  const { conf, ...origin } = found;
-  const secrets = conf?.secrets ?? (await read(onVolume.krillSecrets));
+      ? await plainOrigin(backup, krillConf)
+      : await ownOrigin(file, openSettings(JSON.parse(settings)), read);
   const wanted = { ...serviceSettings(origin.configuration), release: '', nodes: [] };
   if (conf !== null) await checkKrillConf(conf, wanted, null, machine);
-  const { others } = await machine.rehearseData(backup, work, wanted);
+  const { others, warnings } = await machine.rehearseData(backup, work, wanted);
   return {
     ...origin,
     file,
-    notes: describeKrillConf(conf),
+    notes: [...warnings, ...origin.notes].map(printable),
     madeAtMs: backup.madeAtMs,
+    objects: (await readRepository(backup.data))?.objects.size ?? 0,
     isLive: others.withParents.length > 0 || origin.configuration.krill.mode === 'third-party',
-    ...(secrets !== null && { krillSecrets: new Secret(secrets) }),
+    others,
   };
 }
 
-type Found = Pick<BackupOrigin, 'configuration' | 'text' | 'cas'> & {
-  readonly conf: KrillConf | null;
-};
+type Found = ServerFiles &
+  Pick<BackupOrigin, 'text' | 'nodes' | 'cas'> & { readonly conf: KrillConf | null };
 
-function ownOrigin(file: string, text: string): Found {
-  const { krill, ...others } = parseConfiguration({ file: { name: file, text } });
-  // The file with the token may be lost. The backup has the token itself.
-  const { adminTokenFile: _, ...withoutFile } = krill;
-  return { configuration: { ...others, krill: withoutFile }, text, cas: [], conf: null };
+async function ownOrigin(
+  file: string,
+  settings: ClusterSettings,
+  read: (path: string) => Promise<string | null>,
+): Promise<Found> {
+  const text = appliedText(settings, await read(onVolume.configuration));
+  const found = await findServerFiles(parseConfiguration({ file: { name: file, text } }), read);
+  return { ...found, text, nodes: settings.nodes, cas: [], conf: null };
 }
 
-async function plainOrigin(backup: OpenedBackup): Promise<Found> {
+async function plainOrigin(backup: OpenedBackup, krillConf?: string): Promise<Found> {
   const cas = await listCas(backup.data);
   const [ca = 'ca'] = cas;
   const found = await repositorySettings(backup.data);
-  const conf = await openKrillConf(backup);
+  const conf = await openKrillConf(backup, krillConf);
   const mode = found === null ? 'third-party' : 'own';
   const name = conf?.name && isPublicName(conf.name) ? conf.name : found?.domains.rrdp;
   const domains = found === null ? (name ?? 'example.net') : { ...found.domains, krill: name };
@@ -99,7 +115,17 @@ async function plainOrigin(backup: OpenedBackup): Promise<Found> {
   const krill = withKrillConf((await isTestBed(backup.data)) ? testBed : plain, conf);
   const defaults = { ...found, domains, krill, tls: { mode: 'private' } };
   const configuration = parseConfiguration({ file: null, defaults });
-  return { configuration, text: null, cas, conf };
+  return {
+    configuration,
+    files: new Map(conf?.secrets ? [[secretsFile, new Secret(conf.secrets)]] : []),
+    missing: await findMissingKrillFiles(configuration),
+    missingDnsHook: null,
+    notes: describeKrillConf(conf),
+    text: null,
+    nodes: [],
+    cas,
+    conf,
+  };
 }
 
 /** What every certificate of a Krill contains; null if it has no repository. */

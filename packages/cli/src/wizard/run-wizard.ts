@@ -14,11 +14,13 @@ import {
   timeText,
   usageError,
 } from '@krillmanager/core';
-import { orWhenMissing, readJoinSecret } from '@krillmanager/host';
+import { orWhenMissing, readGivenFile, readJoinSecret } from '@krillmanager/host';
+import { describeOthers } from '@krillmanager/restore/describe-others';
 import { readPair } from '@krillmanager/tls/certificates/read-pair';
 import { isTerminal } from '../ask.ts';
 import { readAppliedText } from '../configuration/applied-text.ts';
 import { differenceFrom } from '../configuration/draft.ts';
+import { withStandIns } from '../configuration/given-files.ts';
 import { presentSettings } from '../configuration/present-settings.ts';
 import { isPublicName } from '../configuration/read-configuration.ts';
 import { applyDraft } from '../init/apply-draft.ts';
@@ -27,7 +29,7 @@ import { fitTerminal } from '../render/fit-terminal.ts';
 import { restoreData } from '../restore/restore-data.ts';
 import { type Context, contextOf } from '../run/context.ts';
 import type { CommandMachine } from '../run/machine.ts';
-import { type Answers, fileOf, firstAnswers } from './answers.ts';
+import { type Answers, fileOf, filesOf, firstAnswers } from './answers.ts';
 import { askPages } from './ask-pages.ts';
 import type { Surroundings } from './pages/surroundings.ts';
 import { pagesFor } from './pages.ts';
@@ -79,12 +81,12 @@ export async function runWizard({ machine, options, say }: Context): Promise<num
     const slaveIps = answers.isAlone ? 'none' : answers.others.join();
     const { backup } = answers;
     if (backup !== null) say(fitTerminal(restoreFollows(backup, machine.clock.now())));
-    const secrets = backup?.krillSecrets && { krillSecrets: backup.krillSecrets };
+    const files = filesOf(answers);
     const context = contextOf(machine, { ...others, slaveIps });
     const code = await applyDraft(
       context,
       { name: file, text },
-      { file, awaitsData: backup !== null, ...secrets, ...(!answers.isAlone && { joinSecret }) },
+      { file, awaitsData: backup !== null, files, ...(!answers.isAlone && { joinSecret }) },
     );
     if (code === null) continue;
     if (backup !== null) await bringData(context, backup);
@@ -96,8 +98,12 @@ export async function runWizard({ machine, options, say }: Context): Promise<num
   }
 }
 
-const restoreFollows = ({ file, madeAtMs }: BackupOrigin, nowMs: number): string =>
-  `After the steps of the plan, Krill gets the data of ${file}. It is from ${timeText(madeAtMs)}, ${durationText(nowMs - madeAtMs)} ago.\n`;
+const restoreFollows = ({ file, madeAtMs, others }: BackupOrigin, nowMs: number): string =>
+  [
+    `After the steps of the plan, Krill gets the data of ${file}. It is from ${timeText(madeAtMs)}, ${durationText(nowMs - madeAtMs)} ago.`,
+    ...describeOthers(others, []).map((line) => `! ${line}`),
+    '',
+  ].join('\n');
 
 /** The cluster is stopped until then, so that clients never see it without its data. */
 async function bringData(
@@ -167,10 +173,12 @@ async function look(
     resolve: network.resolve,
     isReady: async (ip: Ip) => (await agents.recruit(ip)) !== null,
     addressTowards: (ip) => ownClusterAddress(undefined, ip, addresses, network),
-    certificateFault: async ({ tls, domains }) => {
+    certificateFault: async (answers) => {
+      const { tls, domains } = answers;
       if (tls.mode !== 'own') return null;
       const names = [...new Set(Object.values(domains))];
-      return readPair(tls, names).then(() => null, messageOf);
+      const read = withStandIns(filesOf(answers), readGivenFile);
+      return readPair(tls, names, '', read).then(() => null, messageOf);
     },
   };
 }

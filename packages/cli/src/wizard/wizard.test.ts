@@ -156,6 +156,47 @@ test(
   timeoutMs,
 );
 
+test(
+  'one new server drops the arbiter and the managers of a backup, and asks about the DNS hook',
+  async () => {
+    start(200);
+    await terminal.answer('Servers:');
+    await choose('Krill:', 2);
+    await terminal.answer('data directory:', '/hsm.tgz');
+    await terminal.shows('/dev/hsm0 is neither on this server nor in the backup');
+    await terminal.answer('', `${eraseLine}/arbiter.tgz`);
+    await terminal.answer('Certificates');
+    await terminal.answer('e-mail address');
+    await choose('lacks /opt/hook', 1);
+    await terminal.answer('Who may');
+    expect(await terminal.end()).toBe(0);
+    const [pages, file] = terminal.text.split('others:');
+    expect(pages).toMatch(/storage.arbiter: 192.0.2.3 is dropped.*managers: 3 is dropped/s);
+    expect(file).not.toMatch(/arbiter|managers|dnsHook|nodes/);
+  },
+  timeoutMs,
+);
+
+test(
+  'three new servers choose their arbiter',
+  async () => {
+    start(200);
+    await choose('Servers:', 1);
+    await terminal.answer('server 2', '192.0.2.7');
+    await terminal.answer('server 3', '192.0.2.8');
+    await terminal.answer('server 4');
+    await terminal.answer('Press Enter');
+    await choose('Krill:', 2);
+    await terminal.answer('data directory:', '/arbiter.tgz');
+    await choose('The former arbiter was 192.0.2.3', 3);
+    for (const page of ['Certificates', 'e-mail address', 'lacks /opt/hook', 'Who may'])
+      await terminal.answer(page);
+    expect(await terminal.end()).toBe(0);
+    expect(terminal.text).toMatch(/managers: 3.*arbiter: 192.0.2.8.*dnsHook: \/opt\/hook/s);
+  },
+  timeoutMs,
+);
+
 test.each([
   ['for a weekend stay with Enter', 88, 0, 'timing_publish_next_hours: 88'],
   ['for a weekend can be taken back', 88, 1, null],

@@ -20,10 +20,11 @@ export async function readPair(
   files: PairFiles,
   domains: readonly string[],
   served = '',
+  read = readGivenFile,
 ): Promise<GivenCertificate> {
   const [text = '', keyText = ''] = await allOrFaults([
-    readGivenFile('tls.certificate', files.certificate),
-    readGivenFile('tls.key', files.key),
+    read('tls.certificate', files.certificate),
+    read('tls.key', files.key),
   ]);
   const certificates = parseCertificates('tls.certificate', files.certificate, text);
   const key = parseKey(files.key, keyText, certificates);
@@ -55,8 +56,11 @@ export async function readPair(
 }
 
 /** The certificates of a file that a key names, in PEM. @throws UserError (usage) */
-export const readCertificates = async (key: string, file: string): Promise<string> =>
-  parseCertificates(key, file, await readGivenFile(key, file)).join('');
+export const readCertificates = async (
+  key: string,
+  file: string,
+  read = readGivenFile,
+): Promise<string> => parseCertificates(key, file, await read(key, file)).join('');
 
 function parseCertificates(key: string, file: string, text: string): StagedPair['certificates'] {
   const what = `${key}: ${file}`;

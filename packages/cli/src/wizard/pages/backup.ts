@@ -1,10 +1,12 @@
 import { basename } from 'node:path';
-import { messageOf } from '@krillmanager/core';
+import { messageOf, UserError } from '@krillmanager/core';
 import { originalMustBeOff } from '@krillmanager/restore/describe-others';
+import { describeNewServers } from '@krillmanager/restore/server-addresses';
+import { describeMissing } from '@krillmanager/restore/server-files';
 import { AskAgain, askChoice, askText, say } from '../../ask.ts';
 import { fitTerminal } from '../../render/fit-terminal.ts';
 import { describeName } from '../../status/check-names.ts';
-import { type Answers, firstAnswers } from '../answers.ts';
+import { type Answers, firstAnswers, serverCount } from '../answers.ts';
 import type { BackupOrigin } from '../read-origin.ts';
 import type { Ask, Surroundings } from './surroundings.ts';
 
@@ -43,31 +45,44 @@ async function requireOriginalOff(): Promise<void> {
   throw new AskAgain();
 }
 
-async function askOrigin({ backup }: Answers, { readBackup }: Surroundings): Promise<BackupOrigin> {
+async function askOrigin({ backup }: Answers, around: Surroundings): Promise<BackupOrigin> {
   let origin: BackupOrigin | null = null;
   await askText({
     message: "Archive, or Krill's data directory:",
     ...(backup && { default: backup.file }),
     fault: async (text) => {
       if (text === '') return 'type a path on this server';
-      try {
-        origin = await readBackup(text);
-        return null;
-      } catch (error) {
-        return messageOf(error);
-      }
+      const found = await originOrFault(text, around);
+      if (typeof found === 'string') return found;
+      origin = found;
+      return null;
     },
   });
   if (origin === null) throw new AskAgain();
   return origin;
 }
 
-async function read(file: string, { readBackup }: Surroundings): Promise<BackupOrigin> {
+async function read(file: string, around: Surroundings): Promise<BackupOrigin> {
+  const found = await originOrFault(file, around);
+  if (typeof found !== 'string') return found;
+  say(fitTerminal(found, 2));
+  throw new AskAgain();
+}
+
+/** The wizard does not go on while a login or a signer lacks a file. */
+async function originOrFault(
+  file: string,
+  { readBackup }: Surroundings,
+): Promise<BackupOrigin | string> {
   try {
-    return await readBackup(file);
+    const origin = await readBackup(file);
+    if (origin.missing.length === 0) return origin;
+    return [...origin.missing.map(describeMissing), 'nothing was changed; then try again'].join(
+      '\n',
+    );
   } catch (error) {
-    say(fitTerminal(messageOf(error), 2));
-    throw new AskAgain();
+    const hint = error instanceof UserError ? error.hint : undefined;
+    return hint === undefined ? messageOf(error) : `${messageOf(error)}\n${hint}`;
   }
 }
 
@@ -86,8 +101,12 @@ async function takeOver(
       say(fitTerminal((await describeName(name, nodes, resolve)).note, 2));
     }
   }
-  for (const note of backup.notes ?? []) say(fitTerminal(note, 2));
-  const taken = { ...answers, backup, krill, domains };
+  const changes = describeNewServers(backup.configuration, backup.nodes, {
+    count: serverCount(answers),
+    addresses: answers.isAlone ? addresses : nodes,
+  });
+  for (const note of [...backup.notes, ...changes]) say(fitTerminal(note, 2));
+  const taken = { ...answers, backup, arbiter: null, krill, domains };
   if (backup.text !== null) return { ...taken, tls, clients };
   const bgp = answers.krill.bgp === false && { bgp: false };
   return { ...taken, krill: { ...withVendorFiles(krill, answers.krill), ...bgp } };

@@ -67,6 +67,27 @@ export const certificates: readonly Ask[] = [
       return { ...answers, tls: { ...tls, email } };
     },
   }),
+  () => ({
+    when: ({ tls, backup }) => tls.mode === 'acme' && Boolean(backup?.missingDnsHook),
+    ask: async (answers) => {
+      const dnsHook = answers.backup?.missingDnsHook;
+      if (answers.tls.mode !== 'acme' || !dnsHook) return answers;
+      const { dnsHook: present, ...tls } = answers.tls;
+      const keep = {
+        name: 'keep the key',
+        value: true,
+        description: 'Put the program on each server. No certificate is renewed until then.',
+      };
+      const drop = {
+        name: 'drop the key',
+        value: false,
+        description: 'Port 80 has to be open to the world.',
+      };
+      const question = `This server lacks ${dnsHook} of tls.dnsHook:`;
+      const isKept = await askChoice(question, [keep, drop], present !== undefined);
+      return { ...answers, tls: isKept ? { ...tls, dnsHook } : tls };
+    },
+  }),
   askPath('certificate', 'File with the certificate, then its chain (PEM):', false),
   askPath('key', 'File with its private key (PEM):', true),
 ];
