@@ -14,20 +14,10 @@ import { Cluster } from '../packages/e2e/src/harness/cluster.ts';
 import type { LabHost } from '../packages/testkit/src/lab.ts';
 import { eventually } from '../packages/testkit/src/until.ts';
 import { secondsOf } from './formed-cluster.ts';
-import {
-  awaitSerialAfter,
-  measureChanges,
-  renewalEveryMs,
-  spreadOf,
-} from './publishers.d/latency.ts';
+import { compact, fill } from './publishers.d/fill.ts';
+import { measureChanges, renewalEveryMs, spreadOf } from './publishers.d/latency.ts';
 import { renewal, roas } from './publishers.d/objects.ts';
-import {
-  clusterData,
-  patient,
-  type Repository,
-  repositoryOf,
-  startFloor,
-} from './publishers.d/repository.ts';
+import { patient, type Repository, repositoryOf, startFloor } from './publishers.d/repository.ts';
 
 const { values: options, positionals } = parseArgs({
   allowPositionals: true,
@@ -62,14 +52,6 @@ const inCluster = () => repositoryOf(cluster, hosts);
 const printTime = async (what: string, work: () => Promise<unknown>): Promise<void> =>
   console.log(`  ${what}: ${(await secondsOf(work)).toFixed(1)} s`);
 
-async function fill(repository: Repository): Promise<void> {
-  const publisher = await repository.addPublisher();
-  const serial = await repository.servedSerial();
-  await repository.writeHistory('join', publishers);
-  await publisher.publish(renewal());
-  await awaitSerialAfter(serial, repository);
-}
-
 async function form(): Promise<void> {
   const configuration = {
     domains: { krill: 'krill.lab', rrdp: 'rrdp.lab', rsync: 'rsync.lab' },
@@ -81,18 +63,9 @@ async function form(): Promise<void> {
   await cluster.initWith(hosts.slice(1));
 }
 
-/** Makes Krill's daily task due, and waits until it is done. */
-const compact = () =>
-  lab.sh(
-    'h1',
-    `cd ${clusterData}/tasks/pending && mv *-update_stored_snapshots 1-update_stored_snapshots &&
-    until ls | grep -q '..-update_stored_snapshots'; do sleep 1; done`,
-    patient,
-  );
-
 /** The restart gives Krill the interval between serials for its new size. */
 async function settle(): Promise<void> {
-  await compact();
+  await compact(lab);
   await printTime('restart', () => lab.sh('h1', 'krillmanager --yes restart krill', patient));
   await cluster.awaitHealthy('h1', patient.timeoutMs);
 }
@@ -115,7 +88,7 @@ async function failover(repository: Repository): Promise<void> {
 async function compaction(repository: Repository): Promise<void> {
   const publisher = await repository.addPublisher();
   const serial = await repository.servedSerial();
-  const task = printTime('its duration', compact).then(() => 'done');
+  const task = printTime('its duration', () => compact(lab)).then(() => 'done');
   const waits: number[] = [];
   while ((await Promise.race([task, sleep(4000)])) !== 'done')
     waits.push(await secondsOf(() => publisher.publish(renewal())));
@@ -162,11 +135,11 @@ async function footprint(): Promise<void> {
 
 const steps: Readonly<Record<string, () => Promise<void>>> = {
   floor: using(startFloor, async (repository) => {
-    await fill(repository);
+    await fill(repository, publishers);
     await measureChanges(repository, 3 * samples, publishers);
   }),
   form,
-  fill: using(inCluster, fill),
+  fill: using(inCluster, (repository) => fill(repository, publishers)),
   settle,
   changes: using(inCluster, (repository) => measureChanges(repository, samples, serialEveryMs)),
   failover: using(inCluster, failover),
