@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { OpenedBackup } from '@krillmanager/backup/archive/open-backup';
 import {
   type ClusterSettings,
+  canonicalJson,
   onVolume,
   printable,
   Secret,
@@ -64,6 +65,32 @@ export function describeKrillConf(conf: KrillConf | null): readonly string[] {
     ),
     ...conf.left.map(([key, why]) => `${key} does not come along: ${why}`),
   ].map(printable);
+}
+
+/** A cluster keeps its own settings, so the logins, signers and access lists of another one do not apply. */
+export function describeLeftBehind(
+  former: ClusterSettings,
+  present: ClusterSettings,
+): readonly string[] {
+  const guardsOf = ({ access, krill }: ClusterSettings) =>
+    new Map([
+      ...Object.entries(access).map(
+        ([key, list]) => [`access.${key}`, canonicalJson(list)] as const,
+      ),
+      ...Object.entries(krill.settings ?? {})
+        .filter(([key]) => /^auth_|signers?$/.test(key))
+        .map(([key, value]) => [`krill.settings.${key}`, canonicalJson(value)] as const),
+    ]);
+  const applied = guardsOf(present);
+  const keys = [...guardsOf(former)]
+    .filter(([key, value]) => applied.get(key) !== value)
+    .map(([key]) => key);
+  if (keys.length === 0) return [];
+  return [
+    printable(
+      `this cluster keeps its own ${keys.join(', ')}. The backup has other values, in volume/${onVolume.configuration}`,
+    ),
+  ];
 }
 
 /** The cluster has one file of secrets. A signer or a login would lose its own. */

@@ -116,7 +116,7 @@ test.each(fromArchive)('%s comes from the archive', async (key, keys, text) => {
   expect(missing).toEqual([]);
 });
 
-test.each(fromArchive)('%s is missing if the archive lacks it, too', async (key, keys) => {
+test.each(fromArchive)('%s is missing if the archive lacks it, too', async (key, keys, _text) => {
   const { missing, configuration, former } = await restore(keys, {});
   expect(missing).toContainEqual({ key, path: valueAt(former, key) });
   expect(configuration).toMatchObject(keys);

@@ -287,6 +287,16 @@ test('a real restore names those that it sets back, and all that it removes', as
   );
 });
 
+test("a cluster that lacks the backup's logins and access list is told so", async () => {
+  const former = freshWorld({ nodes: 1 });
+  const settings = { auth_type: 'config-file', roa_aggregate_threshold: 95 };
+  const krill = { mode: 'own', ca: 'ca', settings } as const;
+  await initWith(former, [h1], { krill, more: { access: { krill: ['192.0.2.0/24'] } } });
+  const made = (await krillmanager(former, h1, `backup --json ${directory}/logins.tgz`)).json.file;
+  const { stdout } = await krillmanager(await formedWorld(1), h1, `restore --dry-run ${made}`);
+  expect(stdout).toContain('keeps its own access.krill, krill.settings.auth_type.');
+});
+
 test('a spare server without a cluster tries a backup, and changes nothing', async () => {
   const world = freshWorld({ nodes: 1 });
   const localFiles = () => [...world.at(h1).local.files.keys()];

@@ -1,7 +1,7 @@
-import { writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
-import { messageOf, parseConfiguration, UserError } from '@krillmanager/core';
+import { messageOf, parseConfiguration, Secret, UserError } from '@krillmanager/core';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { opensslCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
 import { readGivenFiles } from './given-files.ts';
@@ -148,4 +148,26 @@ describe('files for a public certificate authority', () => {
     expect(error).toContain('tls.eabKeyFile: ');
     expect(error).toContain('can be read by others');
   });
+});
+
+test("a backup's copies stand in for files that are not written yet", async () => {
+  const [chain, key] = [
+    await readFile(at('good.pem'), 'utf8'),
+    await readFile(at('good.key'), 'utf8'),
+  ];
+  const texts = { 'new.pem': chain, 'new.key': key, eab: 'aGVsbG8' };
+  const standIns = new Map(
+    Object.entries(texts).map(([name, text]) => [at(name), new Secret(text)]),
+  );
+  const own = configuration('new.pem', 'new.key');
+  expect((await readGivenFiles(own, { standIns })).certificate?.certificate).toBe(chain);
+  const files = { authority: at('new.pem'), eabKeyId: 'a', eabKeyFile: at('eab') };
+  const tls = {
+    mode: 'acme',
+    email: 'noc@example.net',
+    directory: 'https://acme.lab/',
+    ...files,
+  } as const;
+  const { acmeFiles } = await readGivenFiles({ ...own, tls }, { standIns });
+  expect(acmeFiles).toEqual({ authority: chain, eabKey: 'aGVsbG8' });
 });

@@ -33,6 +33,7 @@ import {
 import {
   checkKrillConf,
   describeKrillConf,
+  describeLeftBehind,
   openKrillConf,
   withKrillConf,
 } from '@krillmanager/restore/bring-settings';
@@ -123,26 +124,33 @@ async function judgeData(
   const isForeign = backup.cluster !== cluster?.id;
   const inherits = isForeign && (await orWhenMissing([], filesBelow(backup.secrets))).length > 0;
   const isLive = others.withParents.length > 0 || settings.krill.mode === 'third-party';
+  const former = await readFormerSettings(backup);
   const lost = [
     ...describeChange(change),
     ...(isForeign && isLive ? [originalMustBeOff] : []),
     ...describeOthers(others, gone),
-    ...describeMove(formerAddress ?? (await addressOfRepository(backup, conf, settings)), domains),
+    ...describeMove(formerAddress ?? addressOfRepository(former, conf, settings), domains),
     ...(inherits && backup.cluster !== null ? [inherited] : []),
+    ...(isForeign && former !== null ? describeLeftBehind(former, settings) : []),
     ...describeKrillConf(conf),
   ];
   return { conf, change, others, gone, lost, inherits };
 }
 
+/** @returns null for a plain Krill */
+async function readFormerSettings({ secrets }: OpenedBackup): Promise<ClusterSettings | null> {
+  const text = await orWhenMissing(null, readText(join(secrets, onVolume.settings)));
+  return text === null ? null : openSettings(JSON.parse(text));
+}
+
 /** Only a CA records Krill's address in the data. @returns null if it is unknown, or that of this cluster */
-async function addressOfRepository(
-  { secrets }: OpenedBackup,
+function addressOfRepository(
+  former: ClusterSettings | null,
   conf: KrillConf | null,
   { krill, domains }: ClusterSettings,
-): Promise<string | null> {
+): string | null {
   if (krill.mode !== 'repository') return null;
-  const text = await orWhenMissing(null, readText(join(secrets, onVolume.settings)));
-  const name = text === null ? conf?.name : openSettings(JSON.parse(text)).domains.krill;
+  const name = former?.domains.krill ?? conf?.name;
   return name && name !== domains.krill ? `https://${name}/` : null;
 }
 
