@@ -133,7 +133,8 @@ async function answerServers(wizard: Terminal): Promise<void> {
 
 async function answerBackup(wizard: Terminal): Promise<void> {
   await wizard.shows('Krill:');
-  wizard.press('down');
+  // The last choice, however many backups the host lists.
+  wizard.press('up');
   await wizard.answer('from another backup');
   await wizard.answer('data directory:', '/root/backup.tgz');
   for (const question of ['Certificates', 'Who may', 'Go on with this plan?']) {
