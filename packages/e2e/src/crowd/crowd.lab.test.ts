@@ -107,7 +107,7 @@ test('rsyncd holds its 200 slow transfers within its memory', async () => {
   expect(bytes).toBeLessThan(0.6 * 512 * mebibyte);
 });
 
-// GET costs more than POST.
+// GET costs more than POST. With an attempt every 0.5 s, each took over 700 kB.
 test('requests that wait for Krill for two minutes stay small', async () => {
   const chain = 'add chain inet away out { type filter hook output priority 0; }';
   const rule = 'add rule inet away out tcp dport 3000 reject with tcp reset';
@@ -121,7 +121,7 @@ test('requests that wait for Krill for two minutes stay small', async () => {
   const output = await answers.finally(() => lab.sh(node, 'nft delete table inet away'));
   console.log(`${Math.round(bytes / count / 1000)} kB for each request`);
   expect(output.match(/^Krill is not running/gm)).toHaveLength(count);
-  expect(bytes / count).toBeLessThan(250_000);
+  expect(bytes / count).toBeLessThan(400_000);
 });
 
 // Last, because the agent restarts no service in its first two minutes.

@@ -2,7 +2,6 @@ import { once } from 'node:events';
 import type { IncomingMessage } from 'node:http';
 import { connect as connectHttp2 } from 'node:http2';
 import { request } from 'node:https';
-import { connect as connectTcp } from 'node:net';
 import type { Readable } from 'node:stream';
 import { connect as connectTls, createSecureContext, type TLSSocket } from 'node:tls';
 import { SlowLink } from './slow-link.ts';
@@ -39,7 +38,7 @@ export class SlowDownloads {
     };
     const ask = download.isHttp2 ? askOverHttp2 : askOverHttp1;
     const startOne = async ({ headers = {}, ...source }: Client): Promise<number> => {
-      const link = new SlowLink(connectTcp({ ...server, ...source }));
+      const link = new SlowLink({ ...server, ...source });
       const socket = connectTls({ ...tls, socket: link });
       await once(socket, 'secureConnect');
       // A download that breaks shows in its length.

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { type AddressInfo, connect, createServer } from 'node:net';
+import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { waitUntil } from '@krillmanager/testkit/until';
@@ -11,7 +11,7 @@ export async function startSlowRsync(ip: string, path: string, count: number): P
   const links: SlowLink[] = [];
   const countSlow = (): number => links.filter(({ isSlow }) => isSlow).length;
   const relay = createServer((client) => {
-    const link = new SlowLink(connect(873, ip));
+    const link = new SlowLink({ host: ip, port: 873 });
     links.push(link);
     client.pipe(link).pipe(client);
     link.on('error', () => client.destroy());
