@@ -7,7 +7,7 @@ import { wizardWithoutBgp } from '../harness/cluster.ts';
 export async function migrateByWizard(
   lab: Lab,
   archive: string,
-  data: { isLive: boolean; hasFile: boolean; name?: string },
+  data: { isLive: boolean; hasFile: boolean; name?: string; lacksCa?: boolean },
 ) {
   const shown = lab.terminal('h1', wizardWithoutBgp, 80);
   await shown.answer('Servers:');
@@ -19,6 +19,10 @@ export async function migrateByWizard(
     await shown.shows('Is the Krill that made this data off?', 3 * minuteMs);
     shown.press('down');
     await shown.answer('yes, for good');
+  }
+  if (data.lacksCa) {
+    await shown.shows('Your own CAs:', 3 * minuteMs);
+    await shown.answer('Your own CAs:');
   }
   await shown.shows("Krill's interface", 3 * minuteMs);
   await shown.answer("Krill's interface", data.name);

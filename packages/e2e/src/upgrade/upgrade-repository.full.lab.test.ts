@@ -179,6 +179,7 @@ test('the wizard migrates a plain publication server, and its publisher goes on'
     isLive: false,
     hasFile: false,
     name: 'krill.lab',
+    lacksCa: true,
   });
 
   expect(await run(`cat ${paths.configuration}`)).toContain('mode: repository');
