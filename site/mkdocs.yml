@@ -1,0 +1,82 @@
+# The manual as a web site: see CONTRIBUTING.md.
+site_name: Krill Manager
+# Symbolic links with the layout of the repository, so that links between docs/ and the README work here, too.
+docs_dir: pages
+site_dir: ../dist/site
+strict: true
+
+theme:
+  name: mkdocs
+  # It would be loaded from a CDN.
+  highlightjs: false
+
+markdown_extensions:
+  - toc:
+      permalink: "#"
+      # The same anchors as on GitHub. Alerts and messages link to them.
+      slugify: !!python/object/apply:pymdownx.slugs.slugify { kwds: { case: lower } }
+
+validation:
+  links:
+    anchors: warn
+
+# Pages that are not listed here, such as the decisions, are built and searched, too.
+nav:
+  - Index: docs/README.md
+  - Start:
+      - docs/install.md
+      - docs/ansible.md
+      - docs/packages.md
+      - docs/moving-in.md
+      - docs/first-roa.md
+      - docs/repository-alone.md
+      - docs/which-krill.md
+      - docs/certificates.md
+      - docs/krill-settings.md
+      - docs/logins.md
+      - docs/hsm.md
+  - Operate:
+      - docs/concepts.md
+      - docs/operations.md
+      - docs/roas.md
+      - docs/tasks-in-krill.md
+      - docs/host-a-customer.md
+      - docs/publishers.md
+      - docs/monitoring.md
+      - docs/audit.md
+      - docs/events.md
+      - docs/logs.md
+      - docs/upgrading.md
+  - Repair:
+      - docs/troubleshooting.md
+      - docs/holds.md
+      - docs/backup-and-restore.md
+      - docs/snapshots-and-clocks.md
+      - docs/after-a-theft.md
+  - Scale:
+      - docs/sizing.md
+      - docs/performance.md
+      - docs/service-address.md
+      - docs/serving.md
+      - docs/requests-to-krill.md
+      - docs/mirrors.md
+      - docs/cdn.md
+      - docs/caching.md
+      - docs/krillsync.md
+  - Reference:
+      - docs/commands.md
+      - docs/configuration.md
+      - docs/reference.md
+      - docs/security.md
+      - docs/best-practice.md
+      - docs/glossary.md
+      - CHANGELOG.md
+  - Develop:
+      - CONTRIBUTING.md
+      - docs/architecture.md
+      - docs/adr/README.md
+      - docs/dev/lab.md
+      - docs/dev/testing.md
+      - docs/dev/drill.md
+      - docs/dev/images.md
+      - docs/dev/dependencies.md
