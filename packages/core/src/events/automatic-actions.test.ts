@@ -12,7 +12,7 @@ test('the manual has the table of all automatic actions', () => {
   const rows = names.map((name) => {
     const { does, trigger, limit, budget, isPausable } = automaticActions[name];
     const limits = [budget && `**${describeBudget(name)}**`, limit].filter(Boolean).join('; ');
-    return `| \`${name}\` | ${does} | ${trigger} | ${limits} | ${isPausable ? 'waits' : 'goes on'} |`;
+    return `| \`${name}\` | ${does} | ${trigger} | ${limits} | ${isPausable ? 'suspended' : 'continues'} |`;
   });
   const head = [
     '| action | what it does | trigger | limit | in a pause |',
