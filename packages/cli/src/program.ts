@@ -36,6 +36,7 @@ import { krillcCommand } from './krillc/krillc-command.ts';
 import { examples, examplesOf } from './render/examples.ts';
 import { groupHelp } from './render/group-help.ts';
 import { asksForJson } from './render/report-error.ts';
+import { risksOf } from './render/risks.ts';
 import { type Context, contextOf } from './run/context.ts';
 import type { CommandMachine } from './run/machine.ts';
 import { requireRole } from './run/require-role.ts';
@@ -75,7 +76,7 @@ const ofInit = [
   new Option('--master <ip>', 'on a slave: accept this master only'),
   new Option(
     '--join-secret-file <file>',
-    'secret by which slaves recognise their master; the same on all servers',
+    'file with a secret that authenticates the master to its slaves; the same on all servers',
   ),
   new Option('--wait <seconds>', 'on a slave: how long to wait until it is a member'),
   new Option(
@@ -159,6 +160,7 @@ export async function runProgram(
     throw new CommanderError(0, 'krillmanager.version', '');
   });
   for (const command of program.commands.flatMap((each) => [each, ...each.commands])) {
+    command.addHelpText('after', risksOf(command.name()));
     command.addHelpText('after', examplesOf(command.name()));
     takeValuesOnce(command);
   }
@@ -180,14 +182,14 @@ function addCommands(program: Command, add: Add): void {
     'print nothing if the cluster is healthy, for cron',
   ).conflicts('watch');
   add(program, 'status', allRoles, [watch, quiet, json], statusCommand).description(
-    'what runs where, and what is wrong',
+    'show what runs where, what is wrong, and what to do',
   );
-  const force = new Option('--force', 'even if it is still a node, or if no other node answers');
+  const force = new Option('--force', 'leave even if it is still a node, or no other node answers');
   add(program, 'leave', allRoles, [force, dryRun, yes, noInput, json], leaveCommand).description(
     'clean up this server after it was removed from its cluster',
   );
   add(program, 'start', allRoles, [dryRun, json], startCommand).description(
-    'start what "stop" stopped',
+    'start Krill, RRDP and rsync again after "stop"',
   );
   add(program, 'stop', allRoles, [dryRun, yes, json], stopCommand).description(
     'stop Krill, RRDP and rsync on all nodes, until "start"',
@@ -201,7 +203,7 @@ function addCommands(program: Command, add: Add): void {
     )
     .argument('[node]', 'its address (default: this server)');
   add(program, 'undrain', membersOnly, [dryRun, yes, noInput, json], undrainCommand)
-    .description('let a drained server take part again, or readmit a repaired one that is shut out')
+    .description('put a drained server back into service, or readmit one that is shut out')
     .argument('[node]', 'its address (default: this server)');
   add(program, 'accept', membersOnly, [dryRun, yes, noInput, json], acceptCommand).description(
     'publish an update that is held back because it removes many objects',
@@ -211,11 +213,11 @@ function addCommands(program: Command, add: Add): void {
     .argument('<ca>', 'a CA that has activated its new key');
   const local = new Option('--local', 'do not copy it to backup.remote');
   add(program, 'backup', membersOnly, [local, dryRun, yes, noInput, json], backupCommand)
-    .description("save Krill's data, and what the cluster cannot make again, in one archive")
+    .description("save Krill's data and keys, the settings and the certificates in one archive")
     .argument('[file]', 'file or directory (default: /var/backups/krillmanager)');
   const krillConf = new Option(
     '--krill-conf <file>',
-    'of a Krill that you migrate, unless its archive has it',
+    'the krill.conf of a Krill that you migrate, if its archive lacks it',
   );
   add(program, 'restore', membersOnly, [krillConf, dryRun, yes, noInput, json], restoreCommand)
     .description("replace Krill's data by that of a backup, or of a Krill that you migrate")
@@ -234,7 +236,7 @@ function addCommands(program: Command, add: Add): void {
   );
   const lastCopy = new Option(
     '--last-copy',
-    'go on even if no brick that is left was ever complete',
+    'continue even if no remaining brick has finished its first heal',
   );
   add(
     program,
@@ -242,7 +244,7 @@ function addCommands(program: Command, add: Add): void {
     membersOnly,
     [lastCopy, dryRun, yes, noInput, json],
     recoverCommand,
-  ).description('go on without servers that are lost for good, after the cluster lost its quorum');
+  ).description('regain the quorum with the remaining servers, if a majority is lost for good');
   add(
     program,
     'replace-keys',
@@ -250,24 +252,24 @@ function addCommands(program: Command, add: Add): void {
     [dryRun, yes, noInput, json],
     replaceKeysCommand,
   ).description(
-    "replace the nodes' keys, the cluster's TLS CA and Krill's token, after a stranger may have read them",
+    "replace the nodes' keys, the cluster's TLS CA and Krill's token, if an attacker may have read them",
   );
   const rollback = new Option('--rollback', 'roll back to the previous release');
   add(program, 'upgrade', allRoles, [rollback, dryRun, yes, noInput, json], upgradeCommand)
     .description('install another release on all servers, one after the other')
     .argument(
       '[file]',
-      'archive of the release; without it, the services change to the installed release',
+      'archive of the release; leave it out to finish an upgrade by apt or by hand',
     );
   add(program, 'report', allRoles, [yes, noInput, json], reportCommand)
     .description('collect status, versions and logs in one archive for support, without secrets')
     .argument('[file]', 'file or directory (default: /var/backups/krillmanager)');
   add(program, 'certs', allRoles, [json], certsCommand).description(
-    'the certificate that each node presents, and when it is renewed',
+    'show the TLS certificate that each node presents, and when it is renewed',
   );
-  const early = new Option('--force', 'even if it is not due');
+  const early = new Option('--force', 'renew it even if it is not due');
   add(program, 'renew', allRoles, [early, json], renewCommand).description(
-    'renew the certificate now; no request fails meanwhile',
+    'renew the TLS certificate if it is due; no request fails meanwhile',
   );
   const ofLogs = [
     new Option('-f, --follow', 'keep printing new lines'),
@@ -299,7 +301,7 @@ function addEvents(program: Command, add: Add): void {
     'when it expires: 30m, 1d, up to 7d (default: 2h)',
   );
   add(program, 'pause', allRoles, [duration, json], pauseCommand).description(
-    'prevent automatic repairs on all nodes for a while; failover goes on',
+    'suspend automatic repairs on all nodes for a while; failover still works',
   );
   add(program, 'resume', allRoles, [json], resumeCommand).description('end a pause');
 }
@@ -338,20 +340,20 @@ function addRoas(program: Command, add: Add): void {
     new Option('--allow-removal', "with --yes: also confirm a removal above the hold's limits"),
   ];
   add(roas, 'apply', membersOnly, [...ofApply, dryRun, yes, noInput, json], roasApply)
-    .description('make the CAs that the file names equal to it')
+    .description('add and delete ROAs, so that each CA in the file has exactly those listed')
     .argument('<file>', "CSV with ca,asn,prefix,max_length,comment, or a validator's CSV or JSON");
 }
 
 function addConfig(program: Command, add: Add): void {
   const config = program.command('config').description('show or check the configuration');
   add(config, 'show', allRoles, [...ofConfiguration, json], configShow).description(
-    'the values in effect, from flags, environment, file and defaults',
+    'print the values in effect, from flags, environment, file and defaults',
   );
   add(config, 'check', allRoles, [...ofConfiguration, json], configCheck).description(
     'check the configuration file, and the files named in it',
   );
   add(config, 'nginx', allRoles, ofConfiguration, configNginx).description(
-    'the configuration of NGINX as a cache, without a cluster (publication.mode: caching)',
+    'print an nginx.conf for a cache without a cluster (publication.mode: caching)',
   );
   add(config, 'schema', allRoles, [json], configSchema).description('JSON Schema of the file');
 }
