@@ -42,7 +42,7 @@ const table = {
     limit: 'never from the last node',
   },
   'krill-admit': {
-    does: 'Gives that label back',
+    does: 'Gives the label `krill=ok` back to a node',
     trigger: 'the node can run Krill again',
   },
   'krill-stop': {
@@ -51,7 +51,7 @@ const table = {
   },
   'krill-block': {
     does: 'Keeps Krill from starting on a node, or allows it again',
-    trigger: 'another server claims that the cluster went on without this node',
+    trigger: 'another server claims that this node is no longer in the cluster',
     limit: 'until 10 min after the last claim',
   },
   'krill-freeze': {
@@ -89,7 +89,7 @@ const table = {
   'task-postpone': {
     does: "Postpones an unpatched Krill's further requests to a server",
     trigger: 'Krill waits for that server, and other tasks are due',
-    limit: 'until 45 s after the wait',
+    limit: 'for up to 45 s after the waiting request has ended',
   },
   'child-repair': {
     does: 'Imports or unsuspends a child again',
@@ -105,11 +105,12 @@ const table = {
   'hold-interim': {
     does: 'Serves an interim session',
     trigger: 'a manifest would expire during a hold',
-    limit: 'renewals are collected',
+    limit: 'several renewals share one session',
   },
   'hold-end': {
     does: 'Publishes a held update',
-    trigger: 'it is harmless, most nodes serve it, or a deadline has come',
+    trigger:
+      'a review finds it harmless, the other nodes have published it, or its deadline has passed',
   },
   'shut-out': {
     does: 'Shuts out a node, a brick or a link',
@@ -120,7 +121,7 @@ const table = {
   readmit: {
     does: 'Ends a shut-out',
     trigger: 'the part is healthy again, or the cluster needs it',
-    limit: 'later after each relapse',
+    limit: 'after 20 s of health; twice as long after each relapse, up to 30 min',
   },
   'volume-mount': {
     does: 'Mounts the volume',
@@ -163,7 +164,7 @@ const table = {
   },
   'service-start': {
     does: 'Starts NGINX, rsyncd or krillsync',
-    trigger: 'its container does not run, or has a former mount',
+    trigger: 'its container does not run, or still uses an earlier mount of the volume',
   },
   'service-restart': {
     does: 'Restarts NGINX, rsyncd or krillsync',
@@ -219,10 +220,10 @@ const table = {
   },
   'node-suspend': {
     does: 'Stops all services of a node. Its brick stays, with the keys',
-    trigger: 'the cluster went on without it',
+    trigger: 'it is no longer in the cluster, for example after a `recover` without it',
   },
   'node-resume': {
-    does: 'Starts them again',
+    does: 'Starts the services of a suspended node again',
     trigger: 'the cluster lists the node after all',
   },
   'node-leave': {
