@@ -11,6 +11,8 @@ theme:
   highlightjs: false
 
 markdown_extensions:
+  # For code blocks in lists.
+  - pymdownx.superfences
   - toc:
       permalink: "#"
       # The same anchors as on GitHub. Alerts and messages link to them.
