@@ -16,9 +16,9 @@ groups:
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: "Relying parties lose all that {{ $labels.instance }} serves in {{ humanizeDuration $value }}"
-          todo: 'See "krillmanager status" why nothing new is published. Start Krill, accept the update that is held, or ask the publishers that "krillmanager publishers" lists.'
-          manual: "docs/troubleshooting.md#all-manifests-of-a-node-have-expired"
+          summary: "All manifests that {{ $labels.instance }} serves expire within {{ humanizeDuration $value }}: relying parties then drop the ROAs"
+          todo: 'Run "krillmanager status" to see why nothing new is published. Start Krill, decide on a held update, or contact the publishers that "krillmanager publishers" lists. Runbook: "krillmanager explain ContentEnds".'
+          manual: "docs/runbooks/content-expired.md"
       - alert: KrillManagerManifestEnds
         # At most 4 hours, because other publishers have lifetimes of their own.
         expr: >-
@@ -33,9 +33,9 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "Relying parties get a CA whose content expires in {{ humanizeDuration $value }}{{ with $labels.publisher }}: {{ . }}{{ end }}"
-          todo: '"krillmanager publishers" names it. Ask its operator, or see "krillc issues" for a CA of this Krill.'
-          manual: "docs/troubleshooting.md#a-ca-does-not-reach-its-parent-or-repository"
+          summary: "The manifest of a CA expires in {{ humanizeDuration $value }}{{ with $labels.publisher }}: {{ . }}{{ end }}"
+          todo: 'Run "krillmanager publishers" to find the CA. If it is in this Krill, run "krillc issues". Otherwise contact its operator. Runbook: "krillmanager explain ManifestEnds".'
+          manual: "docs/runbooks/content-expired.md"
       - alert: KrillManagerPublishersExpiring
         # If many stop renewing at once, the cause is probably here.
         expr: >-
@@ -46,8 +46,8 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "{{ $value }} publishers have not renewed their manifests"
-          todo: 'See "krillmanager publishers", and whether Krill can be reached from outside.'
-          manual: "docs/publishers.md#third-parties"
+          todo: 'Run "krillmanager publishers", and check that Krill can be reached from outside. Runbook: "krillmanager explain PublishersExpiring".'
+          manual: "docs/runbooks/publishers-silent.md"
       - alert: KrillManagerRoasInvalid
         # A leftover is critical for its first hour: the parent may have taken the addresses by mistake.
         # The last part is for releases before 1.1.0, which may name no CA.
@@ -60,17 +60,17 @@ groups:
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: "Relying parties do not get what is configured, or will lose it{{ with $labels.ca }}: CA {{ . }}, {{ $labels.reason }}{{ end }}"
-          todo: '"krillmanager audit" names each ROA, and why.'
-          manual: "docs/audit.md#roas-are-missing-or-left-over"
+          summary: "Relying parties do not get the configured ROAs, or will lose them{{ with $labels.ca }}: CA {{ . }}, {{ $labels.reason }}{{ end }}"
+          todo: 'Run "krillmanager audit" to see each ROA and the reason. Runbook: "krillmanager explain RoasInvalid".'
+          manual: "docs/runbooks/roas-invalid.md"
       - alert: KrillManagerRoasLeftOver
         expr: max by (cluster, ca, reason) (krillmanager_audit_problems{reason=~"leftover|suspended"})
         for: 1h
         labels: { severity: warning }
         annotations:
-          summary: "CA {{ $labels.ca }} has configured what it may not publish: {{ $labels.reason }}"
-          todo: '"krillmanager audit" names each ROA. Remove it, or get the resources back.'
-          manual: "docs/audit.md#roas-are-missing-or-left-over"
+          summary: "CA {{ $labels.ca }} has ROAs that no valid certificate covers: {{ $labels.reason }}"
+          todo: 'Run "krillmanager audit" to see each ROA. Remove it, or ask the parent for the resources. Runbook: "krillmanager explain RoasLeftOver".'
+          manual: "docs/runbooks/roas-invalid.md"
       - alert: KrillManagerRoasNotChecked
         # The second metric is for an audit that does not run or finish.
         expr: >-
@@ -80,16 +80,16 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Some ROAs have not been validated for {{ humanizeDuration $value }}"
-          todo: '"krillmanager audit" says why. Mostly a firewall blocks outgoing rsync.'
-          manual: "docs/audit.md#not-checked"
+          todo: 'Run "krillmanager audit" to see why. Usually a firewall blocks outgoing rsync. Runbook: "krillmanager explain RoasNotChecked".'
+          manual: "docs/runbooks/not-checked.md"
       - alert: KrillManagerNotReady
         expr: krillmanager_ready == 0 and krillmanager_stopped == 0
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "Relying parties get nothing valid from {{ $labels.instance }}"
-          todo: 'See "krillmanager status" for the reason. Balancers use the other nodes.'
-          manual: "docs/reference.md#what-the-agent-answers"
+          summary: "{{ $labels.instance }} is not ready to serve relying parties"
+          todo: 'Run "krillmanager status" to see why. Load balancers use the other nodes meanwhile. Runbook: "krillmanager explain NotReady".'
+          manual: "docs/runbooks/service-fails.md"
       - alert: KrillManagerRequestsFail
         expr: >
           sum by (cluster, instance) (rate(krillmanager_requests_total{file=~"notification|snapshot|delta",status=~"5.."}[10m]))
@@ -97,33 +97,33 @@ groups:
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: "{{ humanizePercentage $value }} of the requests to {{ $labels.instance }} fail"
-          todo: 'See "krillmanager logs nginx" for the reason.'
-          manual: "docs/logs.md#logs"
+          summary: "{{ humanizePercentage $value }} of the RRDP requests to {{ $labels.instance }} fail"
+          todo: 'Run "krillmanager logs nginx --since=15min" to see why. After a new RRDP session, the limit of snapshot downloads is the usual cause. Runbook: "krillmanager explain RequestsFail".'
+          manual: "docs/runbooks/requests-fail.md"
       - alert: KrillManagerRsyncdFull
         expr: krillmanager_rsync_connections > 0.9 * krillmanager_rsync_connections_limit
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "rsyncd on {{ $labels.instance }} has {{ $value }} connections and soon refuses clients"
-          todo: 'See "krillmanager logs rsyncd" for the clients, or raise rsync.maxConnections.'
-          manual: "docs/configuration.md#configuration"
+          summary: "rsyncd on {{ $labels.instance }} has {{ $value }} connections, and will soon refuse clients"
+          todo: 'Run "krillmanager logs rsyncd --since=15min" to see the clients. Check that RRDP works, or raise rsync.maxConnections. Runbook: "krillmanager explain RsyncdFull".'
+          manual: "docs/runbooks/requests-fail.md"
       - alert: KrillManagerProbeFails
         expr: krillmanager_probe_ok == 0
         for: 10m
         labels: { severity: critical }
         annotations:
-          summary: "From outside, the addresses of {{ $labels.uri }} do not give relying parties the same"
-          todo: 'Run "krillmanager probe" with this URI where the probe runs. It names the address and the fault.'
-          manual: "docs/operations.md#look-from-outside"
+          summary: "From outside, an address of {{ $labels.uri }} fails or serves different content"
+          todo: 'Run "krillmanager probe" with this URI on the machine of the probe. It reports the address and the fault. Runbook: "krillmanager explain ProbeFails".'
+          manual: "docs/runbooks/probe-fails.md"
       - alert: KrillManagerProbeMissing
         expr: time() - krillmanager_probe_run_timestamp_seconds > 1800
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "The probe of {{ $labels.uri }} ran last {{ humanizeDuration $value }} ago"
-          todo: "See the log of cron where the probe runs."
-          manual: "docs/operations.md#look-from-outside"
+          summary: "The probe of {{ $labels.uri }} has not run for {{ humanizeDuration $value }}"
+          todo: 'Check the cron job on the machine of the probe. Runbook: "krillmanager explain ProbeMissing".'
+          manual: "docs/runbooks/not-checked.md"
 
       # What is new.
       - alert: KrillManagerUpdateHeld
@@ -135,16 +135,16 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Many ROAs would vanish, so publication is held{{ if $value }} until {{ humanizeTimestamp $value }}{{ end }}"
-          todo: 'Compare "krillmanager status" with Krill. If the removal is right, run "krillmanager accept". If not, correct Krill, or restore the last backup from before.'
-          manual: "docs/holds.md#an-update-is-held"
+          todo: 'Run "krillmanager accept --dry-run" to see what would vanish. If the removal is right, run "krillmanager accept". If not, correct it in Krill, or restore a backup from before it. Runbook: "krillmanager explain UpdateHeld".'
+          manual: "docs/runbooks/update-held.md"
       - alert: KrillManagerNothingNew
         expr: time() - krillmanager_source_seen_timestamp_seconds > 60 and krillmanager_stopped == 0
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: "{{ $labels.instance }} has not looked for new content for 5 minutes"
-          todo: 'See "krillmanager logs krillsync" and whether the volume answers there.'
-          manual: "docs/troubleshooting.md#krillsync-does-not-take-what-krill-writes"
+          summary: "{{ $labels.instance }} has not checked for new content for 5 minutes"
+          todo: 'Run "krillmanager status" to see whether that node has the volume, and then "krillmanager logs krillsync --since=1h". Runbook: "krillmanager explain NothingNew".'
+          manual: "docs/runbooks/node-behind.md"
       - alert: KrillManagerNodeBehind
         expr: >
           max by (cluster) (krillmanager_published_timestamp_seconds)
@@ -153,8 +153,8 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} serves content that is {{ humanizeDuration $value }} older than that of another node"
-          todo: 'See "krillmanager logs krillsync". The agent restarts krillsync by itself.'
-          manual: "docs/troubleshooting.md#a-node-stays-behind-the-others"
+          todo: 'The agent has probably restarted krillsync already. Run "krillmanager logs krillsync --since=1h" to see why the node stays behind. Runbook: "krillmanager explain NodeBehind".'
+          manual: "docs/runbooks/node-behind.md"
       - alert: KrillManagerKrillAway
         expr: >
           count by (cluster) (krillmanager_stopped == 0)
@@ -162,9 +162,9 @@ groups:
         for: 5m
         labels: { severity: critical }
         annotations:
-          summary: "Krill answers on no node: no ROA can change, and manifests are not renewed"
-          todo: '"krillmanager status" says why Krill is not started, and what to do.'
-          manual: "docs/troubleshooting.md#when-krill-does-not-start"
+          summary: "Krill is down on all nodes: no ROA can change, and manifests are not renewed"
+          todo: 'Run "krillmanager status" to see why Krill does not run. By default, the first manifest can expire 8 hours after Krill stopped. Runbook: "krillmanager explain KrillAway".'
+          manual: "docs/runbooks/krill-down.md"
 
       # Customers, by Krill's own metrics.
       - alert: KrillManagerPublisherSilent
@@ -179,8 +179,8 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The publisher {{ $labels.publisher }} has published no manifest for {{ humanizeDuration $value }}"
-          todo: "Ask its operator. Relying parties lose its ROAs when its manifest expires."
-          manual: "docs/monitoring.md#silent-customers"
+          todo: 'Contact its operator. Relying parties drop its ROAs when its manifest expires. Runbook: "krillmanager explain PublisherSilent".'
+          manual: "docs/runbooks/publishers-silent.md"
       - alert: KrillManagerChildSilent
         # A Krill asks its parent every 24 to 36 hours.
         expr: time() - max by (cluster, ca, child) (krill_ca_child_last_success) > 48 * 3600
@@ -188,8 +188,8 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The child {{ $labels.child }} has not reached CA {{ $labels.ca }} for {{ humanizeDuration $value }}"
-          todo: 'See "krillc children connections --ca {{ $labels.ca }}", and ask its operator.'
-          manual: "docs/monitoring.md#silent-customers"
+          todo: 'Run "krillc children connections --ca {{ $labels.ca }}", and contact the operator of the child. Runbook: "krillmanager explain ChildSilent".'
+          manual: "docs/runbooks/publishers-silent.md"
 
       # What the next fault would need.
       - alert: KrillManagerNodeDown
@@ -201,16 +201,16 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The agent of {{ $labels.instance }} does not answer"
-          todo: 'See whether the server is up, and then "journalctl -u krillmanager-agent" there.'
-          manual: "docs/troubleshooting.md#a-node-dies"
+          todo: 'Check whether the server is up. If it is, run "journalctl -u krillmanager-agent" there. Runbook: "krillmanager explain NodeDown".'
+          manual: "docs/runbooks/node-down.md"
       - alert: KrillManagerDegraded
         expr: max by (cluster, code) (krillmanager_faults{code=~"disk-stalls|brick-hangs|link-fails"})
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "A disk, a brick or a link is degraded: {{ $labels.code }}"
-          todo: '"krillmanager status" names it, and says whether the cluster has shut it out.'
-          manual: "docs/troubleshooting.md#a-node-is-degraded"
+          todo: 'Run "krillmanager status" to see which one it is, and whether the cluster has shut it out. Runbook: "krillmanager explain Degraded".'
+          manual: "docs/runbooks/node-degraded.md"
       - alert: KrillManagerCopyAway
         expr: >-
           (max by (cluster) (krillmanager_volume_copies - krillmanager_volume_copies_online) > 0
@@ -220,16 +220,16 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $value }} bricks are down. If another one fails, Krill stops"
-          todo: 'See the storage in "krillmanager status". "krillmanager init" starts a brick again.'
-          manual: "docs/troubleshooting.md#the-process-of-a-copy-ends"
+          todo: 'Run "krillmanager status" to find the node, and check glusterd and the disk there. Take no other server down. Runbook: "krillmanager explain CopyAway".'
+          manual: "docs/runbooks/brick-down.md"
       - alert: KrillManagerCopyIncomplete
         expr: max by (cluster) (krillmanager_volume_heal_pending) > 0
         for: 1h
         labels: { severity: warning }
         annotations:
           summary: "A brick still lacks {{ $value }} files after an hour"
-          todo: 'Take no other server away. See "gluster volume heal krillmanager info".'
-          manual: "docs/troubleshooting.md#the-process-of-a-copy-ends"
+          todo: 'Take no server down. Run "krillmanager status" to see whether the heal makes progress. Runbook: "krillmanager explain CopyIncomplete".'
+          manual: "docs/runbooks/brick-not-healing.md"
       - alert: KrillManagerCertificateEnds
         # A short-lived certificate is renewed later. If that fails, the node has a problem.
         expr: >-
@@ -238,9 +238,9 @@ groups:
         for: 1h
         labels: { severity: critical }
         annotations:
-          summary: "The certificate of {{ $labels.instance }} expires in {{ humanizeDuration $value }}"
-          todo: '"krillmanager certs" says why it was not renewed.'
-          manual: "docs/certificates.md#certificates"
+          summary: "The TLS certificate of {{ $labels.instance }} expires in {{ humanizeDuration $value }}"
+          todo: 'Run "krillmanager status" to see why it was not renewed. Runbook: "krillmanager explain CertificateEnds".'
+          manual: "docs/runbooks/certificate.md"
       - alert: KrillManagerBackupOld
         expr: >-
           time() - krillmanager_last_backup_timestamp_seconds > 2 * krillmanager_backup_interval_seconds
@@ -249,16 +249,16 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has no recent backup, or none off site"
-          todo: 'Run "krillmanager backup" there, and see what it says.'
-          manual: "docs/backup-and-restore.md#backup"
+          todo: 'Run "krillmanager backup" on that node to see the error. Runbook: "krillmanager explain BackupOld".'
+          manual: "docs/runbooks/backup-fails.md"
       - alert: KrillManagerDiskFull
         expr: krillmanager_disk_free_bytes / krillmanager_disk_size_bytes < 0.05
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "Only {{ humanizePercentage $value }} of the disk of {{ $labels.path }} on {{ $labels.instance }} is free"
-          todo: "Free disk space there. At 1 % the volume takes no writes."
-          manual: "docs/troubleshooting.md#a-disk-fills-up"
+          todo: 'Free disk space on that node. At 1 %, its brick refuses writes. Runbook: "krillmanager explain DiskFull".'
+          manual: "docs/runbooks/disk-full.md"
       - alert: KrillManagerServiceNearLimit
         expr: >
           krillmanager_service_memory_bytes / krillmanager_service_memory_limit_bytes > 0.9
@@ -266,17 +266,17 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.service }} on {{ $labels.instance }} uses {{ humanizePercentage $value }} of its memory or its files"
-          todo: "Raise its limit (limits.…) before it is killed."
-          manual: "docs/configuration.md#configuration"
+          summary: "{{ $labels.service }} on {{ $labels.instance }} uses {{ humanizePercentage $value }} of its limit of memory or open files"
+          todo: 'If it is memory, raise the key in "limits" with "krillmanager edit", before the kernel kills the service. Runbook: "krillmanager explain ServiceNearLimit".'
+          manual: "docs/runbooks/near-limit.md"
       - alert: KrillManagerClockWrong
         expr: min by (cluster, node) (abs(krillmanager_clock_ahead_seconds)) > 10
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "The clock of {{ $labels.node }} differs from the others by {{ humanizeDuration $value }}"
-          todo: 'Check its time synchronisation with "timedatectl". At 30 s, Krill does not run there.'
-          manual: "docs/troubleshooting.md#a-clock-is-wrong"
+          todo: 'Check the time synchronisation of that node with "timedatectl". From 30 s on, Krill cannot fail over to it. Runbook: "krillmanager explain ClockWrong".'
+          manual: "docs/runbooks/clock-wrong.md"
       # At both ends of the hour, because one outage may cause a burst.
       - alert: KrillManagerActionRepeats
         expr: >
@@ -286,8 +286,8 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} keeps repeating the automatic action {{ $labels.action }}"
-          todo: '"krillmanager events" shows why. Remove the cause.'
-          manual: "docs/events.md#automatic-actions"
+          todo: 'Run "krillmanager events" to see the reason for each repetition, and remove that cause. Runbook: "krillmanager explain ActionRepeats".'
+          manual: "docs/runbooks/agent-fails.md"
 
       # Whatever has no rule of its own. The codes are no labels: another code would begin the 15 minutes anew.
       - alert: KrillManagerProblem
@@ -295,14 +295,14 @@ groups:
         for: 15m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.instance }} reports a problem that lasts{{ range printf "krillmanager_faults{instance=%q}" $labels.instance | query | sortByLabel "code" }} [{{ .Labels.code }}]{{ end }}'
-          todo: '"krillmanager status" names it, and says what to do.'
-          manual: "docs/reference.md#faults"
+          summary: '{{ $labels.instance }} has had a problem for 15 minutes{{ range printf "krillmanager_faults{instance=%q}" $labels.instance | query | sortByLabel "code" }} [{{ .Labels.code }}]{{ end }}'
+          todo: 'Run "krillmanager status" to see the cause, and "krillmanager explain CODE" for its runbook.'
+          manual: "docs/runbooks/other.md"
       - alert: KrillManagerNotMonitored
         expr: absent(up{job="krillmanager"})
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "Prometheus finds no node of Krill Manager"
-          todo: 'See the page "Service discovery" of Prometheus. Its address has to be in access.monitoring.'
-          manual: "docs/monitoring.md#monitoring"
+          todo: 'Open the page "Service discovery" of Prometheus. The address of Prometheus must be in access.monitoring. Runbook: "krillmanager explain NotMonitored".'
+          manual: "docs/runbooks/not-checked.md"

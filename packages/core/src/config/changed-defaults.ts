@@ -101,7 +101,7 @@ export const changedDefaults = {
     ...switchedOn,
     keys: ['storage.shutOutDegraded'],
     effect: 'A degraded node is shut out',
-    page: 'troubleshooting.md#a-node-is-degraded',
+    page: 'runbooks/node-degraded.md',
   },
   stayCurrent: {
     since: 5,

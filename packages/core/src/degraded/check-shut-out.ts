@@ -1,5 +1,5 @@
 /**
- * Whether a shut-out is safe. docs/troubleshooting.md has these rules as a table.
+ * Whether a shut-out is safe. docs/adr/0036 lists these rules.
  *
  * Invariant: what stays has a quorum of the volume and of the Swarm, and current data of every file.
  * Only a node that reports counts as staying. So the voters have most bricks, and any two groups of

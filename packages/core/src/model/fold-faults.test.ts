@@ -15,7 +15,7 @@ const shown = (...found: readonly FaultAt[]) =>
 
 test('a fault of one node has this node, and its place in the manual', () => {
   expect(foldFaults([at(h1, 'disk-full')])).toEqual([
-    { ...at(h1, 'disk-full'), nodes: [h1], manual: 'docs/troubleshooting.md#a-disk-fills-up' },
+    { ...at(h1, 'disk-full'), nodes: [h1], manual: 'docs/runbooks/disk-full.md' },
   ]);
 });
 
@@ -46,7 +46,7 @@ test('a fault of the cluster hides its consequences on all nodes, and nothing el
 
 test.each(['hsm-away', 'constructor'])('the unknown code %s is shown', (code) => {
   expect(foldFaults([at(h1, code)])).toEqual([
-    { ...at(h1, code), nodes: [h1], manual: 'docs/reference.md#faults' },
+    { ...at(h1, code), nodes: [h1], manual: 'docs/runbooks/other.md' },
   ]);
 });
 

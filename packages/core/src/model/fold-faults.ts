@@ -13,7 +13,7 @@ export interface ClusterFault extends Fault {
   readonly node: Ip | null;
   /** All nodes that have it. Empty if it only shows in the whole cluster. */
   readonly nodes: readonly Ip[];
-  /** Page and heading, below the directory of the release. */
+  /** Its runbook, below the directory of the release. */
   readonly manual: string;
 }
 

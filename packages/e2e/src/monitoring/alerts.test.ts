@@ -236,9 +236,9 @@ test('a problem that lasts is named by its codes, also if they change', () => {
   const alert = {
     exp_labels: { cluster: 'c', instance: 'a', severity: 'warning' },
     exp_annotations: {
-      summary: 'a reports a problem that lasts [copy-down] [disk-full]',
-      todo: '"krillmanager status" names it, and says what to do.',
-      manual: 'docs/reference.md#faults',
+      summary: 'a has had a problem for 15 minutes [copy-down] [disk-full]',
+      todo: 'Run "krillmanager status" to see the cause, and "krillmanager explain CODE" for its runbook.',
+      manual: 'docs/runbooks/other.md',
     },
   };
   const named = { eval_time: '16m', alertname: 'KrillManagerProblem', exp_alerts: [alert] };
@@ -271,8 +271,8 @@ test('the alert of a hold says when it ends', () => {
     exp_labels: { cluster: 'c', severity: 'critical' },
     exp_annotations: {
       summary: 'Many ROAs would vanish, so publication is held until 1970-01-01 00:30:00 +0000 UTC',
-      todo: 'Compare "krillmanager status" with Krill. If the removal is right, run "krillmanager accept". If not, correct Krill, or restore the last backup from before.',
-      manual: 'docs/holds.md#an-update-is-held',
+      todo: 'Run "krillmanager accept --dry-run" to see what would vanish. If the removal is right, run "krillmanager accept". If not, correct it in Krill, or restore a backup from before it. Runbook: "krillmanager explain UpdateHeld".',
+      manual: 'docs/runbooks/update-held.md',
     },
   };
   const named = { eval_time: '2m', alertname: 'KrillManagerUpdateHeld', exp_alerts: [alert] };

@@ -26,7 +26,7 @@ const anchor = (heading: string): string =>
 /** A renamed heading keeps its former anchor, because alerts and fault codes link to it. */
 const anchors = (page: string): readonly string[] => [
   ...headings(page).map(anchor),
-  ...[...read(page).matchAll(/^<a id="([^"]+)"><\/a>$/gm)].map(([, id = '']) => id),
+  ...[...read(page).matchAll(/<a id="([^"]+)"><\/a>/g)].map(([, id = '']) => id),
 ];
 
 test.each(pages)('the links of %s lead to files and headings', (page) => {
@@ -38,11 +38,12 @@ test.each(pages)('the links of %s lead to files and headings', (page) => {
   expect(broken.map(([link]) => link)).toEqual([]);
 });
 
-test('each alert leads to a heading of the manual', () => {
-  const alerts = read('docs/monitoring/alerts.yml').split('- alert: ').slice(1);
-  const broken = alerts.filter((alert) => {
-    const [, page = '', to = ''] = / manual: "([^#]*)#([^"]*)"/.exec(alert) ?? [];
-    return !pages.includes(page) || !anchors(page).includes(to);
+/** Operators keep their copies of alerts, and agents of earlier releases run during an upgrade. */
+test('each link that a released alert or fault has still leads to a heading', () => {
+  const links = read('packages/e2e/src/workspace/released-links.txt').trim().split('\n');
+  const broken = links.filter((link) => {
+    const [page, to = ''] = link.split('#');
+    return !anchors(`docs/${page}`).includes(to);
   });
   expect(broken).toEqual([]);
 });
