@@ -150,7 +150,7 @@ async function failed(error: unknown, argv: readonly string[]): Promise<number> 
   return reportError(error, { stderr, ...(asksForJson(argv) && { json: stdout }) });
 }
 
-const onlyShow = ['status', 'probe', 'logs', 'events', 'config', 'version', 'help'];
+const onlyShow = ['status', 'explain', 'probe', 'logs', 'events', 'config', 'version', 'help'];
 /** A later word, or one after these options, may be a file or a CA with the name of a command. */
 const commandName = process.argv
   .slice(2)

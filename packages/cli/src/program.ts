@@ -11,6 +11,7 @@ import { configCheck, configNginx, configSchema, configShow } from './commands/c
 import { drainCommand, undrainCommand } from './commands/drain.ts';
 import { editCommand } from './commands/edit.ts';
 import { eventsCommand } from './commands/events.ts';
+import { explainCommand } from './commands/explain.ts';
 import { helpCommand } from './commands/help.ts';
 import { initCommand } from './commands/init.ts';
 import { leaveCommand } from './commands/leave.ts';
@@ -184,6 +185,9 @@ function addCommands(program: Command, add: Add): void {
   add(program, 'status', allRoles, [watch, quiet, json], statusCommand).description(
     'show what runs where, what is wrong, and what to do',
   );
+  add(program, 'explain', allRoles, [json], explainCommand)
+    .description('print the runbook of a fault or an alert: impact, diagnosis and repair')
+    .argument('[name]', 'a fault code or the name of an alert (default: list them all)');
   const force = new Option('--force', 'leave even if it is still a node, or no other node answers');
   add(program, 'leave', allRoles, [force, dryRun, yes, noInput, json], leaveCommand).description(
     'clean up this server after it was removed from its cluster',

@@ -43,7 +43,7 @@ export * from './model/count.ts';
 export * from './model/decode-text.ts';
 export * from './model/distance.ts';
 export * from './model/fault.ts';
-export type { FaultCode } from './model/fault-codes.ts';
+export { type FaultCode, faultCodes } from './model/fault-codes.ts';
 export { type ClusterFault, foldFaults } from './model/fold-faults.ts';
 export * from './model/held-together.ts';
 export * from './model/held-update.ts';

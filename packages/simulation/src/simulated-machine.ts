@@ -210,6 +210,7 @@ const refuse = (): never => {
 const notSimulated = {
   obtainCertificate: refuse,
   readLog: refuse,
+  readRunbooks: refuse,
   memoryOf: refuse,
   jobs: { run: refuse },
   roaSources: refuse,

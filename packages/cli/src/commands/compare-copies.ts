@@ -19,5 +19,5 @@ export async function compareCopiesCommand(context: Context): Promise<number> {
 
 const describe = ({ path, odd }: Difference): string =>
   odd === null
-    ? `✗ ${path}: it is not clear which brick is right. See "The bricks disagree about a file" in troubleshooting.md\n`
+    ? `✗ ${path}: it is not clear which brick is right. Run "krillmanager explain copies-differ"\n`
     : `✗ ${path}: the brick on ${odd} differs from the others\n`;

@@ -1,11 +1,10 @@
-import { dirname } from 'node:path';
 import { exitCodes, whichKrillPage } from '@krillmanager/core';
 import type { Context } from '../run/context.ts';
+import { ownRelease } from '../run/own-release.ts';
 
 /** The first line is e.g. "v1.0.0 [Krill: v0.16.1]", the format of the original Krill Manager. */
 export async function versionCommand({ machine, print }: Context): Promise<number> {
-  // This executable may be unpacked, but not installed yet.
-  const own = await machine.release(dirname(process.execPath)).catch(() => machine.release());
+  const own = await ownRelease(machine);
   const { version, release, krillVersion, krillPatches, krillBuild, packages, refreshed } = own;
   const { replacedPins = {} } = own;
   const { node, openssl } = process.versions;

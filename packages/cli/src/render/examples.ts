@@ -32,6 +32,11 @@ const ofCommands: Readonly<Record<string, readonly string[]>> = {
     'krillmanager status --quiet',
     'krillmanager status --json',
   ],
+  explain: [
+    'krillmanager explain',
+    'krillmanager explain disk-full',
+    'krillmanager explain KrillManagerNodeDown',
+  ],
   probe: [
     'krillmanager probe',
     'krillmanager probe https://rrdp.example.net/rrdp/notification.xml',

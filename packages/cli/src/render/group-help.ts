@@ -2,7 +2,7 @@ import { type Command, Help, type Option } from 'commander';
 
 const groups = {
   'for setup': ['init', 'edit', 'config', 'upgrade', 'leave'],
-  'for monitoring': ['status', 'probe', 'logs', 'events', 'report'],
+  'for monitoring': ['status', 'explain', 'probe', 'logs', 'events', 'report'],
   'for maintenance': ['start', 'stop', 'restart', 'drain', 'undrain', 'pause', 'resume'],
   'for ROAs and CAs': ['roas', 'krillc', 'audit', 'publishers', 'accept', 'revoke-old-key'],
   'for backup and recovery': ['backup', 'restore', 'reissue', 'recover', 'compare-copies'],

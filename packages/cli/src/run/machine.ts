@@ -61,6 +61,7 @@ import { askForTrial } from '@krillmanager/trial/trial-route';
 import { askForKrillImage } from '@krillmanager/trial/try-image';
 import { tryServing } from '@krillmanager/trial/try-serving';
 import { pino } from 'pino';
+import { readRunbooks } from '../explain/read-runbooks.ts';
 import { dryRunKrillsync } from '../init/dry-run-krillsync.ts';
 import { getPublicCertificate } from '../init/public-certificate.ts';
 import { openRelease } from '../upgrade/open-release.ts';
@@ -190,6 +191,7 @@ function openParts(machine: Machine) {
 
     /** The release that is installed here, or the one in a directory. */
     release: installedRelease,
+    readRunbooks,
     openRelease,
     schemaOf,
     tryKrillOf,

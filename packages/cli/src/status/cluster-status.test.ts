@@ -326,9 +326,10 @@ describe('the faults of a cluster', () => {
     expect(statusText(status).split('\n\n')).toContain(
       [
         '  ✗ 10.0.0.1, 10.0.0.3: the disk is full; free disk space there',
-        '    [disk-full] /opt/krillmanager/current/docs/troubleshooting.md#a-disk-fills-up',
+        '    [disk-full] /opt/krillmanager/current/docs/runbooks/disk-full.md',
       ].join('\n'),
     );
+    expect(statusText(status)).toContain('run "krillmanager explain disk-full"');
     expect(status.nodes.map(({ problems }) => problems.length)).toEqual([1, 0, 1]);
   });
 

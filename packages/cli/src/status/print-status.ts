@@ -30,7 +30,7 @@ export function statusText(status: ClusterStatus): string {
     content(serial, status),
     ip === krill.node ? 'Krill' : '',
   ]);
-  const problems = status.faults.filter((fault) => !isInHeadline(fault)).flatMap(faultLines);
+  const faults = status.faults.filter((fault) => !isInHeadline(fault));
   const notes = [...status.notes.map((note) => `  ! ${note}`), ...nodeNotes(nodes)];
   return [
     cluster.id === null
@@ -43,7 +43,7 @@ export function statusText(status: ClusterStatus): string {
     ...(cluster.id === null || origins ? [] : ['', `  ${describeAudit(status.audit, Date.now())}`]),
     ...(status.publishers ? [`  ${count(status.publishers, 'publisher')}`] : []),
     ...(status.backup === null ? [] : [lastBackup(status.backup)]),
-    ...(problems.length > 0 ? ['', ...problems] : []),
+    ...(faults[0] ? ['', ...faults.flatMap(faultLines), '', runbookHint(faults[0])] : []),
     ...(notes.length > 0 ? ['', ...notes] : []),
     ...(status.configuration === undefined ? [] : ['', drift(status.configuration)]),
     ...(uris === null ? [] : ['', ...table(given(uris))]),
@@ -58,6 +58,9 @@ function faultLines(fault: ClusterFault): readonly string[] {
   const where = isNamed ? '' : `${nodes.join(', ')}: `;
   return [`  ✗ ${where}${describeFault(fault)}`, `    [${code}] ${paths.release}/${manual}`];
 }
+
+const runbookHint = ({ code }: ClusterFault): string =>
+  `  For the impact and the repair, run "krillmanager explain ${code}".`;
 
 function next(status: ClusterStatus): readonly string[] {
   const steps = nextSteps(status);
