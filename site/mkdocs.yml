@@ -13,6 +13,8 @@ theme:
 markdown_extensions:
   # For code blocks in lists.
   - pymdownx.superfences
+  # The steps of a runbook keep their numbers after a paragraph.
+  - sane_lists
   - toc:
       permalink: "#"
       # The same anchors as on GitHub. Alerts and messages link to them.
