@@ -82,5 +82,5 @@ function remedyFor(code: RrdpResult['problemCode']): string {
     return `${configurationHint}. If the serial has gone back, run "krillmanager reissue"`;
   return code === 'content-refused'
     ? `if it refuses an object, have its publisher withdraw that. Otherwise ${configurationHint}`
-    : `${configurationHint}, and see "krillmanager logs"`;
+    : `${configurationHint}, and see "krillmanager logs nginx" or "krillmanager logs rsyncd"`;
 }
