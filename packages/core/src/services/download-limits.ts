@@ -16,11 +16,18 @@ const downloadsPerMiB = 2.5;
 /** A download takes a connection and a file, or two connections. Other requests need theirs, too. */
 const maxPerWorker = limits.nofile / 8;
 
+/**
+ * A snapshot that this server lacks is relayed from another one. The kernel then also fills a receive
+ * buffer, which NGINX cannot bound, and which often grows to megabytes.
+ */
+const downloadsPerRelay = 16;
+
 /** For each worker of each node's NGINX. */
 export function downloadLimits({ limits: { nginxMiB } }: Pick<ClusterSettings, 'limits'>) {
   const byMemory = Math.floor((nginxMiB * downloadsPerMiB) / limits.nginxWorkers);
   const perWorker = Math.min(byMemory, maxPerWorker);
-  return { perWorker, perAddress: Math.floor(perWorker / 4) };
+  const relays = Math.floor(perWorker / downloadsPerRelay);
+  return { perWorker, perAddress: Math.floor(perWorker / 4), relays };
 }
 
 /** This prevents crashes, so it is on in upgraded clusters, too. */

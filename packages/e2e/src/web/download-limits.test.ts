@@ -36,7 +36,7 @@ const settings: ClusterSettings = {
   serving: { waitForKrillSeconds: 0 },
   nginx: { http },
 };
-const { perWorker, perAddress } = downloadLimits(settings);
+const { perWorker, perAddress, relays } = downloadLimits(settings);
 const serial = '346b0160-76c7-4a45-ab60-d52b4d0b8547/2/7feb45cc22557636';
 const [snapshot, delta] = [`${serial}/snapshot.xml`, `${serial}/delta.xml`];
 const fileBytes = 16 * mebibyte;
@@ -53,14 +53,19 @@ afterEach(async () => {
   await nginx?.stop();
 });
 
-async function start(changes: Partial<ClusterSettings> = {}): Promise<void> {
-  nginx = new LocalNginx(ip, temporaryDirectory());
+async function start(
+  changes: Partial<ClusterSettings> = {},
+  address = ip,
+  files = [snapshot, delta, 'notification.xml'],
+): Promise<LocalNginx> {
+  nginx = new LocalNginx(address, temporaryDirectory());
   nginx.workers = 1;
-  for (const file of [snapshot, delta, 'notification.xml']) {
+  for (const file of files) {
     await nginx.write(`../publish/rrdp/${file}`, '');
     await truncate(join(nginx.serving, '../publish/rrdp', file), fileBytes);
   }
   await nginx.start({ ...settings, ...changes }, certificates);
+  return nginx;
 }
 
 const uriOf = (file: string, host = name) => `https://${host}:${settings.ports.https}/rrdp/${file}`;
@@ -160,4 +165,18 @@ test.each([
   expect(await download(uriOf(snapshot), quarter, true)).toEqual(quarter.map(() => 200));
   expect(await download(uriOf(snapshot), [same, other])).toEqual([503, 200]);
   expect(await download(uriOf(delta), [same])).toEqual([200]);
+});
+
+test('few snapshots are relayed from another node at once, and any number of deltas', async () => {
+  const changes = { nodes: [parseIp(ip), parseIp(peer)] };
+  const source = await start(changes, peer);
+  try {
+    await start(changes, ip, []);
+    const clients = strangers(relays + 1);
+    expect(await download(uriOf(snapshot), clients)).toEqual([...Array(relays).fill(200), 503]);
+    expect(await download(uriOf(delta), clients)).toEqual(clients.map(() => 200));
+    expect(await downloads.finish(1)).toEqual([fileBytes]);
+  } finally {
+    await source.stop();
+  }
 });
