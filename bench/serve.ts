@@ -10,7 +10,12 @@ import { spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type ClusterSettings, parseIp, usualSettings } from '../packages/core/src/index.ts';
+import {
+  type ClusterSettings,
+  parseIp,
+  unsentBytes,
+  usualSettings,
+} from '../packages/core/src/index.ts';
 import { Publication } from '../packages/e2e/src/web/publication.ts';
 import { ServingNode } from '../packages/e2e/src/web/serving-node.ts';
 import { Lab, labPlaceFromEnvironment } from '../packages/testkit/src/lab.ts';
@@ -138,8 +143,13 @@ const median = (values: readonly number[]): number =>
 async function compare(
   what: string,
   unit: string,
-  measure: (bare: boolean) => Promise<number>,
+  measureOnce: (bare: boolean) => Promise<number>,
 ): Promise<void> {
+  const measure = async (bare: boolean): Promise<number> => {
+    // This host has no agent that would set it.
+    await node.sh(`sysctl net.ipv4.tcp_notsent_lowat=${bare ? 2 ** 32 - 1 : unsentBytes}`);
+    return measureOnce(bare);
+  };
   const [configured, bare, ratios]: number[][] = [[], [], []];
   for (let round = 0; round < rounds; round += 1) {
     const first = await measure(round % 2 === 0);
