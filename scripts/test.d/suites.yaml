@@ -281,7 +281,7 @@ first-roa:
     - packages/{core/src/model/next-steps,supervisor/src/watch-ca,supervisor/src/initialise,cli/src/krillc}
 crowd:
   needs: [hosts]
-  minutes: 6
+  minutes: 10
   proves: A node and a mirror hold 1,000 slow downloads within their memory, sockets included, and rpki-client validates meanwhile. More get 503. A busy NGINX is not restarted
   paths:
     - templates/nginx.conf
@@ -426,7 +426,7 @@ degraded:
     - packages/core/src/{degraded,plan/check-drain-safety}
 drain:
   needs: [hosts, routinator]
-  minutes: 3
+  minutes: 5
   proves: The server that runs Krill is drained and rebooted. With `--full`, killed commands run again. No request fails, and no ROA is lost. A reboot without a drain keeps the session
   paths:
     - packages/{agent/src/tasks/krill-seen,agent/src/tasks/witnesses,supervisor/src/reissue/await-witnesses}

@@ -67,17 +67,21 @@ test('200 slow downloads fit into 128 MiB, though cgroup v2 charges their socket
      mkdir -p "$(dirname ${file})"; truncate -s ${snapshotBytes} ${file}
      systemd-run --unit=crowd -p StandardOutput=null ${curl} $(yes https://rrdp.lab${largeSnapshot} | head -200)`,
   );
-  const countQueues = "ss -Htn state established 'sport = :443' | awk '$2 > 0' | wc -l";
-  await soon(countQueues, (count) => Number(count) >= 200);
+  const sockets = "ss -Htn state established 'sport = :443'";
+  // A queue is empty for a moment whenever its client reads.
+  await soon(`${sockets} | awk '$2 > 0' | wc -l`, (count) => Number(count) >= 180);
   await expectWell(first);
   const figures = await vm('exec', `cd ${cgroup}; grep . memory.max memory.stat memory.events`);
   const figure = (name: string) => Number(new RegExp(`${name}[: ](\\d+)`).exec(figures)?.[1]);
-  expect(Number(await vm('exec', countQueues))).toBeGreaterThanOrEqual(200);
+  const downloads = Number(await vm('exec', `${sockets} | wc -l`));
   await vm('exec', 'systemctl stop crowd');
-  console.log(`${Math.round(figure(':sock') / 200 / 1000)} kB in each socket`);
+  console.log(
+    `${downloads} downloads: ${figure(':sock')} bytes in sockets, ${figure(':anon')} in processes`,
+  );
   expect([figure('memory.max'), figure(':oom_kill')]).toEqual([128 * mebibyte, 0]);
   expect(figure(':sock')).toBeGreaterThan(mebibyte);
   expect(await vm('exec', 'pgrep --exact nginx')).toBe(pids);
+  expect(downloads).toBeGreaterThanOrEqual(200);
 });
 
 test('it comes back after a reboot', async () => {
