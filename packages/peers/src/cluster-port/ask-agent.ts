@@ -10,16 +10,23 @@ const beginTimeoutMs = 5000;
 /** If a node loses its power during an answer, the connection is given up after about 10 s. */
 const silentMs = 5000;
 
-/** The answer of another node's agent on the cluster port. @throws Error if there is none in time */
+/**
+ * The answer of another node's agent on the cluster port.
+ * @param body makes the request a POST
+ * @throws Error if there is none in time
+ */
 export function askAgent(
   way: Dial,
   path: string,
   answerMs: number = beginTimeoutMs,
+  body?: string,
 ): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
-    const asked = request({ ...dial(way), path });
+    const asked = request({ ...dial(way), path, method: body === undefined ? 'GET' : 'POST' });
     const giveUp = () => asked.destroy(new Error(`no answer in ${answerMs} ms`));
     const late = setTimeout(giveUp, answerMs);
+    // The answer to a POST may take long to begin.
+    if (body !== undefined) asked.setSocketKeepAlive(true, silentMs);
     asked.once('response', (answer) => {
       // From now on there is no time limit, as long as the other machine is up.
       clearTimeout(late);
@@ -30,7 +37,7 @@ export function askAgent(
     asked
       .once('error', reject)
       .once('close', () => clearTimeout(late))
-      .end();
+      .end(body);
   });
 }
 
@@ -45,6 +52,7 @@ export async function askNode(
   peer: Ip,
   path: string,
   answerMs?: number,
+  body?: string,
 ) {
   const [identity, { settings }] = [await readIdentity(local), await localStore(local).recall()];
   const self = ownAddress(settings?.nodes ?? [], addresses());
@@ -53,5 +61,5 @@ export async function askNode(
       hint: `run the command on ${peer}, or see "krillmanager status"`,
     });
   }
-  return askAgent({ self, peer, port: clusterPort, identity }, path, answerMs);
+  return askAgent({ self, peer, port: clusterPort, identity }, path, answerMs, body);
 }

@@ -25,7 +25,10 @@ interface ClusterPortOptions {
 
 type Reader = (chunk: Buffer) => void;
 
-/** Writes an answer. The signal aborts if the caller has disconnected. */
+/**
+ * Writes an answer. The signal aborts if the caller has disconnected.
+ * The route "POST /PATH" reads a body from `to.req`. All others are for GET.
+ */
 export type Route = (
   query: URLSearchParams,
   to: ServerResponse,
@@ -142,7 +145,7 @@ async function answer(
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
-  request.resume();
+  if (request.method !== 'POST') request.resume();
   if (!isFromNode(request, options)) {
     const membership = JSON.stringify(options.membership?.() ?? null);
     return void response.writeHead(403, { connection: 'close' }).end(membership);
@@ -151,7 +154,8 @@ async function answer(
   response.once('close', () => gone.abort());
   try {
     const { pathname, searchParams } = new URL(request.url ?? '/', 'https://agent');
-    const route = request.method === 'GET' ? options.routes[pathname] : undefined;
+    const route =
+      options.routes[request.method === 'GET' ? pathname : `${request.method} ${pathname}`];
     if (route === undefined) return void response.writeHead(404, { [noPlainHeader]: '1' }).end();
     await route(searchParams, response, gone.signal);
   } catch (error) {
