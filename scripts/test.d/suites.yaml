@@ -540,6 +540,25 @@ recover:
   paths:
     - packages/{cli/src/recover,cli/src/commands/recover,core/src/plan/plan-recovery}
     - packages/agent/src/reconcile/{next-membership,next-swarm-join,membership-watch,membership-answers}
+survivors:
+  needs: [hosts, routinator]
+  minutes: 12
+  proves: One node stays dead. A survivor that was behind, or has lost a mkdir, an unlink, a rename and a write, is repaired, and Krill publishes again. Bricks that blame each other wait for the operator. The node returns, and an orphaned directory does not keep its heal open
+  paths:
+    - packages/storage/src/{survivors,tasks/survivors,brick/brick-tree,brick/change-marks,brick/replace-entries}
+    - packages/cli/src/commands/continue-from-brick
+survivors-arbiter:
+  needs: [hosts, routinator]
+  minutes: 8
+  proves: The same repairs and return, if a brick with data and the arbiter survive
+  paths:
+    - packages/storage/src/survivors
+survivors-five:
+  needs: [hosts, routinator]
+  minutes: 10
+  proves: The same, if four of five bricks survive
+  paths:
+    - packages/storage/src/survivors
 replace:
   needs: [hosts, routinator]
   minutes: 9

@@ -3,8 +3,11 @@ import { backupJob } from '@krillmanager/backup/jobs';
 import { exitCodes, messageOf, UserError, usageError } from '@krillmanager/core';
 import { uploadLogsJob } from '@krillmanager/logs/jobs';
 import {
+  changeBrickJob,
   compareBricksJob,
   linkRestoredJob,
+  removeOrphansJob,
+  repairSurvivorsJob,
   unlinkRestoredJob,
   unpackSeedJob,
 } from '@krillmanager/storage/jobs';
@@ -18,9 +21,12 @@ const jobContext = (machine: CommandMachine) => withSteps(contextOf(machine, {})
 const allJobs: readonly Job<never, unknown, ReturnType<typeof jobContext>>[] = [
   auditJob,
   backupJob,
+  changeBrickJob,
   compareBricksJob,
   linkRestoredJob,
   probeSelfJob,
+  removeOrphansJob,
+  repairSurvivorsJob,
   reviewHoldJob,
   unlinkRestoredJob,
   unpackSeedJob,

@@ -235,9 +235,17 @@ function addCommands(program: Command, add: Add): void {
   add(program, 'publishers', membersOnly, [json], publishersCommand)
     .description("list the repository's publishers and their states, those with problems first")
     .argument('[name]', 'show only this publisher, and what to do');
-  add(program, 'compare-copies', membersOnly, [dryRun, json], compareCopiesCommand).description(
-    'find files in which the bricks differ, and repair them from the other replicas',
+  const fromBrick = new Option(
+    '--from <address>',
+    "while a brick is absent: where the others differ and none is known to be right, take this node's files. Changes that it has missed are lost",
   );
+  add(
+    program,
+    'compare-copies',
+    membersOnly,
+    [fromBrick, dryRun, yes, noInput, json],
+    compareCopiesCommand,
+  ).description('find files in which the bricks differ, and repair them from the other replicas');
   const lastCopy = new Option(
     '--last-copy',
     'continue even if no remaining brick has finished its first heal',

@@ -150,6 +150,13 @@ export function simulatedMachine(
       unlink: refuse,
       replaceFile: async (other, path) => void world.at(other).ownBrick.corruptFiles.delete(path),
     },
+    survivors: {
+      find: async () => ({ running: new Map(), absentIds: [] }),
+      list: refuse,
+      pack: refuse,
+      change: refuse,
+      stopKrill: refuse,
+    },
     auditCas: async () => ({ cas: [...world.krill.audited], keys: [], validatorMs: 0 }),
     reviewHeld: async () => world.krill.removal?.review ?? refuse(),
     probeSelf: async () => ({ problem: null }),

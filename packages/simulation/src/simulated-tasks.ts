@@ -64,6 +64,7 @@ export function simulatedTaskPorts({
       restart: refuse,
     },
     checkReverts: async () => null,
+    findBricks: async () => ({ running: new Map(), absentIds: [] }),
     judgeServer: async () => ({}),
     isPair: isFakePair,
     countConnections: async () => 0,

@@ -3,6 +3,8 @@ import type { Job, JobContext } from '@krillmanager/tasks';
 import type { ComparisonResult } from './compare/compare-bricks.ts';
 import type { ComparisonContext } from './compare/repair-bricks.ts';
 import type { BrickSeed } from './seed/brick-seed.ts';
+import type { OrphanContext } from './survivors/remove-orphans.ts';
+import type { SurvivorContext, SurvivorResult } from './survivors/repair-survivors.ts';
 
 /** `daily`: of the old commands of Krill's history, it reads only this day's share. */
 export const compareBricksJob: Job<
@@ -18,6 +20,33 @@ export const compareBricksJob: Job<
       ...input,
       isAutomatic: true,
     }),
+};
+
+export const repairSurvivorsJob: Job<
+  { readonly mayRepair: boolean },
+  SurvivorResult | null,
+  SurvivorContext
+> = {
+  name: 'repair-survivors',
+  timeoutMs: hourMs,
+  run: async (input, context) =>
+    (await import('./survivors/repair-survivors.ts')).repairSurvivors(context, input),
+};
+
+/** The job checks its input, which comes from another node. */
+export const changeBrickJob: Job<unknown, void, SurvivorContext> = {
+  name: 'change-brick',
+  timeoutMs: hourMs,
+  run: async (change, { machine }) =>
+    (await import('./survivors/change-brick.ts')).changeBrick(change, machine.survivors),
+};
+
+export const removeOrphansJob: Job<undefined, readonly string[], OrphanContext> = {
+  name: 'remove-orphans',
+  timeoutMs: hourMs,
+  isBackground: true,
+  run: async (_input, context) =>
+    (await import('./survivors/remove-orphans.ts')).removeOrphans(context),
 };
 
 export const unpackSeedJob: Job<

@@ -1,8 +1,10 @@
 import { exportPath, exportRoute } from '@krillmanager/backup/source/fetch-export';
 import type { Release } from '@krillmanager/core';
+import { runCommand } from '@krillmanager/host';
 import { logsRoute } from '@krillmanager/logs/read/remote-log';
 import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
 import { brickRoutes } from '@krillmanager/storage/compare/brick-routes';
+import { survivorRoutes } from '@krillmanager/storage/survivors/survivor-routes';
 import { trialPath, trialRoute } from '@krillmanager/trial/trial-route';
 import type { Machine } from '../machine/machine.ts';
 import { type Routes, send } from './serve.ts';
@@ -23,4 +25,11 @@ export const clusterRoutes = (
   [exportPath]: exportRoute(),
   [trialPath]: trialRoute(machine, release),
   ...brickRoutes(machine.jobs),
+  ...survivorRoutes(machine.jobs, () => stopKrill(machine)),
 });
+
+async function stopKrill({ containers }: Machine): Promise<void> {
+  for (const { name, running, id } of await containers.singletons())
+    if (name === 'krill' && running)
+      await runCommand(['docker', 'stop', id], { timeoutMs: 60_000 });
+}

@@ -14,6 +14,7 @@ import { revertTasks } from '@krillmanager/storage/tasks/reverts';
 import { seedBrick } from '@krillmanager/storage/tasks/seed';
 import { watchSplitBrain } from '@krillmanager/storage/tasks/split-brain';
 import { storageTasks } from '@krillmanager/storage/tasks/storage';
+import { keepSurvivorsEqual, removeOrphans } from '@krillmanager/storage/tasks/survivors';
 import type { Task } from '@krillmanager/tasks';
 import { nodeChooser, scheduler } from '@krillmanager/tasks';
 import { acmeTasks } from '@krillmanager/tls/tasks/acme';
@@ -80,6 +81,8 @@ const allTasks: readonly ((ports: TaskPorts) => Task<View> | readonly Task<View>
   keepHealing,
   seedBrick,
   watchSplitBrain,
+  keepSurvivorsEqual,
+  removeOrphans,
   revertTasks,
   comparisonTasks,
   auditTasks,

@@ -29,6 +29,7 @@ import { logRotation } from '@krillmanager/logs/log-rotation';
 import { requestCounts } from '@krillmanager/logs/request-counts';
 import { synchronousDirectories } from '@krillmanager/storage/brick/synchronous-directories';
 import { syncGlusterdWrites } from '@krillmanager/storage/glusterd/glusterd-options';
+import { survivorPorts } from '@krillmanager/storage/survivors/running-bricks';
 import type { StorageTaskPorts } from '@krillmanager/storage/tasks/ports';
 import { isPair } from '@krillmanager/tls/certificates/compare-certificates';
 import { judgeServer } from '@krillmanager/tls/certificates/judge-pair';
@@ -61,6 +62,7 @@ export const openProbes = (
   readTimeSync,
   raftState: raftState(machine.local),
   checkReverts,
+  findBricks: survivorPorts(machine).find,
   judgeServer,
   isPair,
   countConnections,

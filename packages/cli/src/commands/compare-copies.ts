@@ -2,11 +2,13 @@ import { count, type Difference, exitCodes } from '@krillmanager/core';
 import { compareBricks } from '@krillmanager/storage/compare/compare-bricks';
 import type { Context } from '../run/context.ts';
 import { withSteps } from '../run/run-steps.ts';
+import { continueFromBrick } from './continue-from-brick.ts';
 
 /** Compares the bricks, and repairs the files in which one differs from all others. */
 export async function compareCopiesCommand(context: Context): Promise<number> {
   const { machine, options, print } = context;
   machine.requireRoot('krillmanager compare-copies');
+  if (options.from !== undefined) return continueFromBrick(context, options.from);
   const { files, repaired, differing } = await compareBricks(withSteps(context), {
     dryRun: options.dryRun === true,
   });

@@ -76,7 +76,11 @@ const ofCommands: Readonly<Record<string, readonly string[]>> = {
   ],
   publishers: ['krillmanager publishers', 'krillmanager publishers example-isp --json'],
   audit: ['krillmanager audit', 'krillmanager audit --json'],
-  'compare-copies': ['krillmanager compare-copies', 'krillmanager compare-copies --dry-run --json'],
+  'compare-copies': [
+    'krillmanager compare-copies',
+    'krillmanager compare-copies --dry-run --json',
+    'krillmanager compare-copies --from 192.0.2.1 --dry-run',
+  ],
   recover: ['krillmanager recover --dry-run', 'krillmanager recover'],
   'replace-keys': ['krillmanager replace-keys --dry-run', 'krillmanager replace-keys'],
   upgrade: [

@@ -56,6 +56,7 @@ import { rehearseHere, tryKrillHere } from '@krillmanager/restore/rehearse-here'
 import { rejoinParents } from '@krillmanager/restore/rejoin-parents';
 import { clusterBricks } from '@krillmanager/storage/compare/brick-routes';
 import { sharedFiles } from '@krillmanager/storage/restore/shared-files';
+import { survivorPorts } from '@krillmanager/storage/survivors/running-bricks';
 import { holdKrill } from '@krillmanager/supervisor/hold-krill';
 import { askForTrial } from '@krillmanager/trial/trial-route';
 import { askForKrillImage } from '@krillmanager/trial/try-image';
@@ -160,6 +161,7 @@ function openParts(machine: Machine) {
       served: async () => join(await viewWithoutLinks(paths.publish), 'rrdp'),
     }),
     bricks,
+    survivors: survivorPorts(machine),
     /** Krill's data directory where it is quickest to read. */
     presentData,
     ...auditAdapters(machine.containers),

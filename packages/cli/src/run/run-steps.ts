@@ -1,4 +1,5 @@
 import type { ComparisonContext } from '@krillmanager/storage/compare/repair-bricks';
+import type { SurvivorContext } from '@krillmanager/storage/survivors/repair-survivors';
 import { ownAddressIn } from '../init/parse-options.ts';
 import type { Context } from './context.ts';
 import { desiredCluster } from './desired-cluster.ts';
@@ -9,8 +10,11 @@ import { takeLock } from './take-lock.ts';
  * Lets a job execute steps. Unlike `changeCluster`, this observes nothing on the volume, because a
  * corrupt file may be one that a plan reads.
  */
-export const withSteps = (context: Context): Context & Pick<ComparisonContext, 'runSteps'> => ({
+export const withSteps = (
+  context: Context,
+): Context & Pick<ComparisonContext, 'runSteps'> & Pick<SurvivorContext, 'lockCluster'> => ({
   ...context,
+  lockCluster: ({ holder, isLocal }) => takeLock(holder, context.machine, { isLocal }),
   runSteps: async ({ holder, isLocal }, settings, steps) => {
     const { machine, options } = context;
     const self = ownAddressIn(settings.nodes, machine.addresses());

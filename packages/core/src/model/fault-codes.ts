@@ -380,6 +380,11 @@ const table = {
     manual: 'runbooks/bricks-differ.md',
     ofCluster: true,
   },
+  'survivors-differ': {
+    means: 'A brick is absent, the running ones differ, and they are not repaired automatically',
+    manual: 'runbooks/survivors-differ.md',
+    ofCluster: true,
+  },
   'brick-outvoted': {
     means: 'The other bricks were reverted, and went on while this newer one was down',
     manual: 'runbooks/bricks-differ.md',

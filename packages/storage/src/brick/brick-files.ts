@@ -37,7 +37,7 @@ const listFilesScript = `share=$1; shift
   if [ -n "$share" ]; then awk -v share="$share" '${chooseShareAwk}'; else cat; fi |
   xargs -rd '\\n' sh -c 'getfattr -h -n trusted.gfid -e hex -- "$@"; sha256sum -- "$@"; true' sh && echo end`;
 
-function requireOnVolume(path: string): void {
+export function requireOnVolume(path: string): void {
   if (normalize(`/${path}`) !== `/${path}` || path.startsWith('.glusterfs'))
     throw new Error(`"${path}" is no file of the volume`);
 }

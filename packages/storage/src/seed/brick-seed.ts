@@ -1,6 +1,6 @@
 import { existsSync, linkSync, mkdirSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import { mkdir, readdir, readFile, rename, rm, statfs } from 'node:fs/promises';
-import { basename, dirname, join, relative } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import type { Ip } from '@krillmanager/core';
 import { hourMs, onVolume, parseRecord, paths } from '@krillmanager/core';
 import {
@@ -11,13 +11,16 @@ import {
   seedMark,
   syncFileSystem,
 } from '@krillmanager/host';
-import { gfidLinkOf, metaDirOf } from '../brick/brick-layout.ts';
+import {
+  directoryLinkTarget,
+  gfidLinkOf,
+  metaDirOf,
+  tarAttributes,
+} from '../brick/brick-layout.ts';
 import { markedBricks, readBrickIds } from '../brick/own-brick.ts';
 import { readGfids } from '../brick/read-gfids.ts';
 import { chooseFullHeals, fullHealsSchema, markFullHeal } from './full-heals.ts';
 
-/** Ids, layouts and times. `trusted.afr` says what other bricks lack, and is each brick's own. */
-const attributes = ['--xattrs', '--xattrs-include=trusted.g*', '--numeric-owner'];
 const rootId = '00000000-0000-0000-0000-000000000001';
 
 /** Fills a brick that is not part of the volume yet with Krill's files from another one (docs/adr/0038). */
@@ -66,7 +69,7 @@ export function brickSeed({
       await runCommand(['dd', `of=${fullHealsOf(id)}`], { input });
       const create = ['--create', `--file=${archiveOf(id)}`, '--use-compress-program=gzip -1'];
       await runTar(
-        [...create, ...attributes, `--directory=${brick}`, onVolume.krill],
+        [...create, ...tarAttributes, `--directory=${brick}`, onVolume.krill],
         options,
       ).catch(async (error: unknown) => {
         await runCommand(['rm', '-f', archiveOf(id)]);
@@ -87,7 +90,7 @@ export function brickSeed({
         await runTar([
           '--extract',
           `--file=${archiveOf(id)}`,
-          ...attributes,
+          ...tarAttributes,
           `--directory=${stagingDir}`,
         ]);
         const ids = await readGfids(stagingDir, onVolume.krill);
@@ -142,10 +145,7 @@ function linkIds(root: string, ids: ReadonlyMap<string, string>): void {
       mkdirSync(dirname(handle), { recursive: true, mode: 0o700 });
     createdDirs.add(dirname(handle));
     if (isDirectory) {
-      symlinkSync(
-        join('../..', relative(metaDirOf(root), gfidLinkOf(root, parent)), basename(path)),
-        handle,
-      );
+      symlinkSync(directoryLinkTarget(parent, path), handle);
       for (const each of readdirSync(entry, { withFileTypes: true }))
         link(join(path, each.name), each.isDirectory(), id);
     } else if (!existsSync(handle)) linkSync(entry, handle);

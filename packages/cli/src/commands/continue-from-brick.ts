@@ -1,0 +1,78 @@
+import { count, exitCodes, parseIp, paths, UserError, usageError } from '@krillmanager/core';
+import { damagedDirOf } from '@krillmanager/storage/brick/brick-layout';
+import { describeDoubts } from '@krillmanager/storage/survivors/describe-doubt';
+import {
+  repairSurvivors,
+  type SurvivorResult,
+} from '@krillmanager/storage/survivors/repair-survivors';
+import { hasSurvivors } from '@krillmanager/storage/survivors/running-bricks';
+import type { Context } from '../run/context.ts';
+import { withSteps } from '../run/run-steps.ts';
+
+const listedCount = 20;
+
+const mustReplaceAbsent =
+  'the absent server must not boot with its brick, or GlusterFS merges both states: replace it, or rebuild its brick';
+
+/** `compare-copies --from`: the operator decides between running bricks that differ. */
+export async function continueFromBrick(context: Context, address: string): Promise<number> {
+  const { machine, options, say } = context;
+  const from = parseIp(address);
+  const bricks = await machine.survivors.find();
+  if (!hasSurvivors(bricks))
+    throw new UserError('--from needs an absent brick, and a majority of bricks that run', {
+      hint: 'if all bricks run, leave out --from. Otherwise see "krillmanager status"',
+    });
+  if (!bricks.running.has(from))
+    throw usageError(
+      `${from} has no running brick`,
+      `name one of ${[...bricks.running.keys()].join(', ')}`,
+    );
+  const run = async (mayRepair: boolean): Promise<SurvivorResult> => {
+    const result = await repairSurvivors(withSteps(context), { mayRepair, from });
+    if (result !== null) return result;
+    throw new UserError('a running node has a release before 1.5.0, or reaches the absent brick', {
+      hint: 'see "krillmanager status"',
+    });
+  };
+  const plan = await run(false);
+  if (options.dryRun || plan.due.length === 0) return report(context, plan);
+  say(listDue(plan).trimEnd());
+  await context.confirm({
+    what: `Continuing from the brick on ${from}`,
+    lost: [
+      `${count(plan.due.length, 'name')} on the other bricks will be replaced or removed. Copies stay in ${damagedDirOf(paths.brick)}`,
+      ...(plan.losesChanges
+        ? [
+            `the changes that ${from} has missed are lost, such as recent ROAs, and all manifests are reissued`,
+            mustReplaceAbsent,
+          ]
+        : []),
+    ],
+    word: 'continue',
+  });
+  return report(context, await run(true));
+}
+
+const listDue = ({ due }: SurvivorResult): string =>
+  due
+    .slice(0, listedCount)
+    .map(({ node, path }) => `✗ ${path}: the brick on ${node} differs\n`)
+    .join('') + (due.length > listedCount ? `… and ${due.length - listedCount} more\n` : '');
+
+function report({ print }: Context, result: SurvivorResult): number {
+  const { repaired, due, doubts, losesChanges } = result;
+  const ok = due.length === 0 && doubts.length === 0;
+  const doubt = describeDoubts(doubts);
+  const lines = [
+    ...(doubt === null ? [] : [`✗ ${doubt.what}; ${doubt.todo}`]),
+    ...(ok ? [`The running bricks agree. ${count(repaired.length, 'name')} repaired.`] : []),
+    ...(losesChanges ? [`! This drops changes. Afterwards, ${mustReplaceAbsent}.`] : []),
+  ];
+  const differing = [...due, ...doubts.map(({ path }) => ({ path, node: null }))];
+  print(
+    { ok, mended: repaired, differing, losesChanges },
+    listDue(result) + lines.map((line) => `${line}\n`).join(''),
+  );
+  return ok ? exitCodes.ok : exitCodes.failed;
+}

@@ -1,0 +1,73 @@
+import { expect, test } from '@jest/globals';
+import { minuteMs, paths } from '@krillmanager/core';
+import { eventually } from '@krillmanager/testkit/until';
+import { Cluster } from '../harness/cluster.ts';
+import { survivorLab, testLostChanges, testReturn, testSurvivorBehind } from './survivor-cases.ts';
+
+const cluster = new Cluster({
+  dir: '/var/tmp/krillmanager-lab-survivors',
+  net: '10.39.0',
+  net6: 'fd39::',
+});
+const context = survivorLab(cluster, {
+  hosts: ['h1', 'h2', 'h3'],
+  steady: 'h1',
+  victim: 'h2',
+  absent: 'h3',
+});
+const { lab, onBrick } = context;
+
+testSurvivorBehind(context);
+testLostChanges(context);
+
+test('bricks that blame each other are left alone, and the command in status decides', async () => {
+  await lab.sh('h1', `cd ${paths.volume}/krill/lost; touch on-h1 on-h2`);
+  const blame = (client: number) =>
+    `setfattr -n trusted.afr.krillmanager-client-${client} -v 0x000000000000000000000001 krill/lost`;
+  await onBrick('h1', `lose krill/lost/on-h2; ${blame(1)}`);
+  await onBrick('h2', `lose krill/lost/on-h1; ${blame(0)}`);
+  await lab.sh('h2', 'systemctl restart krillmanager-agent');
+
+  const fault = await eventually(
+    async () =>
+      (await cluster.status('h1')).faults?.find(({ code }) => code === 'survivors-differ'),
+    Boolean,
+    3 * minuteMs,
+  );
+  expect(fault?.what).toMatch(/krill\/lost\/on-h\d: each of them has missed changes/);
+  expect(await onBrick('h2', 'echo krill/lost/on-*')).toBe('krill/lost/on-h2\n');
+
+  const [command = ''] = /krillmanager compare-copies [^"]+/.exec(fault?.todo ?? '') ?? [];
+  expect((await lab.tryExec('h1', ['sh', '-c', command])).code).toBe(3);
+  await lab.sh('h1', `${command} --yes`, { timeoutMs: 5 * minuteMs });
+  expect(await lab.sh('h2', `cd ${paths.volume}/krill/lost; ls on-*`)).toBe('on-h1\n');
+  await context.addRoa();
+  await context.expectAllServed('h2');
+});
+
+testReturn(context);
+
+test("a former session's directory that two bricks have deleted does not keep the heal open", async () => {
+  const session = 'krill/former-session';
+  await lab.sh('h1', `mkdir -p ${paths.volume}/${session}/1`);
+  const awaitHeal = `setfattr -n trusted.afr.krillmanager-client-0 -v 0x000000000000000000000001 ${session}/1
+    touch .glusterfs/indices/xattrop/$(gfid ${session}/1)`;
+  await onBrick('h1', `lose ${session}/1; lose ${session}`);
+  await onBrick('h3', awaitHeal);
+  // This is where a heal parks a directory that it deletes.
+  await onBrick(
+    'h2',
+    `${awaitHeal}
+    parked=$(echo .glusterfs-anonymous-inode-*); id=$(gfid ${session}); link=$(handle ${session})
+    ln -sfn "../../$(handle $parked | cut -d/ -f2-)/$id" $link; mv ${session} $parked/$id`,
+  );
+  await eventually(
+    () => cluster.status('h1'),
+    ({ copiesWhole }) => !copiesWhole,
+    minuteMs,
+  );
+
+  await cluster.awaitWhole();
+  expect(await onBrick('h3', 'ls krill')).not.toContain('former-session');
+  await lab.sh('h3', 'krillmanager drain --dry-run');
+});

@@ -1,0 +1,111 @@
+/** All entries of one brick, with GlusterFS's ids and marks, read from the brick's own disk. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createInterface } from 'node:readline';
+import { Readable } from 'node:stream';
+import { paths } from '@krillmanager/core';
+import { withoutLinks } from '@krillmanager/host';
+import { uuidOf } from './brick-layout.ts';
+import { getfattrParser, isGfid } from './parse-getfattr.ts';
+
+export interface Entry {
+  readonly gfid: string;
+  readonly isDirectory: boolean;
+  /** "MODE:UID:GID", with the mode in octal. */
+  readonly rights: string;
+  readonly size: number;
+  readonly modifiedMs: number;
+  /** Only of regular files, and not of Krill's old commands. */
+  readonly hash?: string;
+  /**
+   * The counters of the marks that are not zero, in hex. The key is the id of a brick that lacks
+   * changes of this entry, or `dirty` if a change has begun and not ended.
+   */
+  readonly marks: Readonly<Record<string, string>>;
+}
+
+/** By their paths in the brick. Its root is ".". */
+export type Entries = ReadonlyMap<string, Entry>;
+
+export interface BrickTree {
+  readonly entries: Entries;
+  readonly uptimeMs: number;
+  /** By that server's clock, as are the times of its entries. */
+  readonly bootMs: number;
+}
+
+/**
+ * The marks are read first, so none is younger than the names and contents that it is judged by.
+ * An entry may vanish meanwhile. Any other error leaves out the last line.
+ * The uptime is that of the first process, which also holds in a container.
+ */
+const listScript = `export LC_ALL=C
+  each() { find . '(' -path './.glusterfs*' -o -name '*[\\\\
+]*' ')' -prune -o $only "$@"; }
+  only=$1
+  echo "server $(date +%s) $(cut -d' ' -f1 /proc/uptime) $(sed 's/.*) //' /proc/1/stat | cut -d' ' -f20)"
+  { {
+    each -print0 | xargs -0r getfattr -h -d -e hex -m '^trusted\\.(gfid$|afr\\.)' --
+    each -printf 'entry %y %m:%U:%G %s %T@ %p\\n'
+    each -type f '(' ! -name 'command-*.json' -o -ctime -7 ')' -print0 | xargs -0r sha256sum --
+  } 2>&1 >&3 | grep -v 'No such file or directory$' >/dev/null; } 3>&1 || echo end`;
+
+/** As text for `parseTree`. Names with a backslash or a line break are left out: the product makes none. */
+export function listTree(onlyDirectories: boolean, brick: string = paths.brick): Readable {
+  const argv = ['sh', '-c', listScript, 'sh', onlyDirectories ? '-type d' : ''];
+  return Readable.from(
+    (async function* () {
+      // The child's working directory keeps the view.
+      yield* await withoutLinks(brick, async (view) => {
+        const lister = spawn('nice', argv, { cwd: view, stdio: ['ignore', 'pipe', 'ignore'] });
+        await once(lister, 'spawn');
+        return lister.stdout;
+      });
+    })(),
+  );
+}
+
+const ticksPerSecond = 100;
+
+/**
+ * An entry without a GFID is none of the volume, or was being made. It is left out.
+ * @throws Error if the text ends early, because all other entries would seem to be missing
+ */
+export async function parseTree(text: Readable): Promise<BrickTree> {
+  const gfids = new Map<string, string>();
+  const marks = new Map<string, Entry['marks']>();
+  const entries = new Map<string, Entry>();
+  const parseAttribute = getfattrParser();
+  let [line, uptimeMs, bootMs] = ['', Number.NaN, Number.NaN];
+  for await (line of createInterface({ input: text })) {
+    const [, now, uptime, startTicks] = /^server (\d+) ([\d.]+) (\d+)$/.exec(line) ?? [];
+    if (now !== undefined) {
+      uptimeMs = 1000 * (Number(uptime) - Number(startTicks) / ticksPerSecond);
+      bootMs = 1000 * Number(now) - uptimeMs;
+    }
+    const attribute = parseAttribute(line);
+    if (attribute && isGfid(attribute)) gfids.set(attribute.path, uuidOf(attribute.hex));
+    else if (attribute && /[^0]/.test(attribute.hex)) {
+      const key = attribute.name.replace('trusted.afr.', '');
+      marks.set(attribute.path, { ...marks.get(attribute.path), [key]: attribute.hex });
+    }
+    const [, type, rights = '', size, modified, path = ''] =
+      /^entry (\w) ([\d:]+) (\d+) (-?[\d.]+) (?:\.\/)?(.+)$/s.exec(line) ?? [];
+    const gfid = gfids.get(path);
+    if (gfid !== undefined)
+      entries.set(path, {
+        gfid,
+        isDirectory: type === 'd',
+        rights,
+        size: type === 'd' ? 0 : Number(size),
+        modifiedMs: 1000 * Number(modified),
+        marks: marks.get(path) ?? {},
+      });
+    const [, hash = '', hashedPath = ''] = /^(\w{64}) {2}\.\/(.+)$/s.exec(line) ?? [];
+    const file = entries.get(hashedPath);
+    if (file !== undefined) entries.set(hashedPath, { ...file, hash });
+  }
+  if (line !== 'end' || Number.isNaN(bootMs) || !entries.has('.'))
+    throw new Error('the list of its files is not complete');
+  return { entries, uptimeMs, bootMs };
+}

@@ -1,0 +1,52 @@
+import { field, paths, recordOf } from '@krillmanager/core';
+import { withoutLinks } from '@krillmanager/host';
+import { requireOnVolume } from '../brick/brick-files.ts';
+import { changeMarks } from '../brick/change-marks.ts';
+import { replaceEntries } from '../brick/replace-entries.ts';
+import type { BrickChange } from './change-survivors.ts';
+import type { SurvivorPorts } from './running-bricks.ts';
+
+const gfid = field.text.regex(/^[\da-f-]{36}$/);
+const brickId = field.text.regex(/^[\w-]+$/);
+const path = field.text.regex(/^[^\\\n]+$/);
+
+const marksSchema = recordOf<Extract<BrickChange, { marks: unknown }>>(() => ({
+  marks: field.list({
+    entry: field.object({ path, gfid, isDirectory: field.flag }),
+    set: brickId.array(),
+    clear: field.map(field.text),
+  }),
+}));
+
+const replacementsSchema = recordOf<Exclude<BrickChange, { marks: unknown }>>(() => ({
+  replacements: field.list({
+    path,
+    found: gfid.nullable(),
+    wanted: field
+      .object({ gfid, isDirectory: field.flag, rights: field.text.regex(/^[0-7]+:\d+:\d+$/) })
+      .nullable(),
+  }),
+  source: field.text,
+  isForArbiter: field.flag,
+}));
+
+/** Changes this server's brick, as a repair on any node asks. */
+export function changeBrick(
+  change: unknown,
+  { pack }: Pick<SurvivorPorts, 'pack'>,
+  brick: string = paths.brick,
+): Promise<void> {
+  return withoutLinks(brick, (view) => {
+    if (marksSchema(change)) {
+      for (const { entry } of change.marks) if (entry.path !== '.') requireOnVolume(entry.path);
+      return changeMarks(view, change.marks);
+    }
+    if (!replacementsSchema(change)) throw new Error('this is no change of a brick');
+    const { replacements, source, isForArbiter } = change;
+    for (const each of replacements) requireOnVolume(each.path);
+    return replaceEntries(view, replacements, {
+      pack: (entryPaths) => pack(source, entryPaths),
+      isForArbiter,
+    });
+  });
+}

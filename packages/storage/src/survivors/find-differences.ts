@@ -1,0 +1,74 @@
+import { dirname } from 'node:path';
+import { hourMs, type Ip, minuteMs } from '@krillmanager/core';
+import type { BrickTree, Entry } from '../brick/brick-tree.ts';
+
+/** A brick that runs while another one is absent. */
+export interface Survivor extends BrickTree {
+  readonly node: Ip;
+  /** Its name in the marks of the others. */
+  readonly id: string;
+  readonly isArbiter: boolean;
+  /** It was filled to the end once. */
+  readonly isComplete: boolean;
+}
+
+/** An entry in which a sink differs from a source. All below it differs, too, if the GFIDs do. */
+export interface Difference {
+  readonly path: string;
+  readonly sink: Survivor;
+  readonly wanted: Entry | undefined;
+  readonly found: Entry | undefined;
+}
+
+export function findDifferences(
+  source: Survivor,
+  sink: Survivor,
+  paths: Iterable<string>,
+): readonly Difference[] {
+  const isShared = (path: string): boolean =>
+    source.entries.has(path) && source.entries.get(path)?.gfid === sink.entries.get(path)?.gfid;
+  const isBelowShared = (path: string): boolean =>
+    path === '.' || (isShared(dirname(path)) && isBelowShared(dirname(path)));
+  return [...paths]
+    .map((path) => ({
+      path,
+      sink,
+      wanted: source.entries.get(path),
+      found: sink.entries.get(path),
+    }))
+    .filter(
+      (each) =>
+        (each.wanted?.gfid !== each.found?.gfid ||
+          each.wanted?.rights !== each.found?.rights ||
+          differsInContent(source, each)) &&
+        isBelowShared(each.path),
+    );
+}
+
+export function differsInContent(source: Survivor, { sink, wanted, found }: Difference): boolean {
+  if (wanted === undefined || wanted.gfid !== found?.gfid || wanted.isDirectory) return false;
+  // An arbiter has no content. Only its mark shows that the source's is outdated.
+  if (sink.isArbiter) return source.id in found.marks;
+  const hasHashes = wanted.hash !== undefined && found.hash !== undefined;
+  return wanted.size !== found.size || (hasHashes && wanted.hash !== found.hash);
+}
+
+/** Linux writes its cache to the disk within about half a minute. */
+const unsyncedMs = 2 * minuteMs;
+
+/** What the last power cut of a brick's server can explain. A clean reboot looks the same. */
+export function lastPowerCut({ entries, bootMs, uptimeMs }: BrickTree) {
+  let lastWriteMs = Number.NEGATIVE_INFINITY;
+  for (const { modifiedMs } of entries.values())
+    if (modifiedMs < bootMs) lastWriteMs = Math.max(lastWriteMs, modifiedMs);
+  const hasHappened = Number.isFinite(lastWriteMs);
+  return {
+    /** A lost removal leaves no time behind, so only this speaks for one. */
+    isRecent: hasHappened && uptimeMs < hourMs,
+    mayHaveHit: (entry: Entry | undefined): boolean =>
+      hasHappened &&
+      entry !== undefined &&
+      entry.modifiedMs > lastWriteMs - unsyncedMs &&
+      entry.modifiedMs < bootMs,
+  };
+}

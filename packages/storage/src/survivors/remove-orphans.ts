@@ -1,0 +1,63 @@
+/**
+ * An orphan is a directory that only one brick has, with no mark that it is new. It was deleted, and
+ * that brick has lost the deletion. GlusterFS never finishes the heal of what lies below it.
+ *
+ * An accepted mkdir is on a majority of the bricks, so none is lost with an orphan.
+ */
+import { dirname } from 'node:path';
+import { type Clock, type Ip, ownAddress } from '@krillmanager/core';
+import type { JobContext } from '@krillmanager/tasks';
+import type { Entries } from '../brick/brick-tree.ts';
+import type { SurvivorPorts } from './running-bricks.ts';
+
+export type OrphanContext = JobContext<{
+  readonly addresses: () => readonly Ip[];
+  readonly bricks: { readonly refused: (paths: readonly string[]) => Promise<unknown> };
+  readonly clock: Clock;
+  readonly survivors: SurvivorPorts;
+}>;
+
+/** @returns the directories that some other brick lacks, although it has their parent */
+export function findMissing(own: Entries, others: readonly Entries[]) {
+  return [...own].flatMap(([path, { gfid }]) => {
+    const parent = own.get(dirname(path));
+    const lackingCount = others.filter(
+      (other) => !other.has(path) && other.get(dirname(path))?.gfid === parent?.gfid,
+    ).length;
+    const isMarked = Object.keys(parent?.marks ?? {}).some((key) => key !== 'dirty');
+    const isOrphan = lackingCount === others.length && !isMarked;
+    return lackingCount === 0 ? [] : [{ path, gfid, isOrphan, isMarked }];
+  });
+}
+
+/** A change reaches all bricks within this time. */
+const settleMs = 2000;
+const maxLookups = 200;
+
+/** Removes the orphans of this server's brick, if all of three or more bricks run. @returns their paths */
+export async function removeOrphans({ machine }: OrphanContext): Promise<readonly string[]> {
+  const { survivors, clock } = machine;
+  const { running, absentIds } = await survivors.find();
+  const self = ownAddress([...running.keys()], machine.addresses());
+  if (self === null || absentIds.length > 0 || running.size < 3) return [];
+  const survey = async () => {
+    const nodes = [self, ...[...running.keys()].filter((node) => node !== self)];
+    const trees = await Promise.all(nodes.map((node) => survivors.list(node, true)));
+    if (!trees.every((tree) => tree !== null)) return [];
+    const [own = new Map(), ...others] = trees.map(({ entries }) => entries);
+    return findMissing(own, others);
+  };
+  const earlier = new Set((await survey()).map((each) => JSON.stringify(each)));
+  if (earlier.size === 0) return [];
+  await clock.sleep(settleMs);
+  const missing = (await survey()).filter((each) => earlier.has(JSON.stringify(each)));
+  // Other bricks have these, too. No heal visits them, but a lookup gives them to the rest.
+  const forgotten = missing.filter(({ isOrphan, isMarked }) => !isOrphan && !isMarked);
+  await machine.bricks.refused(forgotten.slice(0, maxLookups).map(({ path }) => path));
+  const replacements = missing
+    .filter(({ isOrphan }) => isOrphan)
+    .map(({ path, gfid }) => ({ path, found: gfid, wanted: null }));
+  if (replacements.length > 0)
+    await survivors.change(self, { replacements, source: self, isForArbiter: false });
+  return replacements.map(({ path }) => path);
+}

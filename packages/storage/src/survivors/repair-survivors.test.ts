@@ -1,0 +1,220 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, jest } from '@jest/globals';
+import { minuteMs, onVolume, paths } from '@krillmanager/core';
+import { cluster, settings } from '@krillmanager/core/testing/three-nodes';
+import { testWithViews } from '@krillmanager/host/testing/planted-links';
+import { seeded } from '@krillmanager/testkit/random';
+import { damagedDirOf, gfidLinkOf, indexOf } from '../brick/brick-layout.ts';
+import { listTree, parseTree } from '../brick/brick-tree.ts';
+import { packEntries } from '../brick/replace-entries.ts';
+import { brickOnDisk, gfidOf, type Tree } from '../testing/brick-on-disk.ts';
+import { changeBrick } from './change-brick.ts';
+import type { BrickChange } from './change-survivors.ts';
+import { findMissing } from './remove-orphans.ts';
+import { repairSurvivors, type SurvivorContext } from './repair-survivors.ts';
+
+jest.setTimeout(3 * minuteMs);
+const testOnBrick = testWithViews;
+
+const current: Tree = {
+  krill: { id: 1, blames: 'id-b' },
+  'krill/cas': { id: 2 },
+  'krill/cas/new ünd #odd': { id: 3, content: 'accepted' },
+  'krill/moved': { id: 4 },
+  'krill/moved/file': { id: 5, content: 'moved along' },
+  'krill/replaced': { id: 6, content: 'newer' },
+  'krill/written': { id: 7, content: 'whole', blames: 'id-b' },
+  'krill/second-name': { id: 5, content: 'moved along' },
+};
+const behind: Tree = {
+  krill: { id: 1 },
+  'krill/before': { id: 4 },
+  'krill/before/file': { id: 5, content: 'moved along' },
+  'krill/deleted': { id: 8, content: 'deleted' },
+  'krill/replaced': { id: 9, content: 'older' },
+  'krill/written': { id: 7, content: '' },
+};
+
+/** Two bricks on this disk, beside an absent one. */
+function survivorsOf(treeOfA: Tree, treeOfB: Tree, { arbiter = '', copyCount = 2 } = {}) {
+  const bricks: Record<string, string> = { a: brickOnDisk(treeOfA), b: brickOnDisk(treeOfB) };
+  const treeAt = (node: string) => parseTree(listTree(false, bricks[node]));
+  const log: string[] = [];
+  const state = { changesLeft: Number.POSITIVE_INFINITY };
+  const pack = async (node: string, names: readonly string[]) =>
+    packEntries(names, bricks[node] ?? '');
+  const lock = (name: string) => async () => {
+    log.push(`hold ${name}`);
+    return { requireHeld: () => undefined, release: async () => void log.push(`free ${name}`) };
+  };
+  const machine = {
+    agents: { status: async () => ({ brick: { complete: true }, copies: Array(copyCount) }) },
+    clock: { now: Date.now, sleep: async () => undefined },
+    files: { write: async (path: string) => void log.push(`write ${path}`) },
+    local: {
+      read: async (path: string) => localFiles(arbiter)[path] ?? null,
+      write: async () => undefined,
+      directory: async () => undefined,
+    },
+    holdKrill: lock('Krill'),
+    survivors: {
+      find: async () => ({
+        running: new Map(['a', 'b'].map((node) => [node, `id-${node}`])),
+        absentIds: ['id-c'],
+      }),
+      list: treeAt,
+      stopKrill: async () => undefined,
+      change: async (node: string, change: BrickChange) => {
+        if (state.changesLeft-- <= 0) throw new Error('killed');
+        if ('replacements' in change) log.push(`replace on ${node}`);
+        await changeBrick(JSON.parse(JSON.stringify(change)), { pack }, bricks[node]);
+      },
+    },
+  };
+  const context = { machine, say: () => undefined, lockCluster: lock('cluster') };
+  const repair = (options: { mayRepair?: boolean; from?: string } = {}) =>
+    repairSurvivors(context as unknown as SurvivorContext, { mayRepair: true, ...options });
+  const contentOf = async (node: string) =>
+    [...(await treeAt(node)).entries]
+      .map(([path, { gfid, hash, rights }]) => `${path} ${gfid} ${hash} ${rights}`)
+      .toSorted();
+  return { a: bricks['a'] ?? '', b: bricks['b'] ?? '', log, state, repair, treeAt, contentOf };
+}
+
+const localFiles = (arbiter: string): Record<string, string> => ({
+  [`${paths.local}/cluster.json`]: JSON.stringify(cluster),
+  [`${paths.local}/settings.json`]: JSON.stringify({
+    ...settings,
+    storage: { ...settings.storage, ...(arbiter && { arbiter }) },
+  }),
+});
+
+/** Each entry is reached by its GFID, and no link is left without an entry. */
+async function expectSoundLinks(brick: string): Promise<void> {
+  const { entries } = await parseTree(listTree(false, brick));
+  for (const [path, { gfid }] of entries)
+    expect([path, statSync(gfidLinkOf(brick, gfid)).ino]).toEqual([
+      path,
+      statSync(join(brick, path)).ino,
+    ]);
+  const links = execFileSync('sh', ['-c', 'ls -d .glusterfs/??/??/*'], { cwd: brick });
+  expect(String(links).trim().split('\n')).toHaveLength(
+    new Set([...entries.values()].map(({ gfid }) => gfid)).size,
+  );
+}
+
+testOnBrick('the sink becomes equal to the source while Krill is stopped', async () => {
+  const { b, log, repair, contentOf } = survivorsOf(current, behind);
+  const wanted = await contentOf('a');
+  expect(await repair()).toMatchObject({ due: [], doubts: [], isSettled: true });
+  expect([await contentOf('a'), await contentOf('b')]).toEqual([wanted, wanted]);
+  await expectSoundLinks(b);
+  expect(realpathSync(gfidLinkOf(b, gfidOf(4)))).toBe(join(realpathSync(b), 'krill/moved'));
+  expect(log).toEqual(['hold cluster', 'hold Krill', 'replace on b', 'free Krill', 'free cluster']);
+
+  const kept = execFileSync('grep', ['-rh', '', damagedDirOf(b)], { encoding: 'utf8' });
+  expect(kept.trim().split('\n').toSorted()).toEqual(['deleted', 'moved along', 'older']);
+  log.length = 0;
+  expect(await repair()).toMatchObject({ repaired: [], isSettled: true });
+  expect(log).toEqual([]);
+});
+
+testOnBrick('both bricks keep the repair pending for the absent one only', async () => {
+  const survivors = survivorsOf(current, behind);
+  await survivors.repair();
+  for (const node of ['a', 'b'] as const)
+    for (const [path, { marks, gfid }] of (await survivors.treeAt(node)).entries) {
+      if (path === '.') continue;
+      expect([path, Object.keys(marks)]).toEqual([path, ['id-c']]);
+      expect(existsSync(join(indexOf(survivors[node], 'xattrop'), gfid))).toBe(true);
+    }
+});
+
+testOnBrick.each([1, 2, 4])('a run that dies after change %i is finished', async (limit) => {
+  const { state, repair, contentOf } = survivorsOf(current, behind);
+  const wanted = await contentOf('a');
+  state.changesLeft = limit;
+  await expect(repair()).rejects.toThrow('killed');
+  state.changesLeft = Number.POSITIVE_INFINITY;
+  await repair();
+  expect([await contentOf('a'), await contentOf('b')]).toEqual([wanted, wanted]);
+});
+
+testOnBrick('an arbiter gets names without content', async () => {
+  const { b, repair } = survivorsOf(current, behind, { arbiter: 'b' });
+  expect(await repair()).toMatchObject({ isSettled: true });
+  expect(readFileSync(join(b, 'krill/replaced'), 'utf8')).toBe('');
+});
+
+testOnBrick.each([
+  ['without a permit', 2, false],
+  ['while a survivor reaches the third brick', 3, true],
+])('nothing is changed or stopped %s', async (_name, copyCount, mayRepair) => {
+  const { log, repair, contentOf } = survivorsOf(current, behind, { copyCount });
+  const before = await contentOf('b');
+  await repair({ mayRepair });
+  expect([log, await contentOf('b')]).toEqual([[], before]);
+});
+
+testOnBrick("the operator's choice of a brick that is behind orders a reissue", async () => {
+  const mutual = { ...behind, krill: { id: 1, blames: 'id-a' } };
+  const { log, repair, contentOf } = survivorsOf(current, mutual);
+  const wanted = await contentOf('b');
+  expect((await repair())?.doubts[0]?.cause).toBe('each-lacks-changes');
+  expect(log).toEqual([]);
+  expect(await repair({ from: 'b' })).toMatchObject({ losesChanges: true, isSettled: true });
+  expect(await contentOf('a')).toEqual(wanted);
+  expect(log).toContain(`write ${onVolume.reissueOrder}`);
+});
+
+/** The same ids in both trees, under random names: as after lost renames, creations and removals. */
+function randomTree(seed: string): Tree {
+  const random = seeded(seed);
+  const tree: Record<string, Tree[string]> = {};
+  const directories = ['krill'];
+  for (const id of random.shuffle([2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13]).slice(3)) {
+    const path = `${random.pick(directories)}/${random.pick(['w', 'x', 'y', 'z'])}`;
+    if (path in tree) continue;
+    tree[path] = id % 3 === 0 ? { id } : { id, content: `file ${id}` };
+    if (id % 3 === 0) directories.push(path);
+  }
+  return tree;
+}
+
+testOnBrick.each([1, 2, 3, 4])('any two trees become equal: seed %i', async (seed) => {
+  const { b, repair, contentOf } = survivorsOf(
+    { krill: { id: 1, blames: 'id-b' }, ...randomTree(`a${seed}`) },
+    { krill: { id: 1 }, ...randomTree(`b${seed}`) },
+  );
+  const wanted = await contentOf('a');
+  await repair();
+  expect(await contentOf('b')).toEqual(wanted);
+  await expectSoundLinks(b);
+});
+
+testOnBrick.each(['../outside', '.glusterfs/indices', '/etc'])('%s is refused', async (path) => {
+  const change = {
+    replacements: [{ path, found: gfidOf(1), wanted: null }],
+    source: 'a',
+    isForArbiter: false,
+  };
+  const pack = () => Promise.reject(new Error('not asked'));
+  await expect(changeBrick(change, { pack }, brickOnDisk({}))).rejects.toThrow(
+    'no file of the volume',
+  );
+});
+
+testOnBrick('a directory is an orphan only if no other brick has it, and no mark', async () => {
+  const list = async (tree: Tree) => (await parseTree(listTree(true, brickOnDisk(tree)))).entries;
+  const without = await list({ krill: { id: 1 } });
+  const session = { 'krill/session': { id: 2 }, 'krill/session/1': { id: 3 } };
+  const own = await list({ krill: { id: 1 }, ...session });
+  const marked = await list({ krill: { id: 1, blames: 'id-b' }, ...session });
+  const orphans = (...[first, ...others]: (typeof own)[]) =>
+    findMissing(first ?? own, others).flatMap(({ path, isOrphan }) => (isOrphan ? [path] : []));
+  expect(orphans(own, without, without)).toEqual(['krill/session']);
+  expect(orphans(own, own, without)).toEqual([]);
+  expect(orphans(marked, without, without)).toEqual([]);
+});

@@ -1,0 +1,245 @@
+/**
+ * Makes the running bricks equal while a brick is absent. GlusterFS heals only with all bricks, and
+ * refuses each name that too few of them have.
+ *
+ * It surveys the bricks, plans, changes them, and surveys again, until the plan is empty.
+ *
+ * Invariant: Krill's area is changed only while this process holds Krill's locks, and by a survey
+ * that began under them. The exception is the lock files themselves: if they differ, no Krill runs.
+ */
+import { randomUUID } from 'node:crypto';
+import {
+  type Agents,
+  type Clock,
+  count,
+  type HostFiles,
+  type Ip,
+  isPaused,
+  type KrillLocks,
+  krillUid,
+  onVolume,
+  repairOfBricks,
+  UserError,
+  type VolumeFiles,
+} from '@krillmanager/core';
+import { leaveEvent, readPause, recallMembership } from '@krillmanager/host';
+import type { JobContext } from '@krillmanager/tasks';
+import { recordComparison } from '../compare/comparison-record.ts';
+import { clearOutdatedMarks, repairArea } from './change-survivors.ts';
+import type { Difference, Survivor } from './find-differences.ts';
+import { type AreaRepair, type Doubt, isScratch, planRepair } from './plan-repair.ts';
+import { hasSurvivors, type RunningBricks, type SurvivorPorts } from './running-bricks.ts';
+
+interface Machine {
+  readonly agents: Pick<Agents, 'status'>;
+  readonly clock: Clock;
+  readonly files: Pick<VolumeFiles, 'write'>;
+  readonly local: HostFiles;
+  readonly survivors: SurvivorPorts;
+  readonly holdKrill: (timeoutMs: number) => Promise<KrillLocks>;
+}
+
+export interface SurvivorContext extends JobContext<Machine> {
+  readonly lockCluster: (lock: {
+    readonly holder: string;
+    readonly isLocal: boolean;
+  }) => Promise<{ readonly release: () => Promise<void> }>;
+}
+
+export interface SurvivorResult {
+  /** The entries that were replaced, with the nodes of their bricks. */
+  readonly repaired: readonly { readonly node: Ip; readonly path: string }[];
+  /** The same for those that are still due. */
+  readonly due: readonly { readonly node: Ip; readonly path: string }[];
+  readonly doubts: readonly Doubt[];
+  /** The source of a repair lacks accepted changes. */
+  readonly losesChanges: boolean;
+  /** Nothing is left to do. */
+  readonly isSettled: boolean;
+}
+
+interface Options {
+  readonly mayRepair: boolean;
+  /** The operator's choice of a source. Without it, the repair is an automatic action. */
+  readonly from?: Ip;
+}
+
+/** A change reaches all bricks within this time. */
+const settleMs = 2000;
+/** A repair takes five: to confirm, to stop Krill, to copy, to verify, and to clear the marks. */
+const maxRounds = 9;
+
+const nothingToDo: SurvivorResult = {
+  repaired: [],
+  due: [],
+  doubts: [],
+  losesChanges: false,
+  isSettled: true,
+};
+
+/** @returns null if no brick is absent for all nodes, the others have no quorum, or one has an earlier release */
+export async function repairSurvivors(
+  context: SurvivorContext,
+  { mayRepair, from }: Options,
+): Promise<SurvivorResult | null> {
+  const { machine, say } = context;
+  const bricks = await machine.survivors.find();
+  if (!hasSurvivors(bricks)) return null;
+  say(`Reading the bricks on ${[...bricks.running.keys()].join(', ')} …`);
+  let survivors = await survey(machine, bricks);
+  if (survivors === null) return null;
+  const first = planRepair(survivors, survivors, from);
+  if ([first.repairs, first.doubts, first.outdatedPaths].every(({ length }) => length === 0))
+    return nothingToDo;
+
+  const guard = repairGuard(context);
+  const done: AreaRepair[] = [];
+  try {
+    for (let round = 1; ; round += 1) {
+      await machine.clock.sleep(settleMs);
+      const earlier: readonly Survivor[] = survivors;
+      survivors = await survey(machine, bricks);
+      if (survivors === null) return null;
+      const { repairs, doubts, outdatedPaths, isKrillEqual } = planRepair(earlier, survivors, from);
+      const isSettled = repairs.length === 0 && outdatedPaths.length === 0;
+      if (isKrillEqual) await guard.releaseKrill();
+      if ((isSettled && !guard.holdsKrill()) || !mayRepair || round === maxRounds) {
+        const losesChanges = [...done, ...repairs].some(dropsChanges);
+        return { repaired: listOf(done), due: listOf(repairs), doubts, losesChanges, isSettled };
+      }
+      const dueRepairs = await guard.prepare(repairs);
+      if (dueRepairs === null) continue;
+      await requireSameBricks(machine, bricks);
+      if (done.length === 0 && dueRepairs.length > 0) await announce(machine, dueRepairs, from);
+      const change = guard.whileHeld(machine.survivors.change);
+      for (const repair of dueRepairs) {
+        say(`Repairing ${describe(repair)} …`);
+        await repairArea({ survivors, absentIds: bricks.absentIds, change }, repair);
+        done.push(repair);
+        if (repair.area === onVolume.krill && dropsChanges(repair)) await orderReissue(machine);
+      }
+      if (outdatedPaths.length > 0)
+        await clearOutdatedMarks(
+          { survivors: earlier, absentIds: bricks.absentIds, change },
+          outdatedPaths,
+        );
+    }
+  } finally {
+    await guard.release();
+  }
+}
+
+async function survey(
+  { agents, local, survivors }: Machine,
+  { running }: RunningBricks,
+): Promise<readonly Survivor[] | null> {
+  const { settings } = await recallMembership(local);
+  const statuses = await Promise.all([...running.keys()].map((node) => agents.status(node)));
+  // Only a link has failed. The node that reaches all bricks heals them.
+  if (statuses.some((status) => (status?.copies?.length ?? 0) > running.size)) return null;
+  const bricks = await Promise.all(
+    [...running].map(async ([node, id], at) => {
+      const report = statuses[at]?.brick;
+      if (!report) throw new UserError(`the agent on ${node} does not report on its brick`);
+      const tree = await survivors.list(node, false);
+      const isArbiter = node === settings.storage.arbiter;
+      return tree && { ...tree, node, id, isArbiter, isComplete: report.complete };
+    }),
+  );
+  return bricks.every((brick) => brick !== null) ? bricks : null;
+}
+
+const krillLockFiles = ['lock.a', 'lock.b'].map((name) => `${onVolume.krillGuard}/${name}`);
+
+/** The volume refuses these files. */
+const blocks =
+  (files: readonly string[]) =>
+  ({ path, wanted, found }: Difference): boolean =>
+    wanted?.gfid !== found?.gfid && files.some((file) => `${file}/`.startsWith(`${path}/`));
+
+/** Krill needs up to 30 s to exit. */
+const krillStopMs = 40_000;
+
+/** The cluster's lock, and Krill's. Each is taken when a repair first needs it. */
+function repairGuard({ machine, lockCluster, say }: SurvivorContext) {
+  let clusterLock: Awaited<ReturnType<typeof lockCluster>> | null = null;
+  let krillLocks: KrillLocks | null = null;
+  const releaseKrill = async (): Promise<void> => {
+    await krillLocks?.release();
+    krillLocks = null;
+  };
+  return {
+    /** @returns the repairs that may run now; null if a lock is new, so that the survey is outdated */
+    prepare: async (repairs: readonly AreaRepair[]): Promise<readonly AreaRepair[] | null> => {
+      if (clusterLock === null) {
+        const isLocal = repairs.some((each) => each.differences.some(blocks([onVolume.lock])));
+        clusterLock = await lockCluster({ holder: repairOfBricks, isLocal });
+        return null;
+      }
+      const ofKrill = repairs.find(({ area }) => area === onVolume.krill);
+      if (ofKrill === undefined || krillLocks !== null) return repairs;
+      const differences = ofKrill.differences.filter(blocks(krillLockFiles));
+      if (differences.length > 0) return [{ ...ofKrill, differences }];
+      say('Stopping Krill …');
+      // The Swarm starts the next Krill, which waits for the locks.
+      await machine.survivors.stopKrill();
+      krillLocks = await machine.holdKrill(krillStopMs);
+      return null;
+    },
+    whileHeld:
+      (change: SurvivorPorts['change']): SurvivorPorts['change'] =>
+      (node, brickChange) => {
+        krillLocks?.requireHeld();
+        return change(node, brickChange);
+      },
+    holdsKrill: (): boolean => krillLocks !== null,
+    releaseKrill,
+    release: async (): Promise<void> => {
+      await releaseKrill().finally(() => clusterLock?.release());
+    },
+  };
+}
+
+/** A brick that has returned may know more, and GlusterFS's own heal has begun. */
+async function requireSameBricks({ survivors }: Machine, bricks: RunningBricks): Promise<void> {
+  if ([...(await survivors.find()).running.keys()].join() !== [...bricks.running.keys()].join())
+    throw new UserError('a brick has started or stopped during the repair', {
+      hint: 'see "krillmanager status"',
+    });
+}
+
+/** A pause may have begun while the bricks were read. */
+async function announce(
+  { local, clock }: Machine,
+  repairs: readonly AreaRepair[],
+  from: Ip | undefined,
+): Promise<void> {
+  if (from === undefined) {
+    if (isPaused('survivor-repair', await readPause(local), clock.now()))
+      throw new UserError('the bricks are not repaired, because automatic actions are paused');
+    const text = `a brick is absent: repairing ${repairs.map(describe).join('; ')}`;
+    await leaveEvent(local, { atMs: clock.now(), kind: 'action', code: 'survivor-repair', text });
+  }
+  await recordComparison(local, { atMs: 0, awaitsHeal: true });
+}
+
+/** Krill's data has gone back, as after a revert (docs/adr/0035). */
+const orderReissue = ({ files, clock }: Machine): Promise<void> =>
+  files.write(onVolume.reissueOrder, JSON.stringify({ id: randomUUID(), atMs: clock.now() }), {
+    mode: 0o600,
+    uid: krillUid,
+    gid: krillUid,
+  });
+
+const dropsChanges = ({ area, overruledPaths }: AreaRepair): boolean =>
+  overruledPaths.length > 0 && !isScratch(area);
+
+const listOf = (repairs: readonly AreaRepair[]) =>
+  repairs.flatMap(({ differences }) =>
+    differences.map(({ sink, path }) => ({ node: sink.node, path })),
+  );
+
+function describe({ source, differences }: AreaRepair): string {
+  const sinks = [...new Set(differences.map(({ sink }) => sink.node))].join(', ');
+  return `${count(differences.length, 'name')} on ${sinks} from ${source.node}, such as ${differences[0]?.path}`;
+}

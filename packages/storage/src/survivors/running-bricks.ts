@@ -1,0 +1,61 @@
+import type { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import { hourMs, type Ip, ipOfHost, minuteMs, type VolumeMount } from '@krillmanager/core';
+import { orWhenMissing, recallMembership } from '@krillmanager/host';
+import { type AskingMachine, askNode } from '@krillmanager/peers/cluster-port/ask-agent';
+import { type BrickTree, parseTree } from '../brick/brick-tree.ts';
+import { readBrickIds } from '../brick/own-brick.ts';
+import type { BrickChange } from './change-survivors.ts';
+
+export interface RunningBricks {
+  /** The nodes whose bricks this node's client reaches, with their ids in GlusterFS's marks. */
+  readonly running: ReadonlyMap<Ip, string>;
+  readonly absentIds: readonly string[];
+}
+
+/** A brick is absent, and the others have a quorum. */
+export const hasSurvivors = ({ running, absentIds }: RunningBricks): boolean =>
+  absentIds.length > 0 && running.size > absentIds.length;
+
+/** The running bricks, each through the agent of its node. */
+export function survivorPorts(machine: AskingMachine & { readonly mount: VolumeMount }) {
+  const ask = async (node: Ip, path: string, answerMs: number, body?: unknown) => {
+    const answer = await askNode(machine, node, path, answerMs, JSON.stringify(body));
+    if (answer.statusCode === 200) return answer;
+    const reason = (await text(answer)) || `status ${answer.statusCode}`;
+    throw new Error(`${node}: ${reason}`, { cause: answer.statusCode });
+  };
+  return {
+    find: async (): Promise<RunningBricks> => {
+      const connectedNodes = (await machine.mount.copies()).map((brick) =>
+        ipOfHost(brick.replace(/:.*/, '')),
+      );
+      const bricks = [...(await orWhenMissing(new Map<Ip, string>(), readBrickIds()))].toSorted();
+      return {
+        running: new Map(bricks.filter(([node]) => connectedNodes.includes(node))),
+        absentIds: bricks.flatMap(([node, id]) => (connectedNodes.includes(node) ? [] : [id])),
+      };
+    },
+    /** Null if that node has a release before 1.5.0. */
+    list: (node: Ip, onlyDirectories: boolean): Promise<BrickTree | null> =>
+      ask(node, `/brick-tree${onlyDirectories ? '?directories' : ''}`, minuteMs).then(
+        parseTree,
+        (error: Error) => (error.cause === 404 ? null : Promise.reject(error)),
+      ),
+    pack: (node: Ip, entryPaths: readonly string[]): Promise<Readable> =>
+      ask(node, '/brick-entries', 5 * minuteMs, entryPaths),
+    change: async (node: Ip, change: BrickChange): Promise<void> =>
+      void (await ask(node, '/change-brick', hourMs, change)).resume(),
+    /** Asks all nodes. Only Krill's locks show that it has stopped. */
+    stopKrill: async (): Promise<void> => {
+      const { settings } = await recallMembership(machine.local);
+      for (const node of settings.nodes)
+        ask(node, '/stop-krill', 5000, null).then(
+          (answer) => answer.resume(),
+          () => undefined,
+        );
+    },
+  };
+}
+
+export type SurvivorPorts = ReturnType<typeof survivorPorts>;

@@ -1,0 +1,36 @@
+import { json } from 'node:stream/consumers';
+import { pipeline } from 'node:stream/promises';
+import { field, paths, schemaOf } from '@krillmanager/core';
+import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
+import type { Jobs } from '@krillmanager/tasks';
+import { requireOnVolume } from '../brick/brick-files.ts';
+import { listTree } from '../brick/brick-tree.ts';
+import { packEntries } from '../brick/replace-entries.ts';
+import { changeBrickJob } from '../jobs.ts';
+
+const pathsSchema = schemaOf<readonly string[]>(() => field.texts);
+
+/** On the cluster port, for a repair on another node. */
+export const survivorRoutes = (
+  jobs: Jobs,
+  stopKrill: () => Promise<void>,
+): Readonly<Record<string, Route>> => ({
+  '/brick-tree': async (query, response, signal) => {
+    response.writeHead(200).flushHeaders();
+    await pipeline(listTree(query.has('directories')), response, { signal });
+  },
+  'POST /brick-entries': async (_query, response, signal) => {
+    const entryPaths = await json(response.req);
+    if (!pathsSchema(entryPaths)) throw new Error('a list of paths is needed');
+    entryPaths.forEach(requireOnVolume);
+    await pipeline(packEntries(entryPaths, paths.brick), response, { signal });
+  },
+  'POST /change-brick': async (_query, response) => {
+    await jobs.run(changeBrickJob, await json(response.req));
+    response.end();
+  },
+  'POST /stop-krill': async (_query, response) => {
+    await stopKrill();
+    response.end();
+  },
+});

@@ -1,0 +1,78 @@
+import { expect, test } from '@jest/globals';
+import { hourMs, minuteMs } from '@krillmanager/core';
+import { h1, h2 } from '@krillmanager/tasks/testing/settled-view';
+import { jobDoes, tryTasks } from '@krillmanager/tasks/testing/try-tasks';
+import { repairSurvivorsJob } from '../jobs.ts';
+import type { SurvivorResult } from '../survivors/repair-survivors.ts';
+import { keepSurvivorsEqual } from './survivors.ts';
+
+const equal: SurvivorResult = {
+  repaired: [],
+  due: [],
+  doubts: [],
+  losesChanges: false,
+  isSettled: true,
+};
+
+function watchSurvivors(result: Partial<SurvivorResult> = {}) {
+  const calls: string[] = [];
+  const state = { running: [h1, h2] };
+  const watch = tryTasks(keepSurvivorsEqual, {
+    checkReverts: async () => void calls.push('stamps'),
+    findBricks: async () => ({
+      running: new Map(state.running.map((node) => [node, node])),
+      absentIds: Array(3 - state.running.length).fill('absent'),
+    }),
+    jobs: jobDoes(repairSurvivorsJob, async ({ mayRepair }) => {
+      calls.push(mayRepair ? 'repair' : 'compare');
+      return { ...equal, ...result };
+    }),
+  });
+  watch.changeStorage({ health: 'healing', allRun: false });
+  const settle = async () => {
+    await watch.after(10_000);
+    await watch.after(10_000);
+    return watch.after(20_000);
+  };
+  return { watch, calls, state, settle };
+}
+
+test('the survivors are compared after the stamps, and then every hour', async () => {
+  const { watch, calls, settle } = watchSurvivors();
+  await settle();
+  await watch.after(30 * minuteMs);
+  expect(calls).toEqual(['stamps', 'repair']);
+  await watch.after(hourMs);
+  expect(calls).toHaveLength(4);
+});
+
+test('they are compared again when the quorum is back, and not without it', async () => {
+  const { calls, state, settle } = watchSurvivors();
+  await settle();
+  state.running = [h2];
+  await settle();
+  expect(calls).toHaveLength(2);
+  state.running = [h1, h2];
+  await settle();
+  expect(calls).toHaveLength(4);
+});
+
+test('a doubt is a fault with the file, the cause and a command', async () => {
+  const doubts = [{ path: 'krill/a', cause: 'each-lacks-changes', best: h1 }] as const;
+  const { faults } = await watchSurvivors({ doubts }).settle();
+  expect(faults).toEqual([
+    {
+      code: 'survivors-differ',
+      what: expect.stringContaining('such as krill/a: each of them has missed changes'),
+      todo: expect.stringContaining(`"krillmanager compare-copies --from ${h1}"`),
+    },
+  ]);
+});
+
+test('during a pause it only compares, and reports what waits', async () => {
+  const { watch, calls, settle } = watchSurvivors({ due: [{ node: h1, path: 'krill/a' }] });
+  Object.assign(watch.actions, { permits: () => false });
+  const { faults } = await settle();
+  expect(calls).toEqual(['stamps', 'compare']);
+  expect(faults[0]?.todo).toContain('krillmanager resume');
+});

@@ -1,0 +1,130 @@
+import {
+  count,
+  type Fault,
+  type FaultCode,
+  fault,
+  hourMs,
+  membersOnly,
+  minuteMs,
+} from '@krillmanager/core';
+import type { NodeView, Task } from '@krillmanager/tasks';
+import { backOff, failsAfter, hasSettings, selfOf } from '@krillmanager/tasks';
+import { removeOrphansJob, repairSurvivorsJob } from '../jobs.ts';
+import { describeDoubts } from '../survivors/describe-doubt.ts';
+import type { SurvivorResult } from '../survivors/repair-survivors.ts';
+import { hasSurvivors } from '../survivors/running-bricks.ts';
+import type { StorageTaskPorts } from './ports.ts';
+
+type Ports = Pick<
+  StorageTaskPorts,
+  | 'actions'
+  | 'checkReverts'
+  | 'collectEvents'
+  | 'findBricks'
+  | 'isDegraded'
+  | 'jobs'
+  | 'nodeFaults'
+  | 'storageState'
+>;
+
+/** A name that the running bricks disagree on may cause these. */
+const symptoms: readonly FaultCode[] = [
+  'volume-file-stale',
+  'volume-unreadable',
+  'volume-no-writes',
+  'record-damaged',
+  'krill-not-publishing',
+  'krill-ends',
+  'data-damaged',
+];
+
+/**
+ * While a brick is absent, each node with a running brick compares the running ones: when they
+ * change, and every hour. Any node does so while it has a symptom.
+ */
+export function keepSurvivorsEqual(ports: Ports): Task {
+  const { actions, findBricks, jobs, storageState } = ports;
+  let runningNodes: readonly string[] = [];
+  let isSettled = true;
+  const hasSymptom = (): boolean =>
+    ports.nodeFaults().some(({ code }) => symptoms.some((symptom) => symptom === code));
+
+  const isNeeded = async (view: NodeView): Promise<boolean> => {
+    const { allRun, health } = storageState();
+    // This spares a healthy cluster the question.
+    if (!hasSettings(view) || (allRun && health !== 'down' && !ports.isDegraded())) return false;
+    const bricks = await findBricks();
+    const formerNodes = runningNodes;
+    runningNodes = [...bricks.running.keys()];
+    // After a change, the task begins anew.
+    if (formerNodes.join() !== runningNodes.join()) return false;
+    return hasSurvivors(bricks) && (runningNodes.includes(selfOf(view) ?? '') || hasSymptom());
+  };
+
+  return {
+    name: 'survivors',
+    roles: membersOnly,
+    isNeeded,
+    // One node after the other, so that the later ones find the work done.
+    firstAfterMs: (_runs, view) => 10_000 * (1 + runningNodes.indexOf(selfOf(view) ?? '')),
+    everyMs: () => (isSettled && !hasSymptom() ? hourMs : minuteMs),
+    retryMs: backOff(10_000, minuteMs),
+    timeoutMs: 2 * hourMs,
+    run: async () => {
+      // A reverted brick has to be marked first, or it could become the source.
+      await ports.checkReverts();
+      const mayRepair = actions.permits('survivor-repair', { isDue: false });
+      // Its event spends the budget.
+      const result = await jobs.run(repairSurvivorsJob, { mayRepair }).finally(ports.collectEvents);
+      // The other nodes may get this release soon.
+      isSettled = result?.isSettled === true && result.doubts.length === 0;
+      if (result === null) return {};
+      const isHeldBack = !mayRepair && result.due.length > 0 && !actions.permits('survivor-repair');
+      return { faults: faultsOf(result, isHeldBack) };
+    },
+    explain: failsAfter(5 * minuteMs, 'survivors'),
+  };
+}
+
+function faultsOf({ doubts, due }: SurvivorResult, isHeldBack: boolean): readonly Fault[] {
+  const doubt = describeDoubts(doubts);
+  if (doubt !== null) return [fault('survivors-differ', doubt.what, doubt.todo)];
+  if (!isHeldBack) return [];
+  return [
+    fault(
+      'survivors-differ',
+      `a brick is absent, and the running ones differ in ${count(due.length, 'name')}, such as ${due[0]?.path}: their repair is paused, or over its budget`,
+      'end a pause with "krillmanager resume". See the earlier repairs in "krillmanager events"',
+    ),
+  ];
+}
+
+/** Looks for the directories that keep a heal from ever ending. */
+export const removeOrphans = ({
+  actions,
+  checkReverts,
+  isDegraded,
+  jobs,
+  storageState,
+}: Pick<Ports, 'actions' | 'checkReverts' | 'isDegraded' | 'jobs' | 'storageState'>): Task => ({
+  name: 'orphans',
+  roles: membersOnly,
+  isNeeded: () => storageState().health === 'healing' && storageState().allRun && !isDegraded(),
+  // Most heals are over by then.
+  firstAfterMs: 2 * minuteMs,
+  everyMs: backOff(minuteMs, hourMs),
+  retryMs: backOff(minuteMs, hourMs),
+  timeoutMs: 2 * hourMs,
+  run: async () => {
+    if (!actions.permits('orphan-remove', { isDue: false })) return;
+    await checkReverts();
+    const removedPaths = await jobs.run(removeOrphansJob, undefined);
+    if (removedPaths.length > 0)
+      actions.record(
+        'orphan-remove',
+        `removed from the brick, because all other bricks have deleted it: ${removedPaths.slice(0, 10).join(', ')}`,
+      );
+  },
+  // A heal that does not end is a fault of its own.
+  explain: () => ({}),
+});
