@@ -12,7 +12,7 @@ export type { NodePorts } from './reconcile/node-ports.ts';
 export { reloadNginx, withHash } from './reconcile/reload-nginx.ts';
 export { nodeStatus } from './status/node-status.ts';
 export type { ServedContent } from './status/served-content.ts';
-export { startTasks, type Tasks } from './tasks/all-tasks.ts';
+export { openTasks, startTasks, type Tasks } from './tasks/all-tasks.ts';
 export { reportSighting } from './tasks/krill-seen.ts';
 export type { Probes } from './tasks/probes.ts';
 export { agentReadings, type Readings } from './tasks/readings.ts';

@@ -13,6 +13,7 @@ import {
   nodeListAge,
   nodeStatus,
   openAutomation,
+  openTasks,
   pauseAfter,
   reportSighting,
   startTasks,
@@ -120,33 +121,34 @@ export class AgentProcess {
     );
   }
 
-  #startTasks(actions: Automation): Promise<Tasks> {
+  async #startTasks(actions: Automation): Promise<Tasks> {
     const { machine, local, glusterd, brick, storageTls, installation, log } = this.#node;
     const inodes = { freeInodes: 1, totalInodes: 1 };
-    return startTasks(
-      simulatedTaskPorts({
-        log,
-        machine: {
-          ...machine,
-          ...this.#node.storeOf(this.#node.role),
-          ...this.#surroundings.taskPortsAt(machine.ip),
-          ...{ actions, local, glusterd, brick, storageTls },
-          clock: machine.host.clock,
-          served: this.#node.serving.files,
-          listening: async () => this.#node.foreignPorts,
-          routes: async () => this.#node.routes,
-          memoryBytes: () => this.#node.memoryBytes,
-          brickState: async () => this.#node.ownBrick.state(),
-          tryImage: (service) => this.#node.tryImage(service),
-          brickSeed: this.#node.brickSeed,
-          ...this.#readings,
-          status: () => this.status(),
-          release: () => installation.present.release,
-          installationOf: async () => installation.state,
-          diskFacts: async () => [{ ...this.#node.disk, ...inodes }],
-        },
-      }),
-    );
+    const ports = simulatedTaskPorts({
+      log,
+      machine: {
+        ...machine,
+        ...this.#node.storeOf(this.#node.role),
+        ...this.#surroundings.taskPortsAt(machine.ip),
+        ...{ actions, local, glusterd, brick, storageTls },
+        clock: machine.host.clock,
+        served: this.#node.serving.files,
+        listening: async () => this.#node.foreignPorts,
+        routes: async () => this.#node.routes,
+        memoryBytes: () => this.#node.memoryBytes,
+        brickState: async () => this.#node.ownBrick.state(),
+        tryImage: (service) => this.#node.tryImage(service),
+        brickSeed: this.#node.brickSeed,
+        ...this.#readings,
+        status: () => this.status(),
+        release: () => installation.present.release,
+        installationOf: async () => installation.state,
+        diskFacts: async () => [{ ...this.#node.disk, ...inodes }],
+      },
+    });
+    const tasks = openTasks(ports);
+    await startTasks(tasks, ports);
+    return tasks;
   }
 
   /** What it tells the others with its heartbeats. */

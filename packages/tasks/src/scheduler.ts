@@ -24,6 +24,8 @@ export function scheduler<View extends NodeView>(
 ) {
   const all = tasks.map((task) => schedule(task, ports));
   return {
+    /** For tasks that use these findings themselves, and so cannot exist before the scheduler. */
+    add: (task: Task<View>): void => void all.push(schedule(task, ports)),
     /** Starts the due tasks, each by itself. Never rejects; resolves when these have ended. */
     look: async (view: View): Promise<void> => {
       await Promise.all(all.map((each) => each.look(view)));

@@ -3,30 +3,14 @@ import {
   checkDrainSafety,
   type DrainSafety,
   describeDistance,
-  type Fault,
-  type IpFamily,
   managerCountFor,
   observeDrainSafety,
   ownAddress,
 } from '@krillmanager/core';
-import type { ClusterLink } from '../cluster/cluster-link.ts';
 import type { Machine } from '../machine/machine.ts';
 import type { Tick } from '../reconcile/loop.ts';
-import type { ServingWatch } from '../status/serving-watch.ts';
 import { statusNow } from '../status/status-now.ts';
-import type { StepAside } from '../status/step-aside.ts';
-import type { Tasks } from '../tasks/all-tasks.ts';
-
-/** What the agent knows between two looks. */
-export interface AgentState {
-  /** The last successful look. */
-  tick: Tick | null;
-  /** Why the last look failed; null if it succeeded. */
-  observationFault: Fault | null;
-  doing: string;
-  recruitedOver: IpFamily | null;
-  portFaults: () => readonly Fault[];
-}
+import type { AgentParts, AgentState } from './agent-parts.ts';
 
 /** Whether this server can be spared; null if it is in no cluster. */
 export async function readDrainSafety(
@@ -44,7 +28,14 @@ export async function readDrainSafety(
 /** The status of this node; null before the agent's first look. */
 export async function agentStatus(
   { tick, observationFault, doing, portFaults }: AgentState,
-  { machine, release, tasks, link, serving, freshness }: Reporters,
+  {
+    machine,
+    release,
+    tasks,
+    link,
+    serving,
+    freshness,
+  }: Pick<AgentParts, 'machine' | 'release' | 'tasks' | 'link' | 'serving' | 'freshness'>,
 ): Promise<NodeStatus | null> {
   if (tick === null) return null;
   const taskResults = tasks.sources();
@@ -53,7 +44,7 @@ export async function agentStatus(
   const shutOut = health?.shutOut();
   const status = await statusNow(machine, {
     ...taskResults,
-    release,
+    release: release.release,
     tick,
     doing,
     serving,
@@ -74,13 +65,4 @@ export async function agentStatus(
   });
   tasks.recordStatus(status);
   return status;
-}
-
-interface Reporters {
-  readonly machine: Machine;
-  readonly release: string;
-  readonly tasks: Tasks;
-  readonly link: ClusterLink;
-  readonly serving: ServingWatch;
-  readonly freshness: Pick<StepAside, 'faults'>;
 }

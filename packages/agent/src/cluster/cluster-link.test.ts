@@ -32,7 +32,8 @@ test('a node that cannot open its port reports that, because Krill cannot run th
   await rm(scratch, { recursive: true });
   const local = { read: async (path: string) => files[basename(path)] ?? null };
   const ports = { local, clock: { now: Date.now } } as unknown as LinkPorts;
-  const link = tryTasks(keepLink, { link: clusterLink(ports, {}, pino({ enabled: false })) });
+  const { follow } = clusterLink(ports, pino({ enabled: false }));
+  const link = tryTasks(keepLink, { link: { follow: (view: View) => follow(view, {}) } });
   expect(problemIn(link)).toBeNull();
   const settings = { nodes: [self] };
   const view = { ...settled, addresses: [self], volume: null } as unknown as View;

@@ -36,11 +36,14 @@ interface HeartbeatOptions {
   readonly say: (line: string) => void;
 }
 
-export type Heartbeats = ReturnType<typeof startHeartbeats>;
-
-/** Asks every other node twice a second whether it is alive. */
-export function startHeartbeats({ way, monotonicMs, layout, majority, say }: HeartbeatOptions) {
-  const peers = new PeerTable();
+/**
+ * Asks every other node twice a second whether it is alive.
+ * @param peers gets the answers
+ */
+export function startHeartbeats(
+  { way, monotonicMs, layout, majority, say }: HeartbeatOptions,
+  peers = new PeerTable(),
+) {
   const pulses = new Map<Ip, Pulse>();
   const livePeers = new Set<Ip>();
   const startedAtMs = monotonicMs();

@@ -1,10 +1,4 @@
-import {
-  type Actions,
-  failingStrain,
-  messageOf,
-  type RepositoryVersion,
-  type Strain,
-} from '@krillmanager/core';
+import { type Actions, messageOf, type RepositoryVersion } from '@krillmanager/core';
 import { applyNftRules, monotonicMs } from '@krillmanager/host';
 import { lastIfLate } from '@krillmanager/peers/limit-answers';
 import { isDrained, selfOf } from '@krillmanager/tasks';
@@ -19,8 +13,8 @@ interface FreshnessPorts extends Pick<Machine, 'peers' | 'served'> {
   readonly actions: Actions;
   readonly view: () => View | null;
   readonly serving: ServingWatch;
-  /** Of the disk from which this node serves. */
-  readonly diskStrain: () => Strain;
+  /** The disk from which this node serves. */
+  readonly isDiskStalled: () => boolean;
   readonly warn: (line: string) => void;
 }
 
@@ -43,14 +37,13 @@ export function watchFreshness({
   serving,
   served,
   peers,
-  diskStrain,
+  isDiskStalled,
   actions,
   warn,
 }: FreshnessPorts) {
   const readRsyncVersion = lastIfLate(served.rsync, filesTimeoutMs);
   void readRsyncVersion();
   const syncProblemIn = syncProblemReader(served);
-  const isDiskStalled = (): boolean => diskStrain() >= failingStrain / 2;
   const { check, report, faults } = stepAside({
     node: () => {
       const current = view();
@@ -92,5 +85,5 @@ export function watchFreshness({
         isChecking = false;
       });
   }, stepAsideEveryMs);
-  return { report, faults, isDiskStalled, close: () => clearInterval(timer) };
+  return { report, faults, close: () => clearInterval(timer) };
 }

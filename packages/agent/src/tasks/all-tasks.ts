@@ -116,32 +116,26 @@ const allTasks: readonly ((ports: TaskPorts) => Task<View> | readonly Task<View>
   pruneRecords,
 ];
 
-/** The tasks of one agent, on a real server or on a simulated one. */
-export async function startTasks(agentPorts: Omit<TaskPorts, 'isChosen' | 'collectEvents'>) {
-  const collectEvents = eventCollector(agentPorts);
-  const ports = {
-    ...agentPorts,
-    collectEvents,
-    isChosen: nodeChooser(agentPorts.link, agentPorts.monotonicMs),
-  };
+type AgentPorts = Omit<TaskPorts, 'isChosen' | 'collectEvents'>;
+
+/** The ports without which the tasks cannot run, but their findings can be read. */
+type RunPorts = 'status' | 'release' | 'isDegraded' | 'link';
+
+/**
+ * The scheduler of one agent, on a real server or on a simulated one. It has no task before
+ * `startTasks`: tasks use the node's status, and that shows what the scheduler has collected.
+ */
+export function openTasks(
+  ports: Omit<AgentPorts, RunPorts> & { readonly link: Omit<TaskPorts['link'], 'follow'> },
+) {
   const { actions, clock } = ports;
-  // These come before the agent answers: a master may call at once, and a release that is being
-  // tried must not look like a good one. Their tasks report a failure.
-  const startupSteps =
-    ports.role === 'member'
-      ? [markClockUnverified, prepareGluster, readInstallation, recallKrillSeen]
-      : [readInstallation];
-  for (const step of [...startupSteps, recallHistory]) await step(ports).catch(() => undefined);
-  // The job of a former agent may have spent a budget.
-  await collectEvents();
-  if (ports.role === 'member') actions.awaitPeers(true);
-  const { look, findings, metrics } = scheduler(
-    allTasks.flatMap((make) => make(ports)),
-    ports,
-  );
+  const isChosen = nodeChooser(ports.link, ports.monotonicMs);
+  const { add, look, findings, metrics } = scheduler<View>([], { ...ports, isChosen });
   return {
+    add,
     look,
-    collectEvents,
+    isChosen,
+    collectEvents: eventCollector(ports),
     metrics: () => [...metrics(), ...actions.metrics(), ...publisherMetrics(ports.publishers())],
     /** Their part of the node's status. */
     sources: () => {
@@ -174,4 +168,23 @@ export async function startTasks(agentPorts: Omit<TaskPorts, 'isChosen' | 'colle
   };
 }
 
-export type Tasks = Awaited<ReturnType<typeof startTasks>>;
+export type Tasks = ReturnType<typeof openTasks>;
+
+/** Each task runs from the next look on. */
+export async function startTasks(
+  { add, isChosen, collectEvents }: Tasks,
+  agentPorts: AgentPorts,
+): Promise<void> {
+  const ports = { ...agentPorts, isChosen, collectEvents };
+  // These come before the agent answers: a master may call at once, and a release that is being
+  // tried must not look like a good one. Their tasks report a failure.
+  const startupSteps =
+    ports.role === 'member'
+      ? [markClockUnverified, prepareGluster, readInstallation, recallKrillSeen]
+      : [readInstallation];
+  for (const step of [...startupSteps, recallHistory]) await step(ports).catch(() => undefined);
+  // The job of a former agent may have spent a budget.
+  await collectEvents();
+  if (ports.role === 'member') ports.actions.awaitPeers(true);
+  for (const task of allTasks.flatMap((make) => make(ports))) add(task);
+}

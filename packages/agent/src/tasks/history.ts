@@ -34,7 +34,9 @@ export function addToHistory(
     setHistory,
     history,
     peerState,
-  }: Pick<TaskPorts, 'actions' | 'link' | 'clock' | 'setHistory' | 'history' | 'peerState'>,
+  }: Pick<TaskPorts, 'actions' | 'clock' | 'setHistory' | 'history' | 'peerState'> & {
+    readonly link: Pick<TaskPorts['link'], 'seen'>;
+  },
 ): void {
   setHistory(
     recordObservation(history(), {

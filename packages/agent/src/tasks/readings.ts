@@ -29,12 +29,14 @@ export interface KrillSighting {
 
 const noPeers = { lag: null, isForeign: false, isOutdated: false, hostnames: {}, barrierNames: {} };
 
-/** All readings of one agent: those of the subjects, and those of its own tasks. */
+/** All readings of one agent: those of the subjects, and those of its own tasks and timers. */
 export function agentReadings() {
   const [peerState, setPeerState] = reading<PeerState>(noPeers);
   const [krillSighting, setKrillSighting] = reading<KrillSighting>({ is: 'none' });
   const [isKrillPortTaken, setKrillPortTaken] = reading(false);
   const [isKrillImageDamaged, setKrillImageDamaged] = reading(false);
+  /** The disk from which this node serves. */
+  const [isDiskStalled, setDiskStalled] = reading(false);
   /** Null if they are not known. */
   const [publishers, setPublishers] = reading<readonly AssessedPublisher[] | null>(null);
   const [disks, setDisks] = reading<readonly DiskRoom[]>([]);
@@ -46,7 +48,7 @@ export function agentReadings() {
   return {
     ...subjectReadings(),
     ...{ peerState, setPeerState, krillSighting, setKrillSighting },
-    ...{ isKrillPortTaken, setKrillPortTaken },
+    ...{ isKrillPortTaken, setKrillPortTaken, isDiskStalled, setDiskStalled },
     ...{ isKrillImageDamaged, setKrillImageDamaged, publishers, setPublishers, disks, setDisks },
     ...{ installation, setInstallation, history, setHistory },
     ...{ isImageSuspect, setImageSuspect, imageReload, setImageReload },

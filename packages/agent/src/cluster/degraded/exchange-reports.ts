@@ -8,17 +8,11 @@ import {
   type Suspicion,
 } from '@krillmanager/core';
 import type { TcpCounters } from '@krillmanager/host';
-import { type Pulse, pulse } from '../pulse.ts';
-import {
-  answerSchema,
-  type HealthAnswer,
-  healthProtocol,
-  lineOf,
-  questionSchema,
-  readLines,
-} from './health-frames.ts';
+import { pulse } from '../pulse.ts';
+import { type HealthAnswer, lineOf, questionSchema, readLines } from './health-frames.ts';
 import { lossGauge } from './loss-gauge.ts';
-import { type BrickPinger, type PeerGauge, peerGauge } from './peer-gauge.ts';
+import type { BrickPinger } from './peer-gauge.ts';
+import { openPeerLink, type PeerLink } from './peer-link.ts';
 import { nextStrain, strainGauge } from './strain.ts';
 
 /** An older report is not known. One that a third node passes on is up to three ticks old. */
@@ -33,8 +27,6 @@ const lossValidMs = 4000;
 export interface ExchangeOptions {
   readonly self: Ip;
   readonly way: (peer: Ip) => RequestOptions;
-  /** Null while this agent starts. */
-  readonly own: () => HealthReport | null;
   /** Whether the small heartbeats of that node arrive. */
   readonly hears: (peer: Ip) => boolean;
   /** The nodes to which the kernel has to repeat packets. */
@@ -47,25 +39,14 @@ export interface ExchangeOptions {
   readonly monotonicMs: () => number;
 }
 
-interface Link {
-  readonly pulse: Pulse;
-  unanswered: number;
-  answerMs: number;
-  strain: number;
-  lostAtMs: number;
-  readonly peer: PeerGauge;
-  /** At any time since its last answer. */
-  wasDown: boolean;
-}
-
 /** A node without a brick may run Krill, too. Its glusterd answers the same ping. */
 const pingPortOf = (report: HealthReport | undefined): number | undefined =>
   report?.brick === null ? glusterdPort : report?.brick.port;
 
 /** Asks every other node for its report. Each question fills a whole packet, and so tests the link. */
 export function exchangeReports(options: ExchangeOptions, connect = pulse<HealthAnswer>) {
-  const { self, way, own, hears, findLosses, mtu, monotonicMs } = options;
-  const links = new Map<Ip, Link>();
+  const { self, way, hears, findLosses, mtu, monotonicMs } = options;
+  const links = new Map<Ip, PeerLink>();
   const retransmissions = lossGauge(options.countRetransmissions);
   const lastReports = new Map<Ip, { readonly report: HealthReport; readonly atMs: number }>();
 
@@ -77,17 +58,19 @@ export function exchangeReports(options: ExchangeOptions, connect = pulse<Health
       ([by, { report }]) => by !== ip && !report.unheard.includes(ip),
     );
   /** A node that is down has no failing link. */
-  const isMeasured = ([ip, link]: [Ip, Link]): boolean => isUp(ip) && !link.pulse.isRefused();
+  const isMeasured = ([ip, link]: [Ip, PeerLink]): boolean => isUp(ip) && !link.pulse.isRefused();
   const isRestarting = (ip: Ip, { brick }: HealthReport): boolean => {
     const link = links.get(ip);
     if (link === undefined || (brick !== null && link.peer.isBrickRefusing())) return false;
-    return !link.wasDown && (link.pulse.isRefused() || hears(ip));
+    return !link.state.wasDown && (link.pulse.isRefused() || hears(ip));
   };
-  const silentPeers = () => [...links].filter(([, link]) => link.unanswered > 1).map(([ip]) => ip);
+  const silentPeers = () =>
+    [...links].filter(([, link]) => link.state.unanswered > 1).map(([ip]) => ip);
 
   const losses = strainGauge(async () => {
     const lossyPeers = await findLosses();
-    for (const [ip, link] of links) if (lossyPeers.includes(ip)) link.lostAtMs = monotonicMs();
+    for (const [ip, link] of links)
+      if (lossyPeers.includes(ip)) link.state.lostAtMs = monotonicMs();
   });
 
   let brickWaits: ReadonlyMap<Ip, number> = new Map();
@@ -95,44 +78,29 @@ export function exchangeReports(options: ExchangeOptions, connect = pulse<Health
     brickWaits = await options.readBrickWaits().catch(() => new Map());
   });
 
-  const open = (peer: Ip): Link => {
-    const heard = ({ askedAt, reports }: HealthAnswer): void => {
-      link.unanswered = 0;
-      link.wasDown = false;
-      link.answerMs = monotonicMs() - askedAt;
-      retransmissions.answered(peer, link.answerMs);
-      for (const { ip, ageMs, report } of reports) {
-        const atMs = askedAt - ageMs;
-        if (links.has(ip) && atMs > (lastReports.get(ip)?.atMs ?? 0))
-          lastReports.set(ip, { report, atMs });
-      }
-    };
-    const link: Link = {
-      unanswered: 0,
-      answerMs: 0,
-      strain: 0,
-      lostAtMs: Number.NEGATIVE_INFINITY,
-      peer: peerGauge(
-        options.pingerOf(peer, () => pingPortOf(lastReports.get(peer)?.report)),
-        monotonicMs,
-      ),
-      wasDown: false,
-      pulse: connect({
-        protocol: healthProtocol,
-        // A busy server is slow to answer, and a new handshake would make it busier.
-        silentMs: 10_000,
-        handshakeMs: 10_000,
-        // An agent of an earlier release refuses each time.
-        retryMs: 2500,
-        way: () => way(peer),
-        question: (askedAt) => lineOf({ askedAt, lacks: silentPeers() }, mtu()),
-        answers: (take) => readLines(answerSchema, take),
-        heard,
-        monotonicMs,
-      }),
-    };
-    return link;
+  const takeReports = ({ askedAt, reports }: HealthAnswer): void => {
+    for (const { ip, ageMs, report } of reports) {
+      const atMs = askedAt - ageMs;
+      if (links.has(ip) && atMs > (lastReports.get(ip)?.atMs ?? 0))
+        lastReports.set(ip, { report, atMs });
+    }
   };
+
+  const open = (peer: Ip): PeerLink =>
+    openPeerLink(
+      {
+        way: () => way(peer),
+        pinger: options.pingerOf(peer, () => pingPortOf(lastReports.get(peer)?.report)),
+        lacks: silentPeers,
+        onAnswer: (answer, answerMs) => {
+          retransmissions.answered(peer, answerMs);
+          takeReports(answer);
+        },
+        mtu,
+        monotonicMs,
+      },
+      connect,
+    );
 
   const setOthers = (others: readonly Ip[]): void => {
     for (const [ip, link] of links) {
@@ -146,17 +114,20 @@ export function exchangeReports(options: ExchangeOptions, connect = pulse<Health
     for (const ip of others) if (!links.has(ip)) links.set(ip, open(ip));
   };
 
-  const mayLosePackets = ([ip, link]: [Ip, Link]): boolean =>
-    link.unanswered > 0 && !link.pulse.isRefused() && (isUp(ip) || !link.peer.isDown());
+  const mayLosePackets = ([ip, link]: [Ip, PeerLink]): boolean =>
+    link.state.unanswered > 0 && !link.pulse.isRefused() && (isUp(ip) || !link.peer.isDown());
 
-  const measure = (ip: Ip, link: Link): void => {
-    const { unanswered } = link;
+  const measure = (ip: Ip, link: PeerLink, ownWriteMs: number): void => {
+    const { unanswered } = link.state;
     // An agent that is only slow does not make its link fail.
-    const isLossy = link.pulse.isUnrouted() || monotonicMs() - link.lostAtMs <= lossValidMs;
-    link.strain = nextStrain(link.strain, isLossy && isMeasured([ip, link]) ? unanswered : 0);
+    const isLossy = link.pulse.isUnrouted() || monotonicMs() - link.state.lostAtMs <= lossValidMs;
+    link.state.strain = nextStrain(
+      link.state.strain,
+      isLossy && isMeasured([ip, link]) ? unanswered : 0,
+    );
     link.peer.tick({
       unanswered,
-      answerMs: link.answerMs,
+      answerMs: link.state.answerMs,
       roundTripMs: retransmissions.quickestMs(ip),
       isLossy,
       isHeard: hears(ip),
@@ -165,28 +136,29 @@ export function exchangeReports(options: ExchangeOptions, connect = pulse<Health
       ownPingMs: options.ownPingMs(),
       callMs: brickWaits.get(ip) ?? 0,
       otherCallMs: Math.max(0, ...[...brickWaits].map(([brick, ms]) => (brick === ip ? 0 : ms))),
-      ownWriteMs: own()?.disks.at(-1)?.usualMs ?? 0,
+      ownWriteMs,
     });
-    link.wasDown ||= link.peer.isDown();
-    link.unanswered += 1;
+    link.state.wasDown ||= link.peer.isDown();
+    link.state.unanswered += 1;
   };
 
   return {
     setOthers,
-    tick: (): void => {
+    /** @param ownWriteMs how long a write usually takes on this node; 0 if that is not known */
+    tick: (ownWriteMs: number): void => {
       if ([...links].some(mayLosePackets)) losses.tick();
       if ([...links.values()].some(({ peer }) => peer.suspicion() !== null)) openCalls.tick();
       else brickWaits = new Map();
       retransmissions.tick(
-        [...links].flatMap(([ip, { unanswered }]) => (unanswered <= 2 ? [ip] : [])),
+        [...links].flatMap(([ip, { state }]) => (state.unanswered <= 2 ? [ip] : [])),
       );
-      for (const [ip, link] of links) measure(ip, link);
+      for (const [ip, link] of links) measure(ip, link, ownWriteMs);
       for (const link of links.values()) link.pulse.beat();
     },
     links: (): readonly LinkHealth[] =>
       [...links].flatMap(([to, link]) => {
-        const strain = Math.max(link.strain, retransmissions.strain(to));
-        const isAnswering = link.strain < failingStrain;
+        const strain = Math.max(link.state.strain, retransmissions.strain(to));
+        const isAnswering = link.state.strain < failingStrain;
         return strain > 0 ? [{ to, strain, isAnswering }] : [];
       }),
     /** The nodes to which a link can be measured now. */
@@ -207,8 +179,14 @@ export function exchangeReports(options: ExchangeOptions, connect = pulse<Health
           ...recentReports(),
         ].map(([ip, { report }]) => [ip, report]),
       ),
-    /** Gives the reader for a connection of another agent. */
-    answer: (socket: { readonly write: (line: string) => unknown }) =>
+    /**
+     * Gives the reader for a connection of another agent.
+     * @param own gives null while this agent starts
+     */
+    answer: (
+      socket: { readonly write: (line: string) => unknown },
+      own: () => HealthReport | null,
+    ) =>
       readLines(questionSchema, ({ askedAt, lacks: missingNodes }) => {
         const relayedReports = recentReports()
           .filter(([ip]) => missingNodes.includes(ip))

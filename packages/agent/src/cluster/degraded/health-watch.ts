@@ -4,6 +4,7 @@ import {
   clusterPort,
   type Decision,
   degradedFaults,
+  failingStrain,
   type Ip,
   managerCountFor,
   messageOf,
@@ -30,7 +31,11 @@ import { measureNode } from './measure-node.ts';
 import { shutOutVoter } from './shut-out-voter.ts';
 import { strainGauge, tickMs } from './strain.ts';
 
-export type HealthPorts = Pick<Machine, 'brick' | 'containers'> & { readonly actions: Automation };
+export type HealthPorts = Pick<Machine, 'brick' | 'containers'> & {
+  readonly actions: Automation;
+  /** Takes the state of the disk from which this node serves, at each tick. */
+  readonly setDiskStalled: (isStalled: boolean) => void;
+};
 
 interface WatchOptions {
   readonly self: Ip;
@@ -126,6 +131,7 @@ export function watchHealth(ports: HealthPorts, options: WatchOptions) {
   const tick = (): void => {
     // If the agent itself is starved, late answers say nothing about disk or brick.
     if (monotonicMs() - tickedAtMs < 1.5 * tickMs) node.tick();
+    ports.setDiskStalled((node.disks()[0]?.strain ?? 0) >= failingStrain / 2);
     tickedAtMs = monotonicMs();
     const before = decision;
     voter.tick();
@@ -159,17 +165,17 @@ export function watchHealth(ports: HealthPorts, options: WatchOptions) {
       mtu = await mtuOf(self);
     },
     bricks: node.bricks,
-    answer: exchange.answer,
+    answer: voter.answer,
     readmit: voter.readmit,
     isDrained: voter.isDrained,
     metrics: () => healthMetrics(voter.ownReport(), exchange.measured(), decision?.shutOut ?? null),
-    servingDiskStrain: () => node.disks()[0]?.strain ?? 0,
     unfit: (): readonly Ip[] => decision?.unfit ?? [],
     nodeShutOutAt: () => nodeShutOutAtMs,
     shutOut: () => decision?.shutOut ?? null,
     faults: () => [...voter.faults(), ...firewall.faults()],
     close: async (): Promise<void> => {
       clearInterval(timer);
+      ports.setDiskStalled(false);
       exchange.close();
       await Promise.all([firewall.close(), node.close()]);
     },

@@ -22,7 +22,7 @@ import { type ExchangeOptions, exchangeReports } from './exchange-reports.ts';
 /** Enough to measure the own brick, and to connect to the other agents. */
 const startTicks = 6;
 
-interface VoterOptions extends Omit<ExchangeOptions, 'own'> {
+interface VoterOptions extends ExchangeOptions {
   readonly measured: () => Pick<HealthReport, 'disks' | 'brick' | 'isManager' | 'hasKrill'>;
   readonly cluster: () => Omit<HealthPicture, 'reports'>;
 }
@@ -35,6 +35,7 @@ export function shutOutVoter(
   connect?: Parameters<typeof exchangeReports>[1],
 ) {
   const { self, hears, measured, cluster, monotonicMs } = options;
+  const exchange = exchangeReports(options, connect);
   let decision: Decision | null = null;
   let memory = noShutOuts;
   let ticks = 0;
@@ -48,7 +49,8 @@ export function shutOutVoter(
     ...(nodesIn(memory).length > 0 && { memory: shiftMemory(memory, -monotonicMs()) }),
     drained: cluster().drained,
   });
-  const exchange = exchangeReports({ ...options, own: () => decision && ownReport() }, connect);
+  /** Null while this agent starts. */
+  const sharedReport = (): HealthReport | null => decision && ownReport();
 
   const memoryOfPeer = (): ShutOutMemory => {
     const offers = [...exchange.reports()].flatMap(([ip, report]) =>
@@ -62,11 +64,14 @@ export function shutOutVoter(
   return {
     exchange,
     ownReport,
+    /** Gives the reader for a connection of another agent. */
+    answer: (socket: Parameters<typeof exchange.answer>[0]) =>
+      exchange.answer(socket, sharedReport),
     /** Null while this agent starts. */
     decision: (): Decision | null => decision,
     tick: (): void => {
       ticks += 1;
-      exchange.tick();
+      exchange.tick(sharedReport()?.disks.at(-1)?.usualMs ?? 0);
       const before = decision === null ? memoryOfPeer() : memory;
       const shutOut = before.held?.shutOut;
       const voters = cluster().nodes.filter(

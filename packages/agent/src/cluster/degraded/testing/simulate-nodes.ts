@@ -116,9 +116,7 @@ const connectFrom =
         const lateMs = net.way(at, to) === 'lossy' || net.weather.busy ? 300 : 0;
         if (net.way(at, to) === 'small' || !net.hears(at, to)) return;
         if (to === 0 && net.is(at, 'slow')) return;
-        net.agents.get(to)?.voter.exchange.answer({ write })(
-          Buffer.from(question(net.nowMs - lateMs)),
-        );
+        net.agents.get(to)?.voter.answer({ write })(Buffer.from(question(net.nowMs - lateMs)));
       },
       isRefused: () => net.is(to, 'stopped') && !net.isCut(at, to),
       isUnrouted: () => false,

@@ -1,0 +1,94 @@
+/** Connects single parts of the agent to the real server. `runAgent` gives them their order. */
+import { agentReports, paths, usualSettings } from '@krillmanager/core';
+import { type InstalledRelease, monotonicMs } from '@krillmanager/host';
+import { keptContext } from '@krillmanager/tls/certificates/kept-context';
+import type { Logger } from 'pino';
+import type { AgentParts, AgentState } from './api/agent-parts.ts';
+import { barrierPeers, keepPeerList } from './cluster/barrier-peers.ts';
+import type { LinkPorts } from './cluster/cluster-link.ts';
+import type { Machine } from './machine/machine.ts';
+import { lagAfterMs } from './reconcile/lag.ts';
+import { membershipWatch } from './reconcile/membership-watch.ts';
+import type { NodePorts } from './reconcile/node-ports.ts';
+import { watchKrillKill } from './reconcile/watch-reports.ts';
+import { nginxHealth } from './status/ask-nginx.ts';
+import { greetRsyncd } from './status/served-content.ts';
+import { serviceChecks, watchServices } from './status/service-health.ts';
+import { readSyncHealth, servingWatch } from './status/serving-watch.ts';
+import type { Readings } from './tasks/readings.ts';
+
+/** Asks the serving stack as a client does, and checks the health of its containers by the answers. */
+export function watchServing(adapters: Machine, state: Readonly<AgentState>, readings: Readings) {
+  const settings = () => state.tick?.view.memory.settings ?? null;
+  const serving = servingWatch(adapters, keptContext(), () =>
+    (readings.peerState().lag?.forMs ?? 0) < lagAfterMs ? readings.publishers() : null,
+  );
+  const readContent = async (currentSettings = settings()) =>
+    currentSettings && serving.readContent(currentSettings);
+  const checks = serviceChecks({
+    readContent,
+    nginxHealth,
+    greetRsyncd: (timeoutMs) => greetRsyncd((settings() ?? usualSettings).ports.rsync, timeoutMs),
+    readSyncHealth,
+  });
+  return { serving, services: watchServices(adapters.containers, checks) };
+}
+
+/** What the loop and the cluster's link use. */
+export const agentPorts = (
+  machine: AgentParts['machine'],
+  release: InstalledRelease,
+  state: Readonly<AgentState>,
+  readings: Readings,
+): Omit<NodePorts, 'withKrillPortTaken'> & LinkPorts => ({
+  ...machine,
+  recruitedOver: () => state.recruitedOver,
+  membership: membershipWatch({
+    ...machine.peers,
+    pool: machine.pool,
+    monotonicMs,
+    isOutdated: () => readings.peerState().isOutdated,
+  }),
+  setDiskStalled: readings.setDiskStalled,
+  isKrillPortTaken: readings.isKrillPortTaken,
+  isKrillImageDamaged: readings.isKrillImageDamaged,
+  lag: () => readings.peerState().lag,
+  imageReload: readings.imageReload,
+  clearImageReload: () => readings.setImageReload(null),
+  volume: machine.files,
+  nginxStatus: nginxHealth,
+  images: Object.values(release.images),
+  imageArchive: release.imageArchive,
+});
+
+/** @returns a function that stops it */
+export const keepBarrierPeers = ({ link, readings }: AgentParts, warn: (line: string) => void) =>
+  keepPeerList(
+    `${paths.heartbeats}/${agentReports.barrierPeers}`,
+    () => barrierPeers(link.seen(), readings.peerState().barrierNames),
+    warn,
+  );
+
+/**
+ * Ends a silent client after Krill was killed for it. That does not help a cut-off node.
+ * @returns a function that stops the watch
+ */
+export function watchSilentVolume({ machine, link, wakeUp }: AgentParts, log: Logger) {
+  const endSilentVolume = async (): Promise<void> => {
+    if (!link.majority() || !(await machine.mount.endSilent())) return;
+    machine.actions.record(
+      'volume-client-kill',
+      'the volume did not answer, and Krill was killed: the volume is mounted again',
+    );
+  };
+  return watchKrillKill(() => {
+    endSilentVolume()
+      .catch((error: unknown) =>
+        log.warn(
+          { error: String(error) },
+          'could not stop the client of a volume that does not answer',
+        ),
+      )
+      .finally(() => wakeUp.request());
+  });
+}
