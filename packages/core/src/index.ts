@@ -63,6 +63,7 @@ export * from './model/secret.ts';
 export * from './model/serial-interval.ts';
 export { type CheckedServer, checkForStatus } from './model/server-checks.ts';
 export * from './model/server-faults.ts';
+export * from './model/status-of-all.ts';
 export * from './model/storage-trust.ts';
 export { table } from './model/table.ts';
 export * from './model/units.ts';
@@ -123,4 +124,11 @@ export { missingModules, originOptions, originsForNginx, originsOf } from './ser
 export * from './services/proxy.ts';
 export * from './services/request-limits.ts';
 export * from './services/services.ts';
+export {
+  krillsyncSpec,
+  nginxSpec,
+  rsyncdConnections,
+  rsyncdSpec,
+} from './services/serving-containers.ts';
 export * from './services/serving-spec.ts';
+export * from './services/serving-view.ts';

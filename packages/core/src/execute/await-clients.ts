@@ -5,11 +5,11 @@
  *   from which NGINX and rsyncd answer.
  */
 
-import { type Answers, statusOfAll } from '../model/cluster-status.ts';
 import type { HeldUpdate } from '../model/held-update.ts';
 import type { Ip } from '../model/ip.ts';
 import type { NodeStatus, RepositoryVersion } from '../model/node-status.ts';
 import { sessionAndSerial } from '../model/notification.ts';
+import { type Answers, statusOfAll } from '../model/status-of-all.ts';
 import { onVolume } from '../paths.ts';
 import { timeoutsMs } from '../policy.ts';
 import { readableToAll, type VolumeFiles } from '../ports/files.ts';

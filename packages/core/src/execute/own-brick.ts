@@ -1,7 +1,7 @@
 import type { ClusterSettings } from '../model/cluster.ts';
-import { statusOfAll } from '../model/cluster-status.ts';
 import { copyState } from '../model/copy-state.ts';
 import { type Ip, ownAddress } from '../model/ip.ts';
+import { statusOfAll } from '../model/status-of-all.ts';
 import type { Agents } from '../ports/ports.ts';
 
 /**

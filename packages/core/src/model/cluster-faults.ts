@@ -1,10 +1,10 @@
-import type { Answers } from './cluster-status.ts';
 import { count } from './count.ts';
 import { type Fault, fault } from './fault.ts';
 import type { FaultCode } from './fault-codes.ts';
 import type { FaultAt } from './fold-faults.ts';
 import type { Ip } from './ip.ts';
 import { faultsOf, hasPart, type NodeStatus } from './node-status.ts';
+import type { Answers } from './status-of-all.ts';
 
 /** The faults that show only in the answers of all nodes together. */
 export const clusterFaults = (

@@ -1,20 +1,15 @@
 import { usualSettings } from '../config/service-settings.ts';
 import { describePause } from '../events/pause.ts';
-import type { Agents } from '../ports/ports.ts';
 import { servingNames } from '../services/services.ts';
-import { answersOf } from './answers-of.ts';
 import { clusterFaults, serviceFaults } from './cluster-faults.ts';
-import { copyState, isSyncing } from './copy-state.ts';
 import { describeFault, type Fault, fault } from './fault.ts';
 import { type FaultAt, foldFaults } from './fold-faults.ts';
 import type { Ip } from './ip.ts';
 import type { SetupProgress } from './next-steps.ts';
+import { answersOfCluster, isSpared, nodeRows } from './node-rows.ts';
 import { describeRefusal, faultsOf, hasPart, type NodeStatus } from './node-status.ts';
 import { notificationUri, repositoryUris, type UriSettings } from './repository-uris.ts';
-import type { Unverified } from './unverified.ts';
-
-/** The status of each node whose agent answers. */
-export type Answers = ReadonlyMap<Ip, NodeStatus>;
+import type { Answers } from './status-of-all.ts';
 
 export type ClusterSummary = ReturnType<typeof summarise>;
 
@@ -25,24 +20,14 @@ export type ClusterSummary = ReturnType<typeof summarise>;
  */
 export function summarise(own: NodeStatus, given: Answers, agent: Ip | null = null) {
   const all = withoutOldRefusals(own, given);
-  const answers = new Map([...all].filter(([, status]) => isOurs(own, status)));
-  const usual = usualRelease(own, answers);
-  const isSpared = (ip: Ip): boolean => !all.has(ip) && own.drainedNodes?.includes(ip) === true;
-  const rowOf = (ip: Ip) => {
-    const status = all.get(ip);
-    if (status !== undefined) return nodeRow(status, own, usual);
-    return isSpared(ip) ? spared : silentRow([ip === agent ? nodeHangs : nodeDown]);
-  };
-  const rows = own.nodes.map((ip, at) => ({
-    ip,
-    role: roleAt(own, at),
-    ...rowOf(ip),
-    /** Whether its copy of the volume is good; null if it has none. */
-    copy: copyState(ip, answers),
-    ...(isSyncing(ip, answers) && { syncing: true }),
-  }));
+  const answers = answersOfCluster(own, all);
+  const rows = nodeRows(own, all, agent);
   const nodes = rows.map(({ faults: _, ...node }) => node);
-  const services = servicesOf(own, answers, own.nodes.filter((ip) => !isSpared(ip)).length);
+  const services = servicesOf(
+    own,
+    answers,
+    own.nodes.filter((ip) => !isSpared(ip, own, all)).length,
+  );
   const silent = own.nodes.filter((ip) => !all.has(ip) && ip !== agent);
   const ofCluster = clusterFaults(own, answers, silent);
   const pause = pauseIn(answers);
@@ -129,9 +114,6 @@ function pauseIn(answers: Answers) {
   };
 }
 
-const roleAt = ({ origins }: NodeStatus, at: number): 'mirror' | 'master' | 'slave' =>
-  origins ? 'mirror' : at === 0 ? 'master' : 'slave';
-
 const storageIsPlain =
   'GlusterFS sends Krill\'s keys between the servers in clear. Set storage.tls to true and run "krillmanager init", or set it to false to silence this note';
 
@@ -152,21 +134,10 @@ const clusterStopped = fault('stopped', 'the cluster is stopped', '"krillmanager
 export const isInHeadline = ({ code }: Fault): boolean =>
   code === noCluster.code || code === clusterStopped.code;
 
-const nodeDown = fault(
-  'node-down',
-  'its agent does not answer',
-  'see whether the server is up and has a network. There, run "systemctl status krillmanager-agent"',
-);
-const nodeHangs = fault(
-  'node-hangs',
-  'its own state is unknown: Docker or the volume has not answered for a while',
-  'see "krillmanager logs agent"',
-);
-
 /** A node reports a refusal for some seconds longer. If Krill answers anywhere, it is outdated. */
 function withoutOldRefusals(own: NodeStatus, found: Answers): Answers {
-  const isRunning = [...found.values()].some(
-    (status) => isOurs(own, status) && hasPart(status, 'krill'),
+  const isRunning = [...answersOfCluster(own, found).values()].some((status) =>
+    hasPart(status, 'krill'),
   );
   if (!isRunning) return found;
   return new Map(
@@ -213,40 +184,6 @@ function newestBackup({ nodes }: NodeStatus, answers: Answers) {
   };
 }
 
-const silentRow = (faults: readonly Fault[], notes: readonly string[] = []) =>
-  ({
-    online: false,
-    storage: 'down',
-    swarm: 'down',
-    session: null,
-    serial: null,
-    problems: faults.map(describeFault),
-    release: null,
-    notes,
-    faults,
-  }) as const;
-
-/** A drained node that does not answer. If the others cannot do without it, they have problems. */
-const spared = silentRow([], ['drained: it may be off']);
-
-function nodeRow(status: NodeStatus, own: NodeStatus, usual: string) {
-  const { storage, swarm, session, serial, release, krillStart, notes = [] } = status;
-  const compared = compareNode(own, status, usual);
-  const starts = krillStart === undefined ? [] : [`Krill is starting here: ${krillStart}`];
-  return {
-    online: true,
-    storage,
-    swarm,
-    session,
-    serial,
-    problems: [...status.problems, ...compared.map(describeFault)],
-    release,
-    /** Useful information that is no problem. */
-    notes: [...starts, ...notes],
-    faults: [...faultsOf(status), ...compared],
-  };
-}
-
 const runs = (status: NodeStatus | undefined, name: string): boolean =>
   hasPart(status, name) || (name === 'krill' && status?.runsUnlistedKrill === true);
 
@@ -268,60 +205,4 @@ const urisOf = (settings: UriSettings, own: NodeStatus) => ({
   api: own.origins ? null : `https://${settings.domains.krill}/api/v1/`,
   rrdp: publishes(own) ? notificationUri(settings) : null,
   rsync: publishes(own) ? repositoryUris(settings).rsync : null,
-});
-
-/** A server may answer at an address of this cluster but belong to another cluster. */
-const isOurs = (own: NodeStatus, { cluster }: NodeStatus): boolean =>
-  cluster === null || (cluster.id === own.cluster?.id && cluster.epoch === own.cluster.epoch);
-
-/** A fault of a node that shows only in comparison with the others. */
-function compareNode(own: NodeStatus, status: NodeStatus, usual: string): readonly Fault[] {
-  if (!isOurs(own, status)) {
-    const { id, epoch } = status.cluster ?? {};
-    const what = `this server belongs to another cluster (${id}, epoch ${epoch}) than the server on which you run this command`;
-    return [
-      fault(
-        'node-foreign',
-        what,
-        'run "krillmanager status" there, too: the outdated server says what to do',
-      ),
-    ];
-  }
-  if (status.serving.hash === null && !own.stopped && own.serving.hash !== null) {
-    const what = `this server is not a complete node yet (${status.doing})`;
-    return [
-      fault(
-        'node-unfinished',
-        what,
-        'unless "init" still runs, run "krillmanager init" on a manager',
-      ),
-    ];
-  }
-  if (status.release === usual) return [];
-  const what = `it has release ${status.release}, and the other servers have ${usual}`;
-  const todo = 'install the same release on all servers, then run "krillmanager init"';
-  return [fault('release-differs', what, todo)];
-}
-
-/** The release of most nodes. If two are equally frequent, that of the node listed first. */
-function usualRelease({ nodes, release: own }: NodeStatus, answers: Answers): string {
-  const releases = nodes.flatMap((ip) => answers.get(ip)?.release ?? []);
-  const countOf = (release: string) => releases.filter((each) => each === release).length;
-  return releases.toSorted((a, b) => countOf(b) - countOf(a))[0] ?? own;
-}
-
-/** Asks the agents of these nodes. */
-export const statusOfAll = (
-  nodes: readonly Ip[],
-  agents: Pick<Agents, 'status'>,
-): Promise<Answers> => answersOf(nodes, (ip) => agents.status(ip));
-
-/** For people only. It works without root, and also if certificates are the fault. */
-export const plainStatusOfAll = async (
-  own: NodeStatus,
-  agents: Pick<Agents, 'plainStatus'>,
-): Promise<Unverified<Answers>> => ({
-  unverified: await answersOf(own.nodes, async (ip) =>
-    ip === own.ip ? own : ((await agents.plainStatus(ip))?.unverified ?? null),
-  ),
 });

@@ -1,6 +1,6 @@
-import type { Answers } from './cluster-status.ts';
 import type { HeldLoss, HeldUpdate } from './held-update.ts';
 import type { Ip } from './ip.ts';
+import type { Answers } from './status-of-all.ts';
 import { UserError } from './user-error.ts';
 
 export interface HeldTogether {

@@ -3,7 +3,7 @@ import { paths } from '../paths.ts';
 import { desired, release, settings } from '../testing/three-nodes.ts';
 import type { BindMount, ContainerSpec } from './container-spec.ts';
 import { krillSpec } from './krill.ts';
-import { krillsyncSpec, nginxSpec, rsyncdSpec } from './serving-spec.ts';
+import { krillsyncSpec, nginxSpec, rsyncdSpec } from './serving-containers.ts';
 
 const krill = krillSpec(release, 'c1', settings);
 const krillsync = krillsyncSpec(release, settings);

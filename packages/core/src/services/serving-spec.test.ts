@@ -3,7 +3,8 @@ import type { ClusterSettings } from '../model/cluster.ts';
 import { h1, h2, h3, release, settings } from '../testing/three-nodes.ts';
 import { specHash } from './container-spec.ts';
 import { servingNames } from './services.ts';
-import { servingHash, servingSpec, servingView } from './serving-spec.ts';
+import { servingHash, servingSpec } from './serving-spec.ts';
+import { servingView } from './serving-view.ts';
 
 const spec = (change: Partial<ClusterSettings> = {}) =>
   servingSpec({ ...settings, ...change }, release, (template, view) =>

@@ -14,10 +14,10 @@
 import { fetchEnrolmentFacts } from '../../execute/enrolment-facts.ts';
 import { until } from '../../execute/until.ts';
 import { answersOf } from '../../model/answers-of.ts';
-import { statusOfAll } from '../../model/cluster-status.ts';
 import { copyState } from '../../model/copy-state.ts';
 import { type Ip, ipOfHost } from '../../model/ip.ts';
 import type { NodeFacts } from '../../model/node-facts.ts';
+import { statusOfAll } from '../../model/status-of-all.ts';
 import { messageOf, UserError } from '../../model/user-error.ts';
 import { onVolume } from '../../paths.ts';
 import { timeoutsMs } from '../../policy.ts';
