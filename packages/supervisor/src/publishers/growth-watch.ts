@@ -1,0 +1,59 @@
+import { statfs } from 'node:fs/promises';
+import { minuteMs } from '@krillmanager/core';
+import { findOutgrown, findOversized } from './find-oversized.ts';
+import type { GuardContext, Repository } from './guard-context.ts';
+import { oversizedFault, type PublisherProblems } from './publisher-faults.ts';
+
+type GrowthProblems = Pick<PublisherProblems, 'oversized' | 'outgrown'>;
+
+/** Names the publishers that outgrow Krill's memory or the disk. It removes nothing. */
+export class GrowthWatch {
+  readonly #context: GuardContext;
+  #problems: GrowthProblems = { oversized: [] };
+  #serials: readonly { readonly atMs: number; readonly serial: number }[] = [];
+
+  constructor(context: GuardContext) {
+    this.#context = context;
+  }
+
+  get problems(): GrowthProblems {
+    return this.#problems;
+  }
+
+  async look(repository: Repository): Promise<void> {
+    const oversized = await this.#findOversized(repository);
+    this.#problems = { oversized, outgrown: this.#findOutgrown(repository) };
+  }
+
+  async #findOversized({ stats, localNames }: Repository): Promise<PublisherProblems['oversized']> {
+    const { publishers, serial } = stats;
+    const { places, settings, say } = this.#context;
+    const atMs = performance.now();
+    const isRecent = (each: { atMs: number; serial: number }) =>
+      atMs - each.atMs < 10 * minuteMs && each.serial <= serial;
+    this.#serials = [...this.#serials.filter(isRecent), { atMs, serial }];
+    const { bavail, bsize } = await statfs(places.data);
+    const serials = serial - (this.#serials[0]?.serial ?? serial);
+    const room = { limits: settings.limits, freeBytes: bavail * bsize, serials };
+    const entries = [];
+    for (const each of findOversized(publishers, room)) {
+      const oldEntry = this.#problems.oversized.find(
+        ({ publisher }) => publisher === each.publisher,
+      );
+      const entry = { ...each, isOwn: localNames.has(each.publisher) };
+      // The log still names it if the next message is too much for Krill.
+      if (!oldEntry) say(oversizedFault(entry).what);
+      entries.push(entry);
+    }
+    return entries;
+  }
+
+  #findOutgrown({ stats: { publishers }, localNames }: Repository): PublisherProblems['outgrown'] {
+    const outgrown = findOutgrown(publishers, this.#context.settings.limits);
+    const ownObjects = [...localNames].reduce(
+      (sum, name) => sum + (publishers[name]?.objects ?? 0),
+      0,
+    );
+    return outgrown && { ...outgrown, isOwn: 2 * ownObjects > outgrown.objects };
+  }
+}

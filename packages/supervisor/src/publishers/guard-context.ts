@@ -1,0 +1,22 @@
+import type { ClusterSettings, KrillCapabilities } from '@krillmanager/core';
+import type { RepositoryStats } from '@krillmanager/krill-api';
+import type { Places } from '../paths.ts';
+import type { Supervision } from '../supervision.ts';
+
+export interface GuardContext extends Pick<Supervision, 'api' | 'say'> {
+  readonly places: Pick<
+    Places,
+    'data' | 'removed' | 'refusedDeltas' | 'publisherList' | 'actions' | 'pause'
+  >;
+  readonly settings: Pick<ClusterSettings, 'krill' | 'limits' | 'defaultsVersion'>;
+  readonly can: Pick<KrillCapabilities, 'limitsObjects'>;
+  /** How long Krill may collect changes for one serial. */
+  readonly delayMs: number;
+}
+
+/** What Krill has said of its publishers, at one look of the guard. */
+export interface Repository {
+  readonly stats: RepositoryStats;
+  /** The publishers of this Krill's CAs and trust anchor. */
+  readonly localNames: ReadonlySet<string>;
+}
