@@ -1,0 +1,78 @@
+import { acceptedStamp, isHeld } from '../checks/hold-files.ts';
+import { backOffMaxMs, verifyEveryMs } from '../limits.ts';
+import type { Setup } from '../setup.ts';
+import { switchDueAt } from '../tree/rsync-directory.ts';
+import type { UpdateResult } from '../update/apply-update.ts';
+import { catchUpTree } from '../update/catch-up-tree.ts';
+import { update } from '../update/update.ts';
+import type { HealthKeeper } from './health-keeper.ts';
+
+interface SourceOptions {
+  readonly pollMs: number;
+  readonly monotonicMs: () => number;
+  readonly onInterim: NonNullable<Setup['onInterim']>;
+  updated?(result: UpdateResult, seconds: number): void;
+  seen?(): void;
+}
+
+/** Decides when an update is due: at a change of the source, and ever more rarely after a failure. */
+export function sourceChecks(setup: Setup, options: SourceOptions, health: HealthKeeper) {
+  const { source, notification, stateDir, rsync, barrier, now } = setup;
+  const { pollMs, monotonicMs, onInterim } = options;
+  let isFirst = true;
+  let isAskedAgain = false;
+  /** The stamp of the source's notification when the last update began. */
+  let lastStamp: string | undefined;
+  /** Milliseconds of the monotonic clock, as in catchUpAt. */
+  let notBefore = 0;
+  let backOffMs = pollMs;
+  let catchUpAt = 0;
+
+  const restAfter = ({ serial, rsyncSerial }: UpdateResult): void => {
+    const isTreePostponed = rsync && rsyncSerial !== serial;
+    const treeDueInMs = isTreePostponed ? switchDueAt(setup, rsync) - now() : Infinity;
+    notBefore = monotonicMs() + Math.min(verifyEveryMs, treeDueInMs);
+    backOffMs = pollMs;
+  };
+
+  const checkSource = async (): Promise<void> => {
+    if (isAskedAgain) {
+      isAskedAgain = false;
+      isFirst = true;
+      lastStamp = undefined;
+    }
+    const sourceStamp = await source.stamp(notification.fileName);
+    const stamp = `${sourceStamp} ${acceptedStamp(stateDir)} ${barrier.news?.()}`;
+    options.seen?.();
+    health.noteSourceSeen();
+    if (stamp === lastStamp && monotonicMs() < notBefore) return;
+    if (stamp !== lastStamp) backOffMs = pollMs;
+    lastStamp = stamp;
+    notBefore = monotonicMs() + backOffMs;
+    backOffMs = Math.min(backOffMs * 2, Math.max(backOffMaxMs, pollMs));
+    const start = performance.now();
+    const result = await update({ ...setup, thorough: isFirst, onInterim }).finally(() => {
+      // Each attempt builds a tree, and an acceptance would wait for its end.
+      const restMs = Math.min(backOffMaxMs, 5 * (performance.now() - start));
+      if (isHeld(stateDir)) notBefore = Math.max(notBefore, monotonicMs() + restMs);
+    });
+    isFirst = false;
+    options.updated?.(result, (performance.now() - start) / 1000);
+    restAfter(result);
+    health.noteUpdate(result);
+  };
+
+  const catchUp = async (): Promise<void> => {
+    if (health.current().fault !== 'source' || monotonicMs() < catchUpAt) return;
+    if (!(await catchUpTree(setup))) catchUpAt = monotonicMs() + backOffMaxMs;
+  };
+
+  return {
+    checkSource,
+    catchUp,
+    /** Makes the next check a complete one. */
+    askAgain: (): void => {
+      isAskedAgain = true;
+    },
+  };
+}
