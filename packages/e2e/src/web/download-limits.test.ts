@@ -11,7 +11,7 @@ import {
   usualSettings,
 } from '@krillmanager/core';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
-import { eventually, waitUntil } from '@krillmanager/testkit/until';
+import { eventually } from '@krillmanager/testkit/until';
 import {
   type ServingCertificates,
   servingCertificates,
@@ -130,9 +130,7 @@ describe('a full node', () => {
     await start();
     const greedy = Array(perAddress).fill('203.0.113.1');
     await download(uriOf(snapshot), [...greedy, ...strangers(perWorker)]);
-    await waitUntil(() => nginx.log.includes('limiting'), "the worker's log line");
-    const worker = Number(/ (\d+)#\d+: .*limiting/.exec(nginx.log)?.[1]);
-    await nginx.reload(async () => void process.kill(worker, 'SIGKILL'));
+    await nginx.killLimitingWorker();
     const statuses = await download(uriOf(snapshot), [
       ...greedy,
       ...strangers(perWorker - perAddress),

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { type ClusterSettings, limits, nginxHealthPort, servingView } from '@krillmanager/core';
 import { templateRenderer } from '@krillmanager/host';
 import { runProgram } from '@krillmanager/testkit/run-program';
-import { eventually } from '@krillmanager/testkit/until';
+import { eventually, waitUntil } from '@krillmanager/testkit/until';
 import type { ServingCertificates } from '@krillmanager/tls/testing/serving-certificates';
 import { fetched } from './fetched.ts';
 
@@ -98,6 +98,13 @@ export class LocalNginx {
     const old = await workers();
     await cause();
     await eventually(workers, (now) => !now.some((pid) => old.includes(pid)), startTimeoutMs);
+  }
+
+  /** Kills the worker that has refused a request by a limit, and waits until it is gone. Needs `workers = 1`. */
+  async killLimitingWorker(): Promise<void> {
+    await waitUntil(() => this.log.includes('limiting'), "the worker's log line");
+    const worker = Number(/ (\d+)#\d+: .*limiting/.exec(this.log)?.[1]);
+    await this.reload(async () => void process.kill(worker, 'SIGKILL'));
   }
 
   async stop(): Promise<void> {

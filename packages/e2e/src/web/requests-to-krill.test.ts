@@ -207,8 +207,6 @@ test('a worker that is killed leaves no limit used up', async () => {
   await hold('POST /rfc8181/held', Array(perAddress).fill('192.0.2.1'));
   await hold('POST /rfc8181/held', Array(perWorker - perAddress).fill('192.0.2.2'));
   expect(await ask('GET /ui')).toMatch(tooMany);
-  await waitUntil(() => nginx.log.includes('limiting'), "the worker's log line");
-  const worker = Number(/ (\d+)#\d+: .*limiting/.exec(nginx.log)?.[1]);
-  await nginx.reload(async () => void process.kill(worker, 'SIGKILL'));
+  await nginx.killLimitingWorker();
   expect(await ask('GET /ui')).toBe('200 0 bytes');
 });
