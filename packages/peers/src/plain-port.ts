@@ -34,35 +34,12 @@ export const plainAgents = (port: number = agentPort): PlainAgents => ({
   },
 });
 
-/** True if the agent refuses this server: it belongs to a cluster that does not know this one. */
-export const isForeign = (ip: Ip, port: number = agentPort): Promise<boolean> =>
-  askHttp(urlOf(ip, port, '/facts'), { timeoutMs: busyMs, connectTimeoutMs }).then(
-    ({ status }) => status === 403,
-    () => false,
-  );
-
-/** More than a jumbo frame, so that the request fills a packet with any MTU. */
-const padding = { 'krillmanager-padding': 'x'.repeat(9300) };
-
-/** True if the agent answers small requests, and twice no large one between them. */
-export async function losesLargePackets(ip: Ip, port: number = agentPort): Promise<boolean> {
-  const answers = (headers = {}) =>
-    askHttp(urlOf(ip, port, '/live'), { timeoutMs: 3000, connectTimeoutMs, headers }).then(
-      () => true,
-      () => false,
-    );
-  for (let round = 0; round < 2; round++) {
-    if (!(await answers()) || (await answers(padding))) return false;
-  }
-  return answers();
-}
-
-const urlOf = (ip: Ip, port: number, path: string): string =>
+export const plainUrl = (ip: Ip, port: number, path: string): string =>
   `http://${bracketed(ip)}:${port}${path}`;
 
 /** Null unless the agent gives a valid answer in time. */
 export async function askPlain<T>(
-  isValid: RecordSchema<T>,
+  schema: RecordSchema<T>,
   ip: Ip,
   port: number,
   path: string,
@@ -70,8 +47,12 @@ export async function askPlain<T>(
 ): Promise<Unverified<T> | null> {
   try {
     const headers = await clusterHeaders();
-    const answer = await askHttp(urlOf(ip, port, path), { timeoutMs, connectTimeoutMs, headers });
-    const unverified = answer.status === 200 ? parseAnswer(isValid, answer.body) : null;
+    const answer = await askHttp(plainUrl(ip, port, path), {
+      timeoutMs,
+      connectTimeoutMs,
+      headers,
+    });
+    const unverified = answer.status === 200 ? parseAnswer(schema, answer.body) : null;
     return unverified === null ? null : { unverified };
   } catch {
     return null;

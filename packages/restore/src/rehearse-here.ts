@@ -51,7 +51,8 @@ export const tryKrillHere = (ports: Ports) => async (settings: ClusterSettings, 
   tryKrillOffline(settings, secrets, await loadedRelease(ports), ports);
 
 /**
- * Makes unpacked data fit for this cluster, and tries it with a real Krill that has no network.
+ * Converts the unpacked data in place, so that it fits this cluster: that data is what is restored.
+ * Then rehearses a copy of it with a real Krill that has no network.
  * @param work gets a copy for a while
  * @throws UserError that names the file, the key or the CA
  */
@@ -64,7 +65,7 @@ export const rehearseHere =
     const { domains, uris } = settings;
     await convertData(backup, work, { containers, release, settings });
     await checkManifests(data);
-    const untried = await checkData(data, hardwareSigners(settings).length > 0);
+    const casWithUntriedKeys = await checkData(data, hardwareSigners(settings).length > 0);
     const formerAddress = await moveService(data, domains, uris.rsyncModule);
     const copy = join(work, 'rehearsal');
     await copyForTrial(data, copy);
@@ -82,12 +83,12 @@ export const rehearseHere =
       });
     }
     const others = await findOtherParties(data, `https://${domains.krill}/`);
-    const inHsm = untried.map(
+    const keyWarnings = casWithUntriedKeys.map(
       (ca) => `the keys of CA ${ca} are not tried: they are in an HSM, or lost`,
     );
     return {
       formerAddress,
-      warnings: [...inHsm, ...warnings.map(printable)],
+      warnings: [...keyWarnings, ...warnings.map(printable)],
       others,
       gone: await findGone(data, others, await ports.presentData()),
     };
@@ -121,8 +122,12 @@ export async function runRehearsal(
     isOffline: true,
     health: null,
   } as const;
-  const { code, stdout, said } = await runContainer(containers, spec, JSON.stringify(settings));
+  const {
+    code,
+    stdout,
+    said: stderr,
+  } = await runContainer(containers, spec, JSON.stringify(settings));
   if (code === 0) return JSON.parse(stdout.toString());
-  const refusal = said.trim().slice(-500) || `exit code ${code}; limits.krillMiB may be too low`;
+  const refusal = stderr.trim().slice(-500) || `exit code ${code}; limits.krillMiB may be too low`;
   return { refusal, warnings: [] };
 }

@@ -4,7 +4,8 @@ import type { AddressInfo } from 'node:net';
 import { mock } from 'node:test';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { parseIp } from '@krillmanager/core';
-import { isForeign, losesLargePackets, plainAgents } from '@krillmanager/peers/plain-port';
+import { isForeign, losesLargePackets } from '@krillmanager/peers/diagnose-agent';
+import { plainAgents } from '@krillmanager/peers/plain-port';
 import { formedWorld } from './crash-scenarios.ts';
 
 const [node] = (await formedWorld(1)).nodes;

@@ -50,7 +50,7 @@ import {
 import { krillApi, throughNginx } from '@krillmanager/krill-api';
 import { findOtherParties, openKrillData } from '@krillmanager/krill-data';
 import { askControl } from '@krillmanager/peers/ask-control';
-import { isForeign, losesLargePackets } from '@krillmanager/peers/plain-port';
+import { isForeign, losesLargePackets } from '@krillmanager/peers/diagnose-agent';
 import { readManifests } from '@krillmanager/restore/count-reissued';
 import { rehearseHere, tryKrillHere } from '@krillmanager/restore/rehearse-here';
 import { rejoinParents } from '@krillmanager/restore/rejoin-parents';

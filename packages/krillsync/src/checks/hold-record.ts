@@ -1,6 +1,9 @@
 /**
  * The record of a version that is held (not published) because it removes too much.
  *
+ * Terms, as they are stored: `removed` counts the objects that disappear, `of` all served objects,
+ * and `points` lists the publication points that lose everything.
+ *
  * Invariant: parsing drops an invalid optional field, and keeps the rest of the record.
  */
 

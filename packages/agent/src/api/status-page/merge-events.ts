@@ -8,7 +8,7 @@ export function mergeEvents(histories: Iterable<History>): readonly HistoryEvent
   const mergedEvents: HistoryEvent[] = [];
   const allEvents = [...histories].flatMap(({ events }) => events);
   for (const event of allEvents.toSorted((a, b) => a.fromMs - b.fromMs)) {
-    const index = mergedEvents.findLastIndex((other) => isSame(event, other));
+    const index = mergedEvents.findLastIndex((other) => continues(event, other));
     const other = mergedEvents[index];
     if (other === undefined) mergedEvents.push(event);
     else mergedEvents[index] = { ...other, toMs: laterEnd(other.toMs, event.toMs) };
@@ -17,11 +17,11 @@ export function mergeEvents(histories: Iterable<History>): readonly HistoryEvent
 }
 
 /** Other nodes see that a node is away, or that its brick is behind. It reports the rest itself. */
-const isSame = (a: HistoryEvent, b: HistoryEvent): boolean =>
-  (a.kind === 'away' || a.kind === 'healing') &&
-  a.kind === b.kind &&
-  a.node === b.node &&
-  a.fromMs - (b.toMs ?? Number.POSITIVE_INFINITY) < sameWindowMs;
+const continues = (later: HistoryEvent, earlier: HistoryEvent): boolean =>
+  (later.kind === 'away' || later.kind === 'healing') &&
+  later.kind === earlier.kind &&
+  later.node === earlier.node &&
+  later.fromMs - (earlier.toMs ?? Number.POSITIVE_INFINITY) < sameWindowMs;
 
 const laterEnd = (a: number | null, b: number | null) =>
   a === null || b === null ? null : Math.max(a, b);
@@ -30,10 +30,10 @@ const laterEnd = (a: number | null, b: number | null) =>
 function endOldKrills(events: readonly HistoryEvent[]): readonly HistoryEvent[] {
   const starts = events.filter(({ kind }) => kind === 'krill').map(({ fromMs }) => fromMs);
   return events.map((event) => {
-    const nextStartMs = event.kind === 'krill' && starts.find((fromMs) => fromMs > event.fromMs);
-    return nextStartMs
-      ? { ...event, toMs: Math.min(event.toMs ?? nextStartMs, nextStartMs) }
-      : event;
+    if (event.kind !== 'krill') return event;
+    const nextStartMs = starts.find((fromMs) => fromMs > event.fromMs);
+    if (nextStartMs === undefined) return event;
+    return { ...event, toMs: Math.min(event.toMs ?? nextStartMs, nextStartMs) };
   });
 }
 
