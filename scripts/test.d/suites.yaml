@@ -249,7 +249,7 @@ serving:
   paths:
     - templates/{nginx,rsyncd}
     - docker/{nginx,rsyncd,images.lock.json}
-    - packages/core/src/services/{access,caching,limits,nginx-directives,serving-spec}
+    - packages/core/src/services/{access,caching,limits,nginx-directives,serving-}
     - packages/krillsync/src/{tree,daemon}
     - packages/host/src/files/render-template
 
@@ -257,7 +257,7 @@ serving:
 
 apt-repository:
   needs: [hosts, optimised, syft]
-  releases: ["33609a9a"]
+  releases: ["d81d9430"]
   minutes: 5
   proves: A release is signed with a throw-away key, and its SBOM has all kinds of parts. A new Debian without a compiler installs it as the README says, upgrades, rolls back, and refuses an altered package or index
   paths:
@@ -399,7 +399,7 @@ clients:
   paths:
     - packages/krillsync/src/{barrier,update}
     - packages/agent/src/reconcile/{next-serving,reload-nginx,serving-files}
-    - packages/{core/src/services/serving-spec,docker/src/named-containers}
+    - packages/{core/src/services/serving-,docker/src/named-containers}
     - "{templates/nginx.conf,docker/rsyncd,docs/serving.md}"
     - packages/{core/src/plan/plan-serving,core/src/plan/steps/serving,krillsync/src/main}
 debian13:
@@ -439,7 +439,7 @@ drill:
   proves: Three minutes of [the drill](drill.md). Then an agent whose volume hangs, `drain`, and `recover` without two servers. With `--full` also a restore of damaged data
   paths:
     - packages/krillsync/src/objects/der
-    - packages/agent/src/{cluster,reconcile,run-agent,tasks/all-tasks,tasks/docker,tasks/swarm-state}
+    - packages/agent/src/{cluster,reconcile,run-agent,wire-parts,api/agent-parts,api/all-routes,tasks/all-tasks,tasks/docker,tasks/swarm-state}
     - packages/storage/src/{brick,compare,glusterd/storage-tls,jobs,reverts,tasks,volume}
     - packages/{core/src/policy,host/src/files/confined-files,supervisor,tasks}
     - "{docker/krill,scripts/lab.d/power}"
@@ -459,7 +459,7 @@ freshness:
   paths:
     - packages/krillsync/src/{source,checks/hold,daemon/watch,daemon/health}
     - packages/agent/src/reconcile/{follow-peers,next-serving,observe-node,observe-lag,read-volume-records}
-    - "{packages/core/src/services/serving-spec,templates/nginx.conf}"
+    - "{packages/core/src/services/serving-,templates/nginx.conf}"
 hold:
   needs: [hosts, routinator]
   minutes: 7
@@ -595,7 +595,7 @@ security:
     - packages/cli/src/{commands/replace-keys,open-cluster-ports}
     - packages/storage/src/{glusterd/glusterfs-tls-files,glusterd/storage-tls}
     - packages/{agent/src/machine/recruitment,host/src/firewall,peers}
-    - packages/agent/src/api/{admit-known,agent-routes,caller,cluster-routes,listen,take-trust}
+    - packages/agent/src/api/{admit-known,agent-routes,all-routes,caller,cluster-routes,listen,take-trust}
     - packages/core/src/{plan/plan-new-keys,plan/plan-storage-tls,plan/check-storage-tls,plan/steps/storage-tls,model/storage-trust}
     - docs/after-a-theft.md
     - packages/agent/src/tasks/{firewall,closed-ports,krill-port,peers}
@@ -633,7 +633,7 @@ to-debian13:
     - scripts/{lab-base,lab.d/base}
 upgrade:
   needs: [hosts, routinator]
-  releases: ["33609a9a"]
+  releases: ["d81d9430"]
   minutes: 15
   proves: A cluster of the last release is upgraded by hand, changes to TLS, is rolled back, and is upgraded by `upgrade FILE`. No request fails, no ROA is lost, the session stays
   paths:
@@ -647,9 +647,9 @@ upgrade:
 upgrade-all:
   needs: [hosts, routinator]
   releases: ["9a20383", "85a6ef85"]
-  releasesIfFull: ["5c30b340", "9de533c8", "89c7cb31"]
+  releasesIfFull: ["5c30b340", "9de533c8", "89c7cb31", "33609a9a"]
   minutes: 12
-  proves: The upgrade from the builds of 1.0.0, 9a20383 and 85a6ef85, with the same checks. `--full` adds a downgrade, 5c30b340 with its rollback, 9de533c8 and 89c7cb31
+  proves: The upgrade from the builds of 1.0.0, 9a20383 and 85a6ef85, with the same checks. `--full` adds a downgrade, 5c30b340 with its rollback, 9de533c8, 89c7cb31 and 33609a9a
   paths:
     - packages/krillsync/src/objects/der
     - packages/{cli/src/upgrade/change-release,core/src/records,docker/src/load-images,host/src/release,peers/src/cluster-port}
@@ -664,7 +664,7 @@ upgrade-command:
     - packages/cli/src/{upgrade,commands/upgrade}
 upgrade-repository:
   needs: [hosts, unpatched]
-  releases: ["33609a9a"]
+  releases: ["d81d9430"]
   minutes: 8
   proves: A repository without a CA is upgraded while publishers write, and restored. The wizard migrates a plain one. No object is lost
   paths:

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { runProgram } from '@krillmanager/testkit/run-program';
 
 /** A rollback to this one has to work. scripts/test.d/suites.yaml names the releases, too. */
-export const lastRelease = '33609a9a';
+export const lastRelease = 'd81d9430';
 /** The releases whose volumes, files and commands later ones have to go on with. */
 export type EarlierRelease =
   | '9a20383'
@@ -11,6 +11,7 @@ export type EarlierRelease =
   | '5c30b340'
   | '9de533c8'
   | '89c7cb31'
+  | '33609a9a'
   | typeof lastRelease;
 const root = fileURLToPath(new URL('../../../..', import.meta.url));
 

@@ -112,7 +112,7 @@ test('a repository of the last release is upgraded while publishers write, and l
     run('krillmanager upgrade /root/next.tar.gz').finally(() => {
       isOver = true;
     });
-  // The NGINX of 1.3.0 refuses requests while Krill restarts.
+  // A failed request is repeated: this suite looks for lost objects, and `writers` for failed requests.
   const keepPublishing = async (publisher: OutsidePublisher): Promise<void> => {
     for (; !isOver; await sleep(5000)) await publishOne(publisher, 3 * minuteMs);
   };
