@@ -80,6 +80,14 @@ test('a node that is cut off from most others does not blame them', () => {
   expect(events(after({}, { heartbeats: alone }))).toEqual([]);
 });
 
+test('a second fault does not end the absence of a node', () => {
+  const absent = { ...together, nodes: { ...together.nodes, [third]: seen(minuteMs) } };
+  const alone = { majority: false, nodes: { [second]: seen(minuteMs), [third]: seen(minuteMs) } };
+  expect(events(after({}, { heartbeats: absent }, { heartbeats: alone }))).toEqual([
+    [third, 'away', '', 0, null],
+  ]);
+});
+
 test('a new certificate and a new release are events, but not the first ones', () => {
   const certificate = { names: [], issuer: 'x', notAfter: '2028-01-01', renewAt: null };
   expect(events(after({}, { status: { certificate, release: '1.1.0' } }))).toEqual([

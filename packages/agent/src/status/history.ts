@@ -208,13 +208,14 @@ const mayBeBehind = (node: Ip, status: NodeStatus): boolean =>
   (status.brick?.isLeadBrief && status.brick.aheadOf.includes(node)) ||
   faultsOf(status).some(({ about }) => about?.includes(node));
 
-/** A node that is cut off from most others does not blame them. */
+/** A node that is cut off from the majority blames no further one. */
 function silentPeers({ majority, nodes }: SeenByHeartbeats, periods: History['events']) {
   const others = Object.entries(nodes);
-  if (!majority && others.length > 1) return [];
+  const isCutOff = !majority && others.length > 1;
   const wasAway = (ip: string) =>
     periods.some(({ kind, node, toMs }) => kind === 'away' && node === ip && toMs === null);
   return others.flatMap(([ip, peer]) => {
+    if (isCutOff && !wasAway(ip)) return [];
     // After its own start, this agent knows only what it wrote down.
     if (peer === null) return wasAway(ip) ? [[ip as Ip, 0] as const] : [];
     return peer.seenMs > awayAfterMs ? [[ip as Ip, peer.seenMs] as const] : [];

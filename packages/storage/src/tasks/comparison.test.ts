@@ -26,13 +26,20 @@ function keeperOf(result = {}) {
     brick: { report: async () => null },
     isChosen: () => polls,
   });
-  keeper.changeStorage({ replicaCount: 3 });
+  keeper.changeStorage({ replicaCount: 3, allRun: true });
   const pass = async (ms: number, isChosen: boolean, stepMs = minuteMs) => {
     polls = isChosen;
     for (const end = now + ms; now < end; now += stepMs) await keeper.look();
   };
   return { keeper, comparedAfter, pass, local };
 }
+
+test('no comparison is tried, and none fails, while a brick is absent', async () => {
+  const { keeper, comparedAfter, pass } = keeperOf();
+  keeper.changeStorage({ allRun: false });
+  await pass(14 * dayMs, true, hourMs);
+  expect(comparedAfter).toEqual([]);
+});
 
 test.each([
   [true, [dayMs, 2 * dayMs]],

@@ -59,6 +59,8 @@ export function comparisonTasks({
   let isRepairDue = false;
   const hasReplicas = (view: NodeView): boolean =>
     hasSettings(view) && (storageState().replicaCount ?? 0) > 1;
+  // While a brick is absent, the task "survivors" compares the others.
+  const canCompare = (view: NodeView): boolean => hasReplicas(view) && storageState().allRun;
   const activeSymptoms = (): readonly FaultCode[] =>
     symptoms.filter((symptom) => nodeFaults().some(({ code }) => code === symptom));
   const hasSymptom = (): boolean => activeSymptoms().length > 0;
@@ -82,7 +84,7 @@ export function comparisonTasks({
   // The operator may have repaired the files since.
   const awaitsPermit = (): boolean =>
     isRepairDue && Boolean(lastComparison?.differing?.length) && !actions.permits('file-replace');
-  // It fails while a brick is down, which is a fault of its own, or drained.
+  // It fails while a brick is incomplete or behind, which is a fault of its own.
   const explain = failsAfter(7 * dayMs, 'comparison');
 
   const reportTask: Task = {
@@ -111,7 +113,7 @@ export function comparisonTasks({
     everyMs: () => (lastComparison?.awaitsHeal ? 0 : dayMs),
     timeoutMs: 2 * hourMs,
     isNeeded: async (view) =>
-      hasReplicas(view) && lastComparison !== null && !hasSymptom() && !(await awaitsHeal()),
+      canCompare(view) && lastComparison !== null && !hasSymptom() && !(await awaitsHeal()),
     doneAtMs: () => lastComparison?.atMs ?? null,
     retryMs: backOff(minuteMs, hourMs),
     run: () => compare(true),
@@ -123,7 +125,7 @@ export function comparisonTasks({
     roles: membersOnly,
     everyMs: (runs) => backOff(minuteMs / 2, longestPauseMs())(runs),
     timeoutMs: 2 * hourMs,
-    isNeeded: (view) => hasReplicas(view) && hasSymptom() && !isDegraded() && !awaitsPermit(),
+    isNeeded: (view) => canCompare(view) && hasSymptom() && !isDegraded() && !awaitsPermit(),
     firstAfterMs: minuteMs / 4,
     retryMs: backOff(minuteMs / 2, hourMs),
     run: () => compare(false),
