@@ -375,7 +375,7 @@ test('the newest backup is shown, and the newest copy off site', () => {
   const copied = { ...here, 1: { lastBackup: older, lastCopiedBackup: older } };
   const status = summarise(own, all(copied));
   expect(status.backup).toMatchObject({ copiedAt: older });
-  expect(statusText({ ...status, ca: null })).toContain('; copied off site: that of ');
+  expect(statusText({ ...status, ca: null })).toContain('; copied off site: the backup from ');
   const never = { 0: { lastBackup: newer, lastCopiedBackup: null } };
   expect(summarise(own, all(never)).backup).toMatchObject({ copiedAt: null });
 });

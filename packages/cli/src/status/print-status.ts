@@ -75,7 +75,7 @@ function lastBackup({ at, nodes, copiedAt }: NonNullable<ClusterStatus['backup']
       ? ''
       : copiedAt === null
         ? '; no copy off site is known'
-        : `; copied off site: that of ${ago(copiedAt)} ago`;
+        : `; copied off site: the backup from ${ago(copiedAt)} ago`;
   return `  last backup ${ago(at)} ago, on ${nodes.join(', ')}${copy}`;
 }
 

@@ -33,7 +33,7 @@ export function survivorLab(cluster: Cluster, layout: Layout) {
     await cluster.form(hosts, `${smallTestbed.configuration}storage: ${storage}\n`);
     await cluster.awaitWhole();
   }, 20 * minuteMs);
-  afterAll(() => (process.env['KEEP'] ? undefined : lab.down()));
+  afterAll(() => lab.down());
 
   const onBrick = (host: LabHost, script: string) => lab.sh(host, `set -e; ${brickTools}${script}`);
   const addRoa = async (): Promise<void> => {
@@ -125,7 +125,7 @@ export function testLostChanges(context: SurvivorLab): void {
     expect(await onBrick(victim, 'ls .glusterfs/krillmanager-damaged/*/krill/lost')).toContain(
       'deleted\nformer-name\n',
     );
-    expect(await lab.sh(steady, 'krillmanager events')).toContain('survivor-repair');
+    expect(await lab.sh(steady, 'krillmanager events || true')).toContain('survivor-repair');
   });
 }
 
