@@ -37,12 +37,18 @@ export async function readGfids(
   return gfids;
 }
 
-/** The same for a whole brick that is in use. An entry that vanishes meanwhile is left out. */
-export async function listGfids(brick: string): Promise<ReadonlyMap<string, string>> {
-  const script = `cd "$1" && find . -path './.glusterfs*' -prune -o -print0 |
-    xargs -0 getfattr -h -d -e hex -m '^trusted\\.gfid$' --`;
-  const options = { accept: [123], timeoutMs: 10 * minuteMs };
-  const { stdout } = await runCommand(['sh', '-c', script, 'sh', brick], options);
-  const attributes = parseGetfattr(stdout).filter(isGfid);
-  return new Map(attributes.map(({ path, hex }) => [path, uuidOf(hex)]));
+/** The same for chosen entries of a brick that is in use. One that is missing is left out. */
+export async function listGfids(
+  brick: string,
+  { trees, entries = [] }: { readonly trees: readonly string[]; readonly entries?: readonly string[] },
+): Promise<ReadonlyMap<string, string>> {
+  const list = async (paths: readonly string[], depth: string) => {
+    const script = `cd "$1" && find -files0-from - ${depth} -print0 |
+      xargs -0r getfattr -h -d -e hex -m '^trusted\\.gfid$' --`;
+    const input = [...new Set(paths)].map((path) => `./${path}\0`).join('');
+    const options = { input, accept: [123], timeoutMs: 10 * minuteMs };
+    return parseGetfattr((await runCommand(['sh', '-c', script, 'sh', brick], options)).stdout);
+  };
+  const attributes = [...(await list(entries, '-maxdepth 0')), ...(await list(trees, ''))];
+  return new Map(attributes.filter(isGfid).map(({ path, hex }) => [path, uuidOf(hex)]));
 }

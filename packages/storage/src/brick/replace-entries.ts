@@ -90,7 +90,11 @@ export async function replaceEntries(
       input: await pack(copiedPaths),
     });
   await syncFileSystem(brick);
-  const [stagedGfids, presentGfids] = [await listGfids(stage), await listGfids(brick)];
+  const stagedGfids = await listGfids(stage, { trees: copiedPaths });
+  const presentGfids = await listGfids(brick, {
+    trees: replacements.filter(changesName).map(({ path }) => path),
+    entries: replacements.flatMap(({ path }) => [path, dirname(path)]),
+  });
   // Other programs than Krill may have changed a name on either brick since the listing.
   const dueReplacements = replacements.filter(
     (each) =>

@@ -30,6 +30,7 @@ export function findDifferences(
   const isBelowShared = (path: string): boolean =>
     path === '.' || (isShared(dirname(path)) && isBelowShared(dirname(path)));
   return [...paths]
+    .filter((path) => path !== '.')
     .map((path) => ({
       path,
       sink,
