@@ -1,6 +1,7 @@
 import { globSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
 import { expect, test } from '@jest/globals';
+import { parse } from 'yaml';
 
 const root = join(import.meta.dirname, '../../../..');
 const read = (file: string): string => readFileSync(join(root, file), 'utf8');
@@ -29,13 +30,42 @@ const anchors = (page: string): readonly string[] => [
   ...[...read(page).matchAll(/<a id="([^"]+)"><\/a>/g)].map(([, id = '']) => id),
 ];
 
+const linksOf = (page: string) =>
+  [...withoutCode(page).matchAll(/\]\((?!https?:)([^)#]*)#?([^)]*)\)/g)].map(
+    ([, path = '', to = '']) => ({
+      file: path === '' ? page : normalize(join(dirname(page), path)),
+      to,
+    }),
+  );
+
 test.each(pages)('the links of %s lead to files and headings', (page) => {
-  const links = [...withoutCode(page).matchAll(/\]\((?!https?:)([^)#]*)#?([^)]*)\)/g)];
-  const broken = links.filter(([, path = '', to = '']) => {
-    const file = path === '' ? page : normalize(join(dirname(page), path));
-    return !files.includes(file) || (to !== '' && !anchors(file).includes(to));
-  });
-  expect(broken.map(([link]) => link)).toEqual([]);
+  const broken = linksOf(page).filter(
+    ({ file, to }) => !files.includes(file) || (to !== '' && !anchors(file).includes(to)),
+  );
+  expect(broken).toEqual([]);
+});
+
+/** Runbooks and decisions have their own lists, which the index and the site lead to. */
+const lists = { 'docs/runbooks': 'docs/troubleshooting.md', 'docs/adr': 'docs/adr/README.md' };
+const manual = pages.filter((page) => page.startsWith('docs/'));
+const isInOwnList = (page: string): boolean =>
+  dirname(page) in lists && !Object.values(lists).includes(page);
+
+test.each([
+  ['docs/README.md', manual.filter((page) => !isInOwnList(page))] as const,
+  ...Object.entries(lists).map(
+    ([folder, list]) => [list, manual.filter((page) => dirname(page) === folder)] as const,
+  ),
+])('%s links to each of its pages', (index, expected) => {
+  const linked = linksOf(index).map(({ file }) => file);
+  expect(expected.filter((page) => page !== index && !linked.includes(page))).toEqual([]);
+});
+
+test("each page of the manual is in the site's navigation", () => {
+  // The file has a tag of Python, of which the parser would warn.
+  const { nav } = parse(read('site/mkdocs.yml'), { logLevel: 'error' });
+  const listed = JSON.stringify(nav);
+  expect(manual.filter((page) => !isInOwnList(page) && !listed.includes(`"${page}"`))).toEqual([]);
 });
 
 /** Operators keep their copies of alerts, and agents of earlier releases run during an upgrade. */
