@@ -42,17 +42,19 @@ export interface CommandOutput {
 
 const usage = `Usage: open-cluster-ports [--peers IP,IP… | --world] [--dry-run]
 
-Opens the ports of a cluster on this machine. With --peers, the ports between the servers are open
-to these addresses only. Otherwise all ports are open to the world. When this server becomes a member
-of a cluster, its agent closes the ports between the servers to all but the nodes.
+Opens the cluster's ports in this server's firewall. HTTP, HTTPS, rsync and the health checks
+are open to everybody. With --peers, only those addresses reach the internal ports (Docker Swarm,
+GlusterFS, Krill and the agent). Without it, the internal ports are open to everybody until this
+server joins a cluster. Its agent then restricts them to the nodes.
 
-  --peers IP,IP…  the other servers of the cluster; may be repeated
-  --world         the agent does not close any port: use this if a firewall in front does
-  --dry-run       print what would be done, and do nothing
-  --help          print this
+  --peers IP,IP…  addresses of the other servers; may be repeated
+  --world         keep all ports open, also after this server has joined; use it only if
+                  another firewall protects the internal ports
+  --dry-run       print the rules, and change nothing
+  --help          print this help
 
-You can run it again at any time: the last call counts. At a boot the rules are loaded before the network.
-Other tables of nftables do not change.
+Each run replaces the rules of the previous one. At boot, the rules are loaded before the network
+starts. Other nftables tables do not change.
 
 Examples:
   open-cluster-ports

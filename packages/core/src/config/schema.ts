@@ -35,13 +35,13 @@ const anyKrill = {
     .boolean()
     .optional()
     .describe(
-      'Krill compares ROAs with BGP, by a dump from RIPE NCC; if not set, on in a new cluster, except for a test bed or a repository alone',
+      'let Krill compare your ROAs with BGP, using a RIS dump that it downloads from RIPE NCC; if not set, on in a new cluster, unless `krill.mode` is `testbed` or `repository`',
     ),
   removeRefusedObjects: z
     .boolean()
     .optional()
     .describe(
-      "a publisher's object for which validators refuse the whole repository is removed, and the patched Krill refuses its next ones; if not set, on in a new cluster",
+      "remove a publisher's object if it makes validators refuse the whole repository. The patched Krill then rejects further such objects from that publisher; if not set, on in a new cluster",
     ),
   settings: z
     .record(z.string(), z.unknown())
@@ -57,12 +57,16 @@ const anyKrill = {
   environment: z
     .record(z.string(), z.string())
     .optional()
-    .describe("variables of Krill's environment; no secrets"),
+    .describe('environment variables for Krill; put no secrets here'),
 };
 
 const krill = z.discriminatedUnion('mode', [
   z.strictObject({
-    mode: z.literal('own').describe('what Krill is for; permanent once Krill is initialised'),
+    mode: z
+      .literal('own')
+      .describe(
+        "`own`: your CA and its repository; `third-party`: your CA, which publishes in another operator's repository; `repository`: a publication server without a CA; `testbed`: a trial with its own trust anchor. Permanent once Krill is initialised",
+      ),
     ca: handle,
     ...anyKrill,
   }),
@@ -91,11 +95,11 @@ const tls = z.discriminatedUnion('mode', [
     directory,
     authority: absolutePath
       .optional()
-      .describe("PEM file: the TLS CA that signed the directory's own certificate, if private"),
+      .describe('PEM file with the TLS CA of a private ACME server'),
     dnsHook: absolutePath
       .optional()
       .describe(
-        'program on every node that sets a DNS record, if port 80 is closed; it is called as by `exec` of lego',
+        "program that sets the DNS-01 record, for use if port 80 is closed. It must be on every node, and gets the arguments of lego's `exec` provider",
       ),
     dnsWaitSeconds: z
       .int()
@@ -103,12 +107,12 @@ const tls = z.discriminatedUnion('mode', [
       .max(3600)
       .optional()
       .describe(
-        'the wait after `tls.dnsHook` has set a record; if not set, until its name servers have it, 120 s at most',
+        "seconds to wait after `tls.dnsHook` has set the record; if not set, the cluster waits until the zone's name servers have it, for 120 s at most",
       ),
     dnsFollowCname: z
       .boolean()
       .optional()
-      .describe('`tls.dnsHook` gets the name to which a CNAME of the record points'),
+      .describe('if `_acme-challenge.NAME` is a CNAME, call `tls.dnsHook` with its target'),
     eabKeyId: z
       .string()
       .regex(/^[\x21-\x7e]{1,256}$/)
@@ -127,7 +131,7 @@ const tls = z.discriminatedUnion('mode', [
     certificate: absolutePath.describe(
       'PEM file: the certificate for all the domains, then its chain',
     ),
-    key: absolutePath.describe('PEM file: its private key'),
+    key: absolutePath.describe('PEM file: the private key of `tls.certificate`'),
   }),
 ]);
 
@@ -141,7 +145,7 @@ const publication = z.discriminatedUnion('mode', [
     mode: z
       .literal('files')
       .describe(
-        '`files`: each node serves files that krillsync writes to its disk; `caching`: one NGINX before another publication server, without a cluster (docs/caching.md); `mirror`: this server alone serves copies of the files of another one (docs/mirrors.md)',
+        "`files`: each node serves the files that krillsync writes to its disk; `caching`: one NGINX caches another publication server, without a cluster (docs/caching.md); `mirror`: one server copies another server's repository and serves it (docs/mirrors.md)",
       ),
   }),
   z.strictObject({
@@ -149,8 +153,8 @@ const publication = z.discriminatedUnion('mode', [
     origin,
     notification: notificationPath,
     originAuthority,
-    cacheDirectory: plainPath('where NGINX keeps its copies', '/var/cache/nginx-rrdp'),
-    cacheMiB: whole(64, 1_048_576, 4096).describe('size of all copies, MiB'),
+    cacheDirectory: plainPath("directory of NGINX's cache", '/var/cache/nginx-rrdp'),
+    cacheMiB: whole(64, 1_048_576, 4096).describe("maximum size of NGINX's cache, in MiB"),
   }),
   z.strictObject({
     mode: z.literal('mirror'),
@@ -159,9 +163,11 @@ const publication = z.discriminatedUnion('mode', [
     originName: domainName
       .optional()
       .describe(
-        'the name that the origin is asked for; if not set, its own, or `domains.rrdp` if it is an address',
+        'host name that the mirror sends to the origin; if not set, the name in `publication.origin`, or `domains.rrdp` if that URI has an IP address',
       ),
-    pollSeconds: whole(1, 3600, 1).describe('how often the origin is asked for its notification'),
+    pollSeconds: whole(1, 3600, 1).describe(
+      "seconds between two requests for the origin's notification file",
+    ),
   }),
 ]);
 
@@ -207,19 +213,19 @@ export const configurationSchema = z.strictObject({
   }),
   nodes: z.array(address).min(1).max(64).optional().meta({
     title: 'a list of 1 to 64 addresses',
-    description: 'addresses of all nodes, that of this server too; `--slave-ips` overrides it',
+    description: 'addresses of all nodes, including this server; `--slave-ips` overrides it',
   }),
   storage: section({
     replicas: z
       .literal([3, 5, 'all'])
       .default(3)
       .describe(
-        'replicas of the volume, at most one brick on each node; 4 nodes get 3 replicas, because an even number above 2 is not used',
+        'number of replicas of the volume, with at most one brick on each node. An even number above 2 is rounded down: 4 nodes get 3 replicas',
       ),
     arbiter: address
       .optional()
       .describe(
-        'the node whose brick has file names but no data, for a small third server; a formed cluster cannot gain or lose an arbiter, but a dead one can be replaced',
+        'the node whose brick stores file names but no data, which suits a small third server. You cannot add or remove the arbiter after the cluster is formed, but you can replace a dead one',
       ),
     allowTwo: z
       .boolean()
@@ -229,19 +235,19 @@ export const configurationSchema = z.strictObject({
       .boolean()
       .optional()
       .describe(
-        'whether GlusterFS encrypts its traffic and admits only the nodes; if not set, a new cluster does, and an existing one stays as it is',
+        'let GlusterFS encrypt its traffic, and admit only the nodes; if not set, on in a new cluster, and unchanged in an existing one',
       ),
     fastHeal: z
       .boolean()
       .optional()
       .describe(
-        'whether `init` gives a grown volume the heal options of a new one; if not set, on in a new cluster',
+        'when `init` adds bricks to the volume, it also sets the options with which a new volume heals faster; if not set, on in a new cluster',
       ),
     shutOutDegraded: z
       .boolean()
       .optional()
       .describe(
-        'whether the healthy nodes shut out a stalled disk, a hanging brick or a failing link; if not set, on in a new cluster',
+        'let the healthy nodes shut out a node whose disk stalls, whose brick hangs or whose link fails; if not set, on in a new cluster',
       ),
   }),
   managers: z
@@ -257,7 +263,7 @@ export const configurationSchema = z.strictObject({
         .boolean()
         .optional()
         .describe(
-          'a node without the volume follows its peers over HTTPS, and one that cannot be current refuses clients; if not set, on in a new cluster',
+          'a node that has lost the volume fetches updates from the other nodes over HTTPS, and refuses clients if it cannot stay current; if not set, on in a new cluster',
         ),
       limitUnsentData: z
         .boolean()
@@ -272,7 +278,7 @@ export const configurationSchema = z.strictObject({
         .max(180)
         .optional()
         .describe(
-          'how long a request waits while Krill restarts or fails over; if not set, 120 in a new cluster',
+          'seconds that NGINX lets a request to Krill wait during a restart or a failover; if not set, 120 in a new cluster',
         ),
     })
     .optional(),
@@ -290,11 +296,13 @@ export const configurationSchema = z.strictObject({
     balancers: networks
       .default([])
       .describe(
-        'load balancers; NGINX trusts the client addresses that they send to `ports.balancers`',
+        'addresses of your load balancers. NGINX trusts the client addresses that they send to `ports.balancers`',
       ),
     monitoring: networks
       .default([])
-      .describe('other clients that may read more from the agents than `/live` and `/ready`'),
+      .describe(
+        'clients that may read the status page, `/health` and the metrics on port 9655, such as your Prometheus. `/live` and `/ready` need no entry',
+      ),
   }),
   proxy: section({
     url: proxyUrl,
@@ -306,38 +314,42 @@ export const configurationSchema = z.strictObject({
   }),
   rsync: section({
     maxConnections: whole(1, 10_000, limits.rsyncMaxConnections).describe(
-      'connections that rsyncd takes on each node',
+      'maximum number of simultaneous rsync connections on each node',
     ),
     extra: ownLines('your lines in rsyncd.conf, before the modules, on all nodes'),
   }),
   retention: section({
     replacedSeconds: whole(60, 604_800, 7200).describe(
-      'how long replaced snapshots, deltas and trees stay for clients that are behind',
+      'seconds that replaced snapshots, deltas and rsync trees are kept for clients that still fetch them',
     ),
   }),
   hold: section({
     enabled: z
       .boolean()
       .default(true)
-      .describe('an update that removes much waits for `krillmanager accept`'),
+      .describe(
+        'hold an update that removes many ROAs, until you run `krillmanager accept` or the hold ends by itself (docs/holds.md)',
+      ),
     percent: whole(1, 100, 20).describe(
-      'it is held if relying parties lose more than this share of all payloads, or a whole CA',
+      'hold an update if relying parties would lose more than this percentage of all payloads, or a whole CA',
     ),
-    least: whole(1, 1_000_000, 10).describe('it is never held if they lose fewer payloads'),
+    least: whole(1, 1_000_000, 10).describe(
+      'never hold an update by which relying parties would lose fewer payloads than this',
+    ),
     emptiedCas: z
       .boolean()
       .optional()
       .describe(
-        'it is also held if a CA of this Krill or of `publishers.own` loses all its VRPs; if not set, on in a new cluster',
+        'also hold an update if a CA of this Krill or of `publishers.own` would lose all its VRPs; if not set, on in a new cluster',
       ),
     marginHours: whole(1, 8760, 4).describe(
-      'a hold ends by itself this long before the first served manifest expires',
+      'a hold ends by itself this many hours before the first served manifest expires',
     ),
     passRenewals: z
       .boolean()
       .optional()
       .describe(
-        'a CA with a short-lived manifest is published during a hold, and does not end it; if not set, on in a new cluster',
+        'during a hold, publish the changes of a CA whose manifest expires soon, and keep holding the other CAs. Without it, that manifest ends the whole hold; if not set, on in a new cluster',
       ),
     maxDelayMinutes: z
       .int()
@@ -345,7 +357,7 @@ export const configurationSchema = z.strictObject({
       .max(10_080)
       .optional()
       .describe(
-        'a hold ends this long after a new or repaired payload began to wait behind it; 0 for no limit; if not set, 30 in a new cluster',
+        'a hold ends by itself when it has delayed a new or repaired payload for this many minutes; 0 for no limit; if not set, 30 in a new cluster',
       ),
   }),
   publishers: z
@@ -354,7 +366,7 @@ export const configurationSchema = z.strictObject({
         .boolean()
         .optional()
         .describe(
-          "a third party's own withdrawals are not held, and its expiring manifests raise no alert; if not set, on in a new cluster",
+          'treat the publishers outside this Krill as third parties: their own withdrawals are not held, and their expiring manifests raise no alert; if not set, on in a new cluster',
         ),
       own: z
         .array(
@@ -366,48 +378,57 @@ export const configurationSchema = z.strictObject({
         .meta({ title: "a list of publishers' handles" })
         .optional()
         .describe(
-          'publishers that are no third parties, because they are your CAs on other servers',
+          'your own CAs that run on other servers and publish here. They do not count as third parties, so holds and alerts protect them',
         ),
     })
     .optional(),
   limits: section({
-    krillMiB: memory('Krill with its rsync tree', 2048),
-    krillRsyncTreeMiB: memory("Krill's own rsync tree, a part of `krillMiB`", 1024),
+    krillMiB: memory('Krill, including its rsync tree', 2048),
+    krillRsyncTreeMiB: memory(
+      "Krill's own rsync tree, which counts towards `limits.krillMiB`",
+      1024,
+    ),
     nginxMiB: memory('NGINX', 512),
     rsyncdMiB: memory('rsyncd', limits.rsyncdMiB),
     krillsyncMiB: memory('krillsync', 512),
   }),
   backup: section({
     everyHours: whole(0, 8760, 24).describe(
-      'hours between two backups of each of the first two nodes that are up; 0 for none',
+      'hours between automatic backups, which the first two nodes that are up each make; 0 disables them',
     ),
-    keep: whole(1, 10_000, 7).describe('backups that each of them keeps'),
+    keep: whole(1, 10_000, 7).describe(
+      'number of automatic backups that each node keeps on its disk',
+    ),
     directory: absolutePath
       .default(paths.backups)
-      .describe('where each of them keeps its backups; never on the volume'),
-    remote: remote("where each of them copies its backups, by root's rclone on that server"),
+      .describe('directory for the backups on each node; it must not be on the volume'),
+    remote: remote(
+      "rclone remote to which each node copies its backups, with root's `rclone.conf` on that node",
+    ),
     keepRemote: whole(0, 10_000, 30).describe(
-      'backups that stay there for each server; 0: nothing is deleted',
+      'number of backups that `backup.remote` keeps for each node; 0 keeps all',
     ),
   }),
   log: section({
     level: z
       .enum(['error', 'warn', 'info', 'debug'])
       .default('warn')
-      .describe('what Krill and NGINX write to their logs'),
+      .describe('log level of Krill and NGINX'),
     keepDays: whole(1, 400, 14).describe(
-      'how long each node keeps the access logs of NGINX and rsyncd, up to `log.keepMiB`',
+      'days that each node keeps the access logs of NGINX and rsyncd, unless they exceed `log.keepMiB`',
     ),
     keepMiB: whole(64, 1_048_576, 2048).describe(
-      'largest size of these access logs on each node, MiB; the oldest lines are deleted first',
+      'maximum size of the access logs on each node, in MiB; the oldest lines are deleted first',
     ),
     remote: remote(
-      "where each node copies its access logs and Krill's messages, by root's rclone on that node",
+      "rclone remote to which each node copies its access logs and Krill's log, with root's `rclone.conf` on that node",
     ),
     format: z
       .enum(['json', 'plain'])
       .default('json')
-      .describe('lines of the access logs there: JSON records, or as NGINX and rsyncd write them'),
+      .describe(
+        'format of the access logs in `log.remote`: JSON records, or the lines as NGINX and rsyncd write them',
+      ),
   }),
 });
 

@@ -50,7 +50,7 @@ export const count = (what: string, most: number) =>
   whole(1, most, 10).describe(`${what} that Krill makes`);
 
 export const memory = (what: string, mebibytes: number) =>
-  whole(128, 1_048_576, mebibytes).describe(`memory of ${what}, MiB`);
+  whole(128, 1_048_576, mebibytes).describe(`memory limit in MiB for ${what}`);
 
 export const address = z
   .string()
@@ -59,7 +59,7 @@ export const address = z
   .meta({ title: 'the IPv4 or IPv6 address of a server' });
 
 export const port = (what: string, usual: number) =>
-  whole(1, 65_535, usual).describe(`port on which ${what}; the URIs stay as they are`);
+  whole(1, 65_535, usual).describe(`port on which ${what}; it does not change the published URIs`);
 
 export const networks = z
   .array(
@@ -86,7 +86,7 @@ export const origin = z
   .regex(/^https:\/\/[A-Za-z0-9.-]+(:[0-9]{1,5})?(\/[A-Za-z0-9_.~-]+)*\/$/)
   .meta({
     title: 'an https URI that ends in /',
-    description: 'where the publication server has its notification',
+    description: "URI of the directory that has the origin's notification file",
   });
 
 const mirrored = z
@@ -98,7 +98,7 @@ const mirrored = z
 /** NGINX asks one after the other, by internal redirects, of which it allows ten. */
 export const origins = z
   .union([mirrored, z.array(mirrored).min(1).max(8).meta({ title: 'a list of up to 8' })])
-  .describe('where the publication server has its notification');
+  .describe("URI of the directory that has the origin's notification file");
 
 export const notificationPath = z
   .string()
@@ -108,13 +108,13 @@ export const notificationPath = z
   .meta({
     title: 'an absolute path that ends in .xml',
     description:
-      "the notification's path in its public URI; snapshots and deltas lie below its directory",
+      'path of the notification file in its public URI; the snapshots and deltas must be below its directory',
   });
 
 export const tokenFile = absolutePath
   .optional()
   .describe(
-    "file with the token of Krill's administrator, 16 characters or more; without it one is generated",
+    "file with Krill's admin token, of 16 characters or more; if not set, `init` generates a token",
   );
 
 export const email = z
@@ -123,7 +123,7 @@ export const email = z
   .regex(/^[\x21-\x2b\x2d-\x3e\x40-\x7e]+@[A-Za-z0-9.-]+$/)
   .meta({
     title: 'an e-mail address',
-    description: 'where the ACME provider may write to you',
+    description: 'contact address of your ACME account',
   });
 
 export const letsEncrypt = 'https://acme-v02.api.letsencrypt.org/directory';
@@ -167,7 +167,8 @@ export const proxyUrl = z
   .optional()
   .meta({
     title: 'a URL such as "http://proxy.example.net:3128", without a password',
-    description: 'HTTP proxy for what Krill, ACME and rclone ask outside (docs/krill-settings.md)',
+    description:
+      'HTTP proxy for the outbound requests of Krill, the ACME client and rclone (docs/krill-settings.md)',
   });
 
 export const proxyExceptions = z
@@ -181,5 +182,6 @@ export const proxyExceptions = z
   .default([])
   .meta({
     title: 'a list of domain names and addresses',
-    description: 'servers that are asked without the proxy; a name includes those below it',
+    description:
+      'servers that are reached without the proxy; a domain name includes its subdomains',
   });

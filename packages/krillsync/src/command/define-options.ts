@@ -22,28 +22,35 @@ export function defineOptions({ stdout, stderr, version }: Screen) {
     .argument('[notification-uri...]', 'public https URI of the notification file')
     .option(
       '--source-uri-base <base>',
-      'directory, or https URI with a slash at its end, to read from',
+      'read the RRDP files from this directory, or from this https URI, which must end in a slash',
       given,
     )
     .option(
       '--origin <uri>',
-      'instead: one of several https URIs; all their addresses are asked, and the newest counts',
+      'instead of --source-uri-base: poll all addresses of this https URI, and take the newest version; may be repeated',
       givenToo,
     )
-    .option('--origin-name <name>', 'ask the origins for this name, not for their own', given)
+    .option('--origin-name <name>', 'host name to send to the origins, instead of their own', given)
     .option(
       '--peer <address>',
-      'in a cluster: ask this node for --source-uri-base, if it has the volume; repeat it',
+      'in a cluster: fetch --source-uri-base from the node with this address; may be repeated',
       givenToo,
     )
-    .option('--insecure', 'accept any certificate, for the source and for --tal')
-    .option('--ca-file <file>', 'trust these certificates too, for the source and for --tal', given)
+    .option('--insecure', 'do not verify TLS certificates, for the source and for --tal')
+    .option(
+      '--ca-file <file>',
+      'also trust the TLS CAs in this PEM file, for the source and for --tal',
+      given,
+    )
     .option('-s, --state-dir <dir>', 'state directory', given, '/var/lib/krill-sync')
     .option('--rrdp-dir <dir>', 'RRDP files for the HTTPS server (default: STATE-DIR/rrdp)', given)
     .option('--rsync-dir <dir>', 'trees for rsyncd (default: STATE-DIR/rsync)', given)
     .option('--rsync-disable', 'write no rsync trees')
     .option('--rsync-include-host', 'put host and module into the paths below current/')
-    .option('--rsync-skip-bad', 'leave out objects that cannot be files, and publish the rest')
+    .option(
+      '--rsync-skip-bad',
+      'leave objects with unusable file names out of the rsync tree, and publish the rest',
+    )
     .option('--list-modules', "with --dry-run or --watch: report the snapshot's rsync modules")
     .option(
       '--rsync-interval <s>',
@@ -63,7 +70,7 @@ export function defineOptions({ stdout, stderr, version }: Screen) {
     )
     .option(
       '--barrier-name <name>',
-      'name of this server in that directory (default: host name and a random part)',
+      'name of this server in --barrier-dir (default: host name and a random part)',
     )
     .option(
       '--barrier-deadline <s>',
@@ -72,7 +79,7 @@ export function defineOptions({ stdout, stderr, version }: Screen) {
     )
     .option(
       '--barrier-peers <file>',
-      'names of the other live nodes, renewed every second: saves writes to that directory',
+      'file that lists the other live nodes, which another program updates every second; saves writes to --barrier-dir',
       given,
     )
     .option('--rrdp-max-deltas <n>', 'offer the newest n deltas only', wholeNumber(1))
@@ -90,7 +97,7 @@ export function defineOptions({ stdout, stderr, version }: Screen) {
     )
     .option(
       '--min-free <percent>',
-      'if less of the disk is free, remove old files early, but keep each for at least 10 minutes',
+      'if less than this percentage of the disk is free, remove old files early, but keep each for at least 10 minutes',
       wholeNumber(0, 99),
       5,
     )
@@ -106,17 +113,17 @@ export function defineOptions({ stdout, stderr, version }: Screen) {
     .option('--offline-validation', 'with --tal: fetch no trust anchor certificates')
     .option(
       '--pre-validate <script>',
-      'run this while the new files are in STATE-DIR/pre-validate-staging; warn if it fails',
+      'run this script before publishing, with the new files in STATE-DIR/pre-validate-staging; warn if it fails',
       givenToo,
     )
     .option(
       '--max-removal <percent>',
-      'hold an update that removes more than this percentage of the objects, or a whole CA',
+      'hold an update that removes more than this percentage of the payloads (VRPs, ASPAs, router keys and CA certificates), or a whole CA',
       wholeNumber(1),
     )
     .option(
       '--max-removal-least <n>',
-      'with --max-removal: hold no update that removes fewer than n (default: 1)',
+      'with --max-removal: never hold an update that removes fewer than n payloads (default: 1)',
       wholeNumber(1),
     )
     .option(
@@ -130,21 +137,24 @@ export function defineOptions({ stdout, stderr, version }: Screen) {
     )
     .option(
       '--hold-pass-renewals',
-      'with --hold-margin: publish only the CAs whose manifests expire, and keep holding the others',
+      "with --hold-margin: if a CA's manifest expires soon, publish only that CA, and keep holding the others",
     )
     .option(
       '--hold-grace <seconds>',
-      'with --hold-pass-renewals: let renewals wait this long for an acceptance, if they can (default: 0)',
+      'with --hold-pass-renewals: publish only urgent renewals in the first seconds of a hold, to leave time for --accept (default: 0)',
       wholeNumber(0),
     )
     .option('--dry-run', 'print what an update would do, and do nothing')
-    .option('--verify', 'compare all that is served with its hashes')
+    .option('--verify', 'check all served files against their hashes')
     .option('--repair', 'with --verify: repair what is damaged')
     .option('--watch', 'keep running, and update whenever the source changes')
-    .option('--poll-without-listing', 'do not list a source directory to refresh its cache')
+    .option(
+      '--poll-without-listing',
+      'do not list the source directory at each poll (listing refreshes the cache of a network file system)',
+    )
     .option(
       '--poll-interval <s>',
-      'seconds between two looks at the source (default: 0.5, https 30, with a barrier 1)',
+      'seconds between polls (default: 0.5 for a directory; 30 for https, or 1 with --barrier-dir)',
       wholeNumber(1, timerMaxSeconds),
     )
     .option('--metrics <address>', 'with --watch: Prometheus metrics at HOST:PORT')
@@ -159,7 +169,7 @@ export function defineOptions({ stdout, stderr, version }: Screen) {
       given,
     )
     .option('--json', 'print one JSON object: the result; with --watch, one for each update')
-    .option('-v, --verbose', 'print more; repeat it for still more', count, 0)
+    .option('-v, --verbose', 'print more; may be repeated', count, 0)
     .option('-q, --quiet', 'print less', count, 0)
     .addHelpText('after', examples)
     .exitOverride()
@@ -189,7 +199,7 @@ Examples:
 "krillsync verify URI" is the same as --verify. "krillsync accept" is the same as --accept
 with the directory of -s.
 
-Exit code 0: done, or nothing new. 1: anything else.
+The exit code is 0 if the update is done or there is nothing new, and 1 otherwise.
 `;
 
 const count = (_: string, before: number): number => before + 1;
