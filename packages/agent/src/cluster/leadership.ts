@@ -20,7 +20,7 @@ import type { LabelKeeper } from './label-keeper.ts';
 import type { SwarmRejoin } from './swarm-rejoin.ts';
 
 const clockDiffers =
-  'this agent answers no requests of other nodes, because its clock differs from those of most nodes';
+  'this agent answers no requests of other nodes, because its clock differs from those of a majority of the nodes';
 
 interface LeadershipOptions {
   readonly keepLabels: LabelKeeper;

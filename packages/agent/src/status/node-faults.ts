@@ -107,7 +107,7 @@ function mountFault({
   }
   if (!mount.answering) {
     const todo =
-      'if it stays so, see whether most of the servers with a brick are up and reach each other';
+      'if it stays so, check that a majority of the servers with a brick are up and reach each other';
     return fault('volume-silent', 'the volume does not answer', todo);
   }
   if (mount.holds !== undefined) {

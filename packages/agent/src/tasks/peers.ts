@@ -164,7 +164,7 @@ function foreignClusterFault(own: ClusterRecord, others: readonly ClusterRecord[
       : [`cluster ${own.id}`, `cluster ${majorityCluster.id}`];
   return fault(
     'node-outdated',
-    `this server belongs to ${here}, most of the others to ${there}: what it serves is out of date`,
+    `this server belongs to ${here}, but a majority of the nodes to ${there}: what it serves is out of date`,
     'run "krillmanager leave --force" here, then add it with "krillmanager init"',
   );
 }

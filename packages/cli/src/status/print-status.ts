@@ -108,7 +108,7 @@ function headline({ ok, stopped, copiesWhole, cluster, nodes, origins }: Cluster
   if (nodes.some(({ online }) => !online)) {
     return '✓ all is served, and a drained server is off: stop no other server yet';
   }
-  return '✓ all is served, and copies of the volume are healing: stop no other server yet';
+  return '✓ all is served, and bricks are healing: stop no other server yet';
 }
 
 const given = (uris: NonNullable<ClusterStatus['uris']>): readonly (readonly string[])[] =>

@@ -51,6 +51,6 @@ export async function tryKrillOf(directory: string): Promise<string | null> {
   const program = join(directory, 'krillmanager');
   const running = spawn(program, ['try-new-krill'], { stdio: ['ignore', 'pipe', 'inherit'] });
   const [said, [code, signal]] = await Promise.all([text(running.stdout), once(running, 'close')]);
-  if (code !== 0) return `the trial has ended with ${signal ?? `exit code ${code}`}`;
+  if (code !== 0) return `the trial has exited with ${signal ?? `exit code ${code}`}`;
   return (JSON.parse(said) as { readonly failure: string | null }).failure;
 }

@@ -78,7 +78,7 @@ function describeCause(cause: Cause): Fault {
     return fault(
       'node-flaps',
       `${names} drops off the network again and again`,
-      'check its cable, its switch port, and "journalctl -k" there',
+      'check its link, its switch port, and "journalctl -k" there',
     );
   }
   return fault(

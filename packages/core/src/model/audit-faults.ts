@@ -77,7 +77,7 @@ function describeDifference({ noun, reason, missing, extra, why }: AuditDifferen
 }
 
 const remedyFor = (difference: AuditDifference): string =>
-  knownRemedy(difference) ?? `"krillmanager audit" names each ${difference.noun}`;
+  knownRemedy(difference) ?? `"krillmanager audit" lists each ${difference.noun}`;
 
 /** Null if it depends on more than the reason, or if the reason's text has it. */
 export function knownRemedy({ ca, noun, reason, missing, extra }: AuditDifference): string | null {

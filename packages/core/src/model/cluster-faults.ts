@@ -77,7 +77,7 @@ function quorumAdvice(
 export const noSwarmLeader = fault(
   'swarm-no-leader',
   'Docker Swarm: The swarm does not have a leader, so Krill cannot fail over',
-  'an election takes up to a minute. If it stays so, see whether most managers are up and reach each other',
+  'an election takes up to a minute. If it stays so, check that a majority of the managers are up and reach each other',
 );
 
 /** Docker itself says so only after it has waited for a leader. */

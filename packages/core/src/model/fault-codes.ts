@@ -231,7 +231,7 @@ const table = {
     manual: 'runbooks/probe-fails.md',
   },
   'clock-wrong': {
-    means: 'A clock differs from most others by more than 30 s',
+    means: 'A clock differs from a majority of the others by more than 30 s',
     manual: 'runbooks/clock-wrong.md',
   },
   'clock-behind': {

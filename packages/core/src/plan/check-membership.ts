@@ -41,7 +41,7 @@ export function checkMembership(observed: Observed, desired: Desired): readonly 
   if (nodesInSwarm.length === 0) return [];
   if (swarm.state === 'pending') {
     return finding(`Docker on this server, ${self}, has not found its Swarm yet`, {
-      hint: 'see whether most of the managers are up and reach each other, then run this command again',
+      hint: 'check that a majority of the managers are up and reach each other, then run this command again',
     });
   }
   return finding(`this server, ${self}, is not in the Docker Swarm of its cluster any more`, {

@@ -34,9 +34,12 @@ export function checkLockedOut(observed: Observed, desired: Desired): readonly U
   return desired.nodes
     .filter((ip) => !observed.facts.has(ip) && observed.contents?.members.has(ip))
     .flatMap((ip) =>
-      finding(`${ip} does not answer, and would not trust the new servers that get most bricks`, {
-        hint: 'start it first, or remove it from the list and add it again later',
-      }),
+      finding(
+        `${ip} does not answer, and would not trust the new servers that get a majority of the bricks`,
+        {
+          hint: 'start it first, or remove it from the list and add it again later',
+        },
+      ),
     );
 }
 

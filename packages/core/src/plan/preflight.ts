@@ -168,6 +168,6 @@ export function checkManager({ self, swarm }: Observed): UserError[] {
   const isWorker = swarm.state === 'active' && !swarm.manager;
   if (!isWorker) return [];
   return finding(`this server, ${self}, is a worker of its Docker Swarm`, {
-    hint: 'run the command on a manager: "krillmanager status" names them',
+    hint: 'run the command on a manager: "krillmanager status" shows which nodes are managers',
   });
 }

@@ -18,7 +18,7 @@ const noWritesFault = (failure: string): Fault =>
   fault(
     'volume-no-writes',
     `the volume takes no writes: ${failure}`,
-    'see whether most bricks are up, and whether their disks have free space',
+    'check that a majority of the bricks are up, and that their disks have free space',
   );
 
 /** While there is a fault, the agent asks more often. */

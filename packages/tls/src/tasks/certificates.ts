@@ -58,7 +58,7 @@ export function renewCertificates(ports: RenewerPorts): Task {
 }
 
 const notOurTime = (what: string): string =>
-  `${what} is due to be renewed. This waits until this server reaches most nodes and their clocks agree with its own`;
+  `${what} is due to be renewed. The renewal waits until this server reaches a majority of the nodes, and their clocks agree with its own`;
 
 type RenewalPorts = Pick<TlsTaskPorts, 'files' | 'certificates' | 'clock' | 'isPair'>;
 

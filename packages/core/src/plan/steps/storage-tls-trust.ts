@@ -129,7 +129,7 @@ export async function awaitTlsState(
     clock,
     timeoutMs,
     what: `all servers ${what}`,
-    hint: `see "journalctl -u ${agentUnit}" there. A new server obeys the first master that has asked, until "krillmanager --slave=1 init" is run there again. If most bricks have moved while a node was down, remove it and add it again`,
+    hint: `see "journalctl -u ${agentUnit}" there. A new server obeys the first master that has asked, until "krillmanager --slave=1 init" is run there again. If a majority of the bricks have moved while a node was down, remove it and add it again`,
     failing: progress,
   });
 }
