@@ -26,7 +26,10 @@ describe('a new configuration file', () => {
 domains: rpki.example.net
 
 krill:
-  # what Krill is for; permanent once Krill is initialised
+  # own: your CA and its repository; third-party: your CA, which publishes in
+  # another operator's repository; repository: a publication server without a
+  # CA; testbed: a trial with its own trust anchor. Permanent once Krill is
+  # initialised
   mode: own
   # handle of the certificate authority
   ca: "64500"
@@ -73,7 +76,7 @@ tls: { mode: own, certificate: /cert.pem, key: /cert.key } # for now
 log:
   level: info # until Monday
 
-# addresses of all nodes, that of this server too; --slave-ips overrides it
+# addresses of all nodes, including this server; --slave-ips overrides it
 nodes:
   - 10.0.0.1
   - 10.0.0.2
