@@ -1,5 +1,6 @@
 import {
   type ClusterSettings,
+  count,
   type KrillData,
   messageOf,
   printable,
@@ -68,12 +69,12 @@ export function describeChange(change: DataChange): string[] {
   if (unreadable !== undefined) {
     return [
       state,
-      `it publishes ${objects} objects; others may disappear, but the present data cannot be read: ${unreadable}`,
+      `it publishes ${count(objects, 'object')}; others may disappear, but the present data cannot be read: ${unreadable}`,
     ];
   }
   return [
     state,
-    `it publishes ${objects} objects: ${added} come back, and ${removed} that are published now disappear`,
+    `it publishes ${count(objects, 'object')}: ${added} come back, and ${removed} that are published now disappear`,
     ...listObjects('+', change.addedObjects),
     ...listObjects('-', change.removedObjects),
   ];

@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect } from 'node:net';
+import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { expect, test } from '@jest/globals';
 import { familyOfLocal, httpServer } from './serve.ts';
@@ -64,5 +65,24 @@ test('a refused client is told in which key its address belongs', async () => {
     expect.stringContaining('access.monitoring'),
   ]);
   expect(await (await ask('/facts', { 'krillmanager-cluster': 'c1' })).json()).toEqual(body);
+  server.close();
+});
+
+test('a client that hangs up before its stream is ready does not crash the agent', async () => {
+  const body = Readable.from(['late']);
+  const server = httpServer({
+    '/metrics': async () => {
+      client.resetAndDestroy();
+      await hangUp;
+      return { status: 200, body, type: 'text/plain' };
+    },
+  }).listen(0);
+  const hangUp = new Promise((resolve) =>
+    server.once('request', (_request, response) => response.once('close', resolve)),
+  );
+  const client = connect((server.address() as AddressInfo).port, '127.0.0.1');
+  client.write('GET /metrics HTTP/1.0\r\n\r\n');
+  await new Promise((resolve) => body.once('close', resolve));
+  expect(body.readableEnded).toBe(false);
   server.close();
 });

@@ -43,7 +43,8 @@ export function httpServer(routes: Routes, admits: Admits = () => true): Server 
       request.resume();
       void routeRequest(request, routes, admits)
         .catch((error: unknown): Answer => ({ status: 500, body: { error: String(error) } }))
-        .then((result) => send(response, result, request.method === 'HEAD'));
+        .then((result) => send(response, result, request.method === 'HEAD'))
+        .catch(() => response.destroy());
     },
   );
   server.maxHeadersCount = 50;
@@ -90,6 +91,8 @@ const accessDenial =
 export function send(response: ServerResponse, result: Answer, headOnly: boolean): void {
   const { status, body, type, headers } = result;
   if (body instanceof Readable) {
+    // The client has hung up, and `pipeline` would throw.
+    if (response.destroyed) return void body.destroy();
     response.writeHead(status, { 'content-type': type, 'cache-control': 'no-store' });
     // Neither side waits for the other if one of them is lost.
     pipeline(headOnly ? [] : body, response, () => void body.destroy());

@@ -28,7 +28,9 @@ export const exportRoute =
     to.writeHead(answer?.statusCode ?? 404).flushHeaders();
     if (answer === null) return void to.end();
     const endKeeping = keepMemorySmall(collectEveryMs, worthBytes);
-    await pipeline(answer, to, { signal: gone }).finally(endKeeping);
+    await pipeline(answer, to, { signal: gone })
+      .finally(() => answer.destroy())
+      .finally(endKeeping);
   };
 
 /** Null if no supervisor listens, because Krill does not run on this node. */

@@ -8,6 +8,7 @@ import { findKrill } from '@krillmanager/backup/source/find-krill';
 import { describeSource } from '@krillmanager/backup/source/read-krill';
 import {
   type ClusterSettings,
+  count,
   exitCodes,
   hardwareSigners,
   kilobytes,
@@ -37,7 +38,7 @@ export async function backupCommand(context: Context, given?: string): Promise<n
   }
   await confirmReplacing(file, context);
   const backup = await backUp(file, now, context);
-  const size = `${kilobytes(backup.bytes)}, ${backup.objects} objects`;
+  const size = `${kilobytes(backup.bytes)}, ${count(backup.objects, 'object')}`;
   if (copies) say(`Copying it to ${remote} …`);
   const copied = copies ? await copyTo(remote, { file, name }, settings, context) : null;
   const without = missingInBackup(settings);

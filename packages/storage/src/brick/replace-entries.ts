@@ -57,7 +57,7 @@ export function packEntries(paths: readonly string[], brick: string): Readable {
   withoutLinks(brick, (view) =>
     runTar(['--create', '--file=-', ...tarAttributes, `--directory=${view}`, ...options], {
       input: Readable.from([paths.join('\0')]),
-      take: (output) => pipeline(output, archive, { end: false }),
+      take: (output) => pipeline(output, archive, { end: false }).finally(() => output.destroy()),
       // A file has changed meanwhile. The next listing shows whether it differs.
       accept: [1],
     }),

@@ -23,7 +23,8 @@ export const survivorRoutes = (
     const entryPaths = await json(response.req);
     if (!pathsSchema(entryPaths)) throw new Error('a list of paths is needed');
     entryPaths.forEach(requireOnVolume);
-    await pipeline(packEntries(entryPaths, paths.brick), response, { signal });
+    const archive = packEntries(entryPaths, paths.brick);
+    await pipeline(archive, response, { signal }).finally(() => archive.destroy());
   },
   'POST /change-brick': async (_query, response) => {
     await jobs.run(changeBrickJob, await json(response.req));
