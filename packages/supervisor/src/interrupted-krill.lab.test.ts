@@ -1,5 +1,4 @@
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFileSync } from 'node:child_process';
 import { readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -17,7 +16,7 @@ import { checkData, findEmptyFiles, findHalfDeleted } from '@krillmanager/krill-
 import { isFull } from '@krillmanager/testkit/counts';
 import type { Finished } from '@krillmanager/testkit/run-program';
 import { killAt, timeoutMs, type Write } from './testing/killable.ts';
-import { LoneKrill } from './testing/lone-krill.ts';
+import { LoneKrill, renames } from './testing/lone-krill.ts';
 import { changedCas, post, type WritingCall, writingCalls } from './testing/writing-calls.ts';
 
 /** Tests work on copies of its data. */
@@ -55,19 +54,7 @@ async function publishesWhatItLists(): Promise<readonly number[]> {
 
 /** Lets the kernel answer a system call of the running Krill as strace's `inject` says. */
 const withFault = <T>(fault: string, work: () => Promise<T>): Promise<T> =>
-  whileTraced(['-o', '/dev/null', '-e', `inject=${fault}`], work);
-
-async function whileTraced<T>(options: readonly string[], work: () => Promise<T>): Promise<T> {
-  const argv = ['-f', ...options, '-p', String(krill.process.pid)];
-  const strace = spawn('strace', argv, { stdio: ['ignore', 'ignore', 'pipe'] });
-  const over = once(strace, 'exit');
-  await once(strace.stderr, 'data');
-  const result = await work();
-  await krill.rests();
-  strace.kill();
-  await over;
-  return result;
-}
+  krill.whileTraced(['-o', '/dev/null', '-e', `inject=${fault}`], work);
 
 async function killWithin(line: string, write: Write): Promise<void> {
   await killAt(krill.root, write);
@@ -76,7 +63,6 @@ async function killWithin(line: string, write: Write): Promise<void> {
 }
 
 const upTo = (last: number): readonly number[] => Array.from({ length: last }, (_, at) => at + 1);
-const renames = 'rename,renameat,renameat2';
 const newRoa = (asn: number) => `roas update --ca ${ca} --add 10.0.0.0/24=>${asn}`;
 
 /** Objects of a command that was not saved appear only with the next change. */
@@ -138,10 +124,48 @@ test('a key rollover ends although the child has missed the revocation of its ol
   expect(await krill.describe(ca)).toMatchObject({ keys: [['active']] });
 });
 
-test('a pending command that cannot be read does not stop the start', async () => {
-  await writeFile(join(krill.data, `cas/pending-${ca}`), '{"half');
-  await krill.restart();
-  await expectNextChange();
+const pendingCommands = async () =>
+  (await readdir(join(krill.data, 'cas'))).filter((name) => /^pending-.*\.cmd$/.test(name));
+
+describe('a pending command', () => {
+  /** Kills Krill while it adds a ROA. @returns the path of the command's file */
+  async function leavePending(asn: number, lastWrite: string): Promise<string> {
+    await killWithin(newRoa(asn), [1, lastWrite]);
+    const names = await pendingCommands();
+    expect(names).toHaveLength(1);
+    return join(krill.data, `cas/${names[0]}`);
+  }
+
+  // A brick that was absent may still have the first file, and GlusterFS renames by name.
+  test('has another name than the dropped one before it', async () => {
+    const dropped = await leavePending(65_001, '/cas/pending-');
+    await krill.restart();
+    expect(await leavePending(65_001, '/cas/pending-')).not.toBe(dropped);
+  });
+
+  test('that 1.4.0 has left is finished', async () => {
+    await rename(await leavePending(65_001, '/ca_objects/'), `${krill.data}/cas/pending-${ca}.cmd`);
+    await krill.restart();
+    expect(await publishesWhatItLists()).toContain(65_001);
+    expect(await pendingCommands()).toEqual([]);
+  });
+
+  test('is finished instead of a dropped one that a brick has brought back', async () => {
+    const dropped = await leavePending(65_001, '/cas/pending-');
+    const content = await readFile(dropped);
+    await krill.restart();
+    await leavePending(65_002, '/ca_objects/');
+    await writeFile(dropped, content);
+    await krill.restart();
+    expect((await publishesWhatItLists()).filter((asn) => asn > 65_000)).toEqual([65_002]);
+    expect(await pendingCommands()).toEqual([]);
+  });
+
+  test('that cannot be read does not stop the start', async () => {
+    await writeFile(join(krill.data, `cas/pending-${ca}`), '{"half');
+    await krill.restart();
+    await expectNextChange();
+  });
 });
 
 describe('only real state waits for the storage:', () => {
@@ -152,7 +176,7 @@ describe('only real state waits for the storage:', () => {
   test('a ROA is published after one task, and its last contact is saved afterwards', async () => {
     const trace = join(krill.root, 'trace');
     const before = await inodeOf(contact);
-    await whileTraced(['-o', trace, '-e', `trace=${renames},mkdir,rmdir`], async () => {
+    await krill.whileTraced(['-o', trace, '-e', `trace=${renames},mkdir,rmdir`], async () => {
       await succeeds(newRoa(65_001));
       await krill.process.reaches(async () => (await inodeOf(contact)) !== before);
     });
@@ -229,7 +253,7 @@ describe('names', () => {
   test('a long parent that an earlier release left pending can be removed', async () => {
     await succeeds(addAsChild);
     await killWithin(addParent('short'), [1, '/ca_objects/']);
-    const pending = (await readdir(join(krill.data, 'cas'))).find((name) => /^pending/.test(name));
+    const [pending] = await pendingCommands();
     await moveAndRename(`cas/${pending}`, `cas/pending-${ca}`, longParent);
     await krill.restart();
     await succeeds(`parents remove --ca ${ca} --parent ${longParent}`);

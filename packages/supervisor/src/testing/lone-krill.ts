@@ -1,4 +1,5 @@
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdir, mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { extname, join } from 'node:path';
@@ -31,6 +32,9 @@ cas = 5
 ca_roas = 1
 `;
 
+/** The system calls that rename, for strace. */
+export const renames = 'rename,renameat,renameat2';
+
 /** A real Krill with a test bed, which gets the supervisor's repairs before each start. */
 export class LoneKrill {
   readonly root: string;
@@ -46,12 +50,16 @@ export class LoneKrill {
     this.socket = join(root, 'tmp/krill.sock');
   }
 
-  /** It is not started yet. @param original does not run; its data is copied */
-  static async prepare(original?: LoneKrill): Promise<LoneKrill> {
+  /**
+   * It is not started yet.
+   * @param original does not run; its data is copied
+   * @param settings more lines for its configuration
+   */
+  static async prepare(original?: LoneKrill, settings = ''): Promise<LoneKrill> {
     const krill = new LoneKrill(await mkdtemp(join(tmpdir(), 'krill-')));
     if (original) execFileSync('cp', ['-a', `${original.root}/.`, krill.root]);
     await mkdir(join(krill.root, 'tmp'), { recursive: true });
-    await writeFile(join(krill.root, 'krill.conf'), configuration(krill.root));
+    await writeFile(join(krill.root, 'krill.conf'), `${settings}\n${configuration(krill.root)}`);
     return krill;
   }
 
@@ -78,6 +86,19 @@ export class LoneKrill {
       }
       return true;
     });
+  }
+
+  /** Runs strace with these options on Krill, during the work and the tasks that follow it. */
+  async whileTraced<T>(options: readonly string[], work: () => Promise<T>): Promise<T> {
+    const argv = ['-f', ...options, '-p', String(this.process.pid)];
+    const strace = spawn('strace', argv, { stdio: ['ignore', 'ignore', 'pipe'] });
+    const over = once(strace, 'exit');
+    await once(strace.stderr, 'data');
+    const result = await work();
+    await this.rests();
+    strace.kill();
+    await over;
+    return result;
   }
 
   async remove(): Promise<void> {
