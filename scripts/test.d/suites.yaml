@@ -141,6 +141,14 @@ reissue:
     - packages/krill-data/src/{manifests,reissue-manifests,store-lock}
     - docker/{krill,images.lock.json}
     - packages/{cli/src/commands/reissue,core/src/plan/plan-reissue}
+repository-writes:
+  needs: [root, krill]
+  minutes: 1
+  proves: A real Krill renames one file for a publication, and four for a serial. A kill before the serial, or within the daily compaction, loses no object
+  paths:
+    - packages/krill-data/src/start
+    - packages/supervisor/src/testing/kill-at-write
+    - docker/{krill,images.lock.json}
 review-hold:
   needs: [krill]
   replacesCluster: true
