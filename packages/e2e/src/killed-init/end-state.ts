@@ -58,9 +58,11 @@ const isSettled = ({ ok, nodes }: StatusJson): boolean =>
 /**
  * Names, modes and owners. Of Krill's own data it lists only the top level, and of each marker only
  * the node. The supervisor writes the list of publishers after some time, through a temporary file.
+ * The script fails without that list: two clusters that both lack it would be equal.
  */
 const volumeScript = `cd /var/lib/krillmanager/volume
   for _ in $(seq 90); do test -e krill/guard/publishers.json || sleep 1; done
+  ls krill/guard/publishers.json >/dev/null
   find . -path './krill/data/*/*' -prune -o -path ./status -prune -o -name '*publishers.json?*' -o -printf '%P %m %U:%G\\n' |
     sed -E 's|^(barrier/[^-]+)-[^ ]+|\\1|' | sort
   cat krill/guard/state.json`;
