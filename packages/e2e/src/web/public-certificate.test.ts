@@ -191,6 +191,16 @@ describe('a certificate of a public authority', () => {
     expect(await obtain({ waitedMs: hourMs })).toBe('issued');
   });
 
+  test("is ordered although the tests' name server stalls, as on a busy machine", async () => {
+    await useNewAccount();
+    resolve = () => {
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 3000);
+      resolve = () => second ?? null;
+      return second ?? null;
+    };
+    expect(await obtain()).toBe('issued');
+  });
+
   test('is tried again later if the authority cannot reach a name', async () => {
     await useNewAccount();
     resolve = (name) => (name === 'rrdp.lab' ? null : (second ?? null));
