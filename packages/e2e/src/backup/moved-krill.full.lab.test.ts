@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { hourMs, minuteMs, paths } from '@krillmanager/core';
+import { type Fault, hourMs, minuteMs, paths } from '@krillmanager/core';
 import { oldKrillData } from '@krillmanager/testkit/old-krill-data';
 import { eventually } from '@krillmanager/testkit/until';
 import { Cluster } from '../harness/cluster.ts';
@@ -24,9 +24,20 @@ beforeAll(async () => {
 });
 afterAll(() => lab.down());
 
+/** The parent of the old CAs is gone. Their certificates expire on 2027-12-22, and the audit says so. */
+const isExpiry = ({ code, what }: Fault): boolean =>
+  code === 'roas-invalid' && /^CA example: .*\.cer expired at 2027-12-22/.test(what);
+
+const awaitHealthyButForExpiry = () =>
+  eventually(
+    async () => (await cluster.status('h1')).faults,
+    (faults) => faults?.every(isExpiry) === true,
+    3 * minuteMs,
+  );
+
 /** Krill has the ROAs, they are served, and so is a change. */
 async function isPublished(): Promise<void> {
-  await cluster.awaitHealthy('h1');
+  await awaitHealthyButForExpiry();
   const roas = await cluster.krillc('h1', 'roas', 'list', '--ca', 'example');
   expect(roas.match(/ => 64496/g)).toHaveLength(3);
   const served = '/var/lib/krillmanager/publish/rsync/current';
@@ -71,7 +82,7 @@ test('an older Krill is refused, and nothing changes', async () => {
     code: 1,
     stderr: expect.stringContaining('cannot take over the data of Krill 0.8.2'),
   });
-  await cluster.awaitHealthy('h1');
+  await awaitHealthyButForExpiry();
 });
 
 test('a Krill with users, an HSM, long manifests and RRDP at / moves in, and loses nothing', async () => {
