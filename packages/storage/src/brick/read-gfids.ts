@@ -40,7 +40,10 @@ export async function readGfids(
 /** The same for chosen entries of a brick that is in use. One that is missing is left out. */
 export async function listGfids(
   brick: string,
-  { trees, entries = [] }: { readonly trees: readonly string[]; readonly entries?: readonly string[] },
+  {
+    trees,
+    entries = [],
+  }: { readonly trees: readonly string[]; readonly entries?: readonly string[] },
 ): Promise<ReadonlyMap<string, string>> {
   const list = async (paths: readonly string[], depth: string) => {
     const script = `cd "$1" && find -files0-from - ${depth} -print0 |

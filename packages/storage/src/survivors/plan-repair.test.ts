@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { dayMs, minuteMs } from '@krillmanager/core';
+import { dayMs, type Ip, minuteMs } from '@krillmanager/core';
 import type { Entry } from '../brick/brick-tree.ts';
 import type { Survivor } from './find-differences.ts';
 import { planRepair } from './plan-repair.ts';
@@ -32,7 +32,7 @@ function brick(name: string, changes: Changes = {}, more: Partial<Survivor> = {}
     ]);
   const uptimeMs = more.uptimeMs ?? 50 * dayMs;
   return {
-    ...{ node: name, id: name, isArbiter: false, isComplete: true },
+    ...{ node: name as Ip, id: name, isArbiter: false, isComplete: true },
     ...{ entries: new Map(entries), uptimeMs, bootMs: nowMs - uptimeMs },
     ...more,
   };
@@ -42,7 +42,7 @@ const rebooted = { uptimeMs: minuteMs };
 const blames = (id: string) => ({ marks: { [id]: pending } });
 
 function summary(survivors: readonly Survivor[], from?: string) {
-  const { repairs, doubts } = planRepair(survivors, survivors, from);
+  const { repairs, doubts } = planRepair(survivors, survivors, from as Ip | undefined);
   return [
     ...repairs.flatMap(({ source, differences }) =>
       differences.map(({ sink, path }) => `${path}: ${source.node} to ${sink.node}`),
@@ -118,7 +118,7 @@ describe('where the evidence does not decide, nothing is repaired', () => {
 
   test('the operator decides, and the plan shows that changes are lost', () => {
     expect(summary(mutual, 'b')).toEqual(['krill/on-a: b to a', 'krill/on-b: b to a']);
-    expect(planRepair(mutual, mutual, 'b').repairs[0]?.overruledPaths).toEqual(['krill']);
+    expect(planRepair(mutual, mutual, 'b' as Ip).repairs[0]?.overruledPaths).toEqual(['krill']);
   });
 
   test('the operator does not overrule a brick that has all changes', () => {

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, jest } from '@jest/globals';
-import { minuteMs, onVolume, paths } from '@krillmanager/core';
+import { type Ip, minuteMs, onVolume, paths } from '@krillmanager/core';
 import { cluster, settings } from '@krillmanager/core/testing/three-nodes';
 import { testWithViews } from '@krillmanager/host/testing/planted-links';
 import { seeded } from '@krillmanager/testkit/random';
@@ -74,7 +74,7 @@ function survivorsOf(treeOfA: Tree, treeOfB: Tree, { arbiter = '', copyCount = 2
     },
   };
   const context = { machine, say: () => undefined, lockCluster: lock('cluster') };
-  const repair = (options: { mayRepair?: boolean; from?: string } = {}) =>
+  const repair = (options: { mayRepair?: boolean; from?: Ip } = {}) =>
     repairSurvivors(context as unknown as SurvivorContext, { mayRepair: true, ...options });
   const contentOf = async (node: string) =>
     [...(await treeAt(node)).entries]
@@ -164,7 +164,7 @@ testOnBrick("the operator's choice of a brick that is behind orders a reissue", 
   const wanted = await contentOf('b');
   expect((await repair())?.doubts[0]?.cause).toBe('each-lacks-changes');
   expect(log).toEqual([]);
-  expect(await repair({ from: 'b' })).toMatchObject({ losesChanges: true, isSettled: true });
+  expect(await repair({ from: 'b' as Ip })).toMatchObject({ losesChanges: true, isSettled: true });
   expect(await contentOf('a')).toEqual(wanted);
   expect(log).toContain(`write ${onVolume.reissueOrder}`);
 });
