@@ -10,6 +10,7 @@ const [firstAs, asCount] = [66_000, 4000];
 const restMs = 3000;
 /** Twice the longest wait that rule 7 allows. */
 const givesUpMs = 120_000;
+const retryMs = 60_000;
 
 export interface TimedNode {
   readonly host: LabHost;
@@ -38,6 +39,26 @@ export class ChangeTimer {
       this.#history.record({ kind: 'timed', beganMs, isServed });
       await sleep(restMs);
     }
+  }
+
+  /**
+   * Makes changes until all these nodes serve one, and records that.
+   * @returns what an unfinished recovery lacks, and a function that gives up
+   */
+  awaitPublishing(nodes: readonly TimedNode[]) {
+    let [isServed, isStopped] = [false, false];
+    const running = (async () => {
+      // A further change makes Krill repeat a publication that has failed.
+      while (!isServed && !isStopped) isServed = await this.#change(nodes, Date.now() + retryMs);
+      if (isServed) this.#history.record({ kind: 'published' });
+    })();
+    return {
+      remains: async () => (isServed ? [] : ['no new ROA is served']),
+      stop: () => {
+        isStopped = true;
+        return running;
+      },
+    };
   }
 
   async #change(nodes: readonly TimedNode[], endMs: number): Promise<boolean> {

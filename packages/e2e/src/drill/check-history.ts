@@ -1,5 +1,6 @@
 import { contentIsFresh, noRequestHangs } from './check-freshness.ts';
 import { changesGoOn, healthyNodesStay } from './check-progress.ts';
+import { krillPublishesAgain } from './check-publishing.ts';
 import { writersGoOn } from './check-writers.ts';
 import type { Entry, Violation } from './history.ts';
 
@@ -19,6 +20,7 @@ export const checkHistory = (entries: readonly Entry[]): readonly Violation[] =>
     contentIsFresh,
     noRequestHangs,
     writersGoOn,
+    krillPublishesAgain,
   ].flatMap((rule: Rule) => [...rule(entries)]);
 
 /** A change without an answer may have happened or not. The next listing decides. */

@@ -1,4 +1,5 @@
 import { minuteMs } from '@krillmanager/core';
+import { comebackName, departureName } from './absence.ts';
 import type { Entry, Violation } from './history.ts';
 
 const timeoutMs = { usual: 45_000, atLeader: 60_000 };
@@ -67,10 +68,13 @@ export function* changesGoOn(entries: readonly Entry[]): Iterable<Violation> {
 
 /** A link may be shut out if a fault has struck one of its ends. */
 export function* healthyNodesStay(entries: readonly Entry[]): Iterable<Violation> {
-  const struck = new Set<string>();
+  let struck = new Set<string>();
+  let absent: readonly string[] = [];
   for (const entry of entries) {
+    if (entry.kind === 'struck' && entry.fault === departureName) absent = entry.hosts;
+    if (entry.kind === 'struck' && entry.fault === comebackName) absent = [];
     if (entry.kind === 'struck') for (const host of entry.hosts) struck.add(host);
-    if (entry.kind === 'settled' && entry.problems.length === 0) struck.clear();
+    if (entry.kind === 'settled' && entry.problems.length === 0) struck = new Set(absent);
     if (entry.kind !== 'shut-out' || entry.hosts.some((host) => struck.has(host))) continue;
     const what = `the cluster has shut out a healthy ${entry.part}: ${entry.hosts.join(' and ')}`;
     yield { atMs: entry.atMs, what };

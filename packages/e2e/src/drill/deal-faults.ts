@@ -1,4 +1,5 @@
 import type { Random } from '@krillmanager/testkit/random';
+import { weightsBesideAbsence } from './absence.ts';
 import { damages } from './damages.ts';
 import { disagreements } from './disagreements.ts';
 import { type Fault, faults } from './faults.ts';
@@ -27,12 +28,14 @@ interface Shape {
   readonly nodes: number;
   readonly arbiter?: boolean;
   readonly mirror?: boolean;
+  readonly absent?: boolean;
 }
 
-export const suitsShape = (fault: Fault, { nodes, arbiter, mirror }: Shape): boolean =>
+export const suitsShape = (fault: Fault, { nodes, arbiter, mirror, absent }: Shape): boolean =>
   (fault.needs ?? 1) <= nodes &&
   !(fault.needsThreeCopies && arbiter) &&
-  !(fault.stopsMirrors && mirror);
+  !(fault.stopsMirrors && mirror) &&
+  (!absent || fault.name in weightsBesideAbsence);
 
 /** One lasting fault takes half of this. */
 const longDrillMinutes = 10;
@@ -61,12 +64,13 @@ export const openingRounds = ({ among, minutes }: Choice): readonly (readonly Fa
 export function* dealFaults(
   among: readonly Fault[],
   random: Random,
+  /** In place of the faults' own, by name. */
+  weights: Readonly<Record<string, number>> = {},
 ): Generator<readonly Fault[], never> {
   const deck: Fault[] = [];
+  const cardsOf = (fault: Fault) => Array(weights[fault.name] ?? fault.weight ?? 1).fill(fault);
   const draw = (): Fault => {
-    if (deck.length === 0) {
-      deck.push(...random.shuffle(among.flatMap((fault) => Array(fault.weight ?? 1).fill(fault))));
-    }
+    if (deck.length === 0) deck.push(...random.shuffle(among.flatMap(cardsOf)));
     return deck.pop() as Fault;
   };
   let [dealt, sequels] = [0, 0];

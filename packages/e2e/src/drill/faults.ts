@@ -8,7 +8,7 @@ export interface Scene {
   readonly cluster: Cluster;
   readonly random: Random;
   readonly history: History;
-  /** All hosts. A fault strikes the first ones. */
+  /** All hosts but an absent one. A fault strikes the first ones. */
   readonly hosts: readonly [LabHost, ...LabHost[]];
   readonly layout: Layout;
   /** The host that ran Krill before the faults. */
@@ -34,6 +34,8 @@ export interface Fault {
   readonly needs?: number;
   /** Any host if absent. */
   readonly targets?: Targets;
+  /** It strikes this host, even if that is absent. */
+  readonly host?: LabHost;
   /** Beside an arbiter, it needs a `restore`. */
   readonly needsThreeCopies?: true;
   /** The hosts that it strikes need not serve meanwhile. */
@@ -77,11 +79,11 @@ const power = (name: string, strikes: number | 'all', more: Partial<Fault>): Fau
   isLast: true,
   does: 'boot',
   ...more,
-  strike: async ({ cluster: { lab }, hosts }) => {
+  strike: async ({ cluster: { lab }, hosts, layout }) => {
     const struck = strikes === 'all' ? hosts : hosts.slice(0, strikes);
     await lab.kill(...struck);
     // `up` waits for the daemons of every host, and another fault may have frozen one.
-    if (strikes === 'all') return () => lab.up(hosts.length);
+    if (strikes === 'all' && !layout.absent) return () => lab.up(hosts.length);
     return async () => {
       for (const host of struck) await lab.boot(host);
     };

@@ -11,6 +11,12 @@ export type Happening = Readonly<
   | { kind: 'shut-out'; part: string; hosts: readonly LabHost[] }
   /** `host`: the node that was shut out, or the first end of the link. */
   | { kind: 'readmitted'; host: LabHost; by: 'timer' | 'undrain' }
+  /** Beside an absent node: after the faults, all others have served a new ROA. */
+  | { kind: 'published' }
+  /** The drill begins the command that the fault `survivors-differ` recommends. */
+  | { kind: 'deciding' }
+  /** The cluster has repaired the survivors' bricks by itself. `event`: its time, node and text. */
+  | { kind: 'survivor-repair'; event: string }
   | { kind: 'snapshot'; hosts: readonly LabHost[] }
   /** These hosts have their disks of the last snapshot again. */
   | { kind: 'reverted'; hosts: readonly LabHost[]; isAll: boolean }

@@ -12,6 +12,8 @@ export interface Layout {
   readonly hasArbiter: boolean;
   /** A replacement may change them. */
   readonly managers: readonly LabHost[];
+  /** It is dead, and no fault may boot it. */
+  readonly absent?: LabHost | undefined;
 }
 
 /** The hosts that a fault can strike. */

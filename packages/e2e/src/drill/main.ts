@@ -4,6 +4,7 @@ import { messageOf } from '@krillmanager/core';
 import type { LabHost } from '@krillmanager/testkit/lab';
 import { Cluster } from '../harness/cluster.ts';
 import { smallTestbed } from '../harness/small-testbed.ts';
+import { absentHostFor } from './absence.ts';
 import { allFaults, faultsNamed, suitsShape } from './deal-faults.ts';
 import { Drill } from './drill.ts';
 import { History } from './history.ts';
@@ -11,7 +12,7 @@ import { arbiterHost } from './layout.ts';
 import { describeDrill, runDrill } from './run-drill.ts';
 
 const usage = `Usage: scripts/drill [--nodes N] [--arbiter] [--minutes N] [--seed N] [--json] [--only FAULT,…]
-                     [--mirror] [--release FILE] [--keep] [--round N]
+                     [--absent] [--mirror] [--release FILE] [--keep] [--round N]
 
 Forms a cluster in a lab of its own, and strikes it with random faults. Exit code 1: a rule was broken.
 Then the lab stays up, for a look. SIGTERM ends the drill after its round, with all checks.
@@ -19,6 +20,7 @@ LAB_DIR, LAB_NET, LAB_NET6 and LAB_FS are those of scripts/lab.
 
   --nodes N       1, or 3 to 8 (default: 3)
   --arbiter       the third brick is an arbiter
+  --absent        one node is dead until the last round: h1, h2 or h3 if the seed modulo 3 is 0, 1 or 2
   --minutes N     no fault begins after this time (default: 10)
   --seed N        the same seed gives the same faults (default: a random one)
   --only FAULT,…  these faults only: ${allFaults.map(({ name }) => name).join(' ')}
@@ -43,6 +45,7 @@ function readOptions() {
       release: text,
       round: text,
       arbiter: flag,
+      absent: flag,
       keep: flag,
       mirror: flag,
       json: flag,
@@ -57,12 +60,13 @@ function readOptions() {
   // A lab has nine hosts, and a mirror takes one.
   if (nodes !== 1 && (nodes < 3 || nodes > 8)) throw new Error('--nodes takes 1, or 3 to 8');
   if (values.arbiter && nodes < 3) throw new Error('--arbiter needs three nodes or more');
+  if (values.absent && nodes < 3) throw new Error('--absent needs three nodes or more');
   const round = values.round === undefined ? undefined : whole('round', 1);
   if (round === 0) throw new Error('--round counts from 1');
   const only = values.only === undefined ? null : faultsNamed(...values.only.split(','));
   const among = (only ?? allFaults).filter((fault) => suitsShape(fault, { ...values, nodes }));
   if (among.length === 0)
-    throw new Error('these faults need three nodes, no arbiter, or no mirror');
+    throw new Error('these faults need three nodes, no arbiter, no absent node, or no mirror');
   const [minutes, seed] = [whole('minutes', 10), whole('seed', randomInt(1_000_000))];
   return { ...values, nodes, minutes, seed, round, among, areChosen: only !== null };
 }
@@ -79,17 +83,18 @@ async function main(options: ReturnType<typeof readOptions>): Promise<number> {
     say(`Forming a cluster of ${nodes} in ${dir}, for seed ${seed} …`);
     const storage = arbiter ? `storage: { arbiter: ${cluster.ip(arbiterHost)} }\n` : '';
     await cluster.form(hosts, `${smallTestbed.configuration}${storage}`);
-  }
+  } else if (options.absent) await cluster.lab.up(nodes);
   say('Waiting until the cluster is healthy, with complete bricks …');
   const status = await cluster.awaitWhole();
   if (status.nodes.length !== nodes || (await cluster.hasArbiter()) !== (arbiter === true))
     throw new Error(`the cluster in ${dir} has another shape: leave out --keep to replace it`);
+  const absent = options.absent ? absentHostFor(seed) : undefined;
   const history = new History(
-    `${seed}-on-${nodes}${arbiter ? '-arbiter' : ''}${round ? `-round-${round}` : ''}`,
+    `${seed}-on-${nodes}${arbiter ? '-arbiter' : ''}${absent ? '-absent' : ''}${round ? `-round-${round}` : ''}`,
   );
   const mirrors: readonly LabHost[] = options.mirror ? [`h${nodes + 1}`] : [];
   await cluster.lab.up(nodes + mirrors.length);
-  const drill = await Drill.open(cluster, hosts, seed, history, mirrors);
+  const drill = await Drill.open(cluster, hosts, seed, history, { mirrors, absent });
   say(`The drill begins. Each round gets a line when it ends. The history is in ${history.file}`);
   const early = new AbortController();
   process.once('SIGTERM', () => early.abort());

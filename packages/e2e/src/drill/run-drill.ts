@@ -1,13 +1,17 @@
-import { minuteMs } from '@krillmanager/core';
+import { count, minuteMs } from '@krillmanager/core';
 import { seeded } from '@krillmanager/testkit/random';
+import { comeback, departure, weightsBesideAbsence } from './absence.ts';
 import { describeWaits } from './check-progress.ts';
 import { type Choice, dealFaults, faultsFor, openingRounds } from './deal-faults.ts';
 import type { Drill, Round } from './drill.ts';
 import type { Fault } from './faults.ts';
 import type { Violation } from './history.ts';
+import { isDecision } from './remedies.ts';
 
 export interface DrillPlan extends Choice {
   readonly seed: number;
+  /** One node is absent. */
+  readonly absent?: boolean;
   /** Rounds go on after `minutes`, until Krill has accepted this many changes. A busy machine needs longer. */
   readonly minChanges?: number;
   /** Only this round runs. The first one is 1. */
@@ -21,7 +25,8 @@ export type DrillResult = Awaited<ReturnType<typeof runDrill>>;
 
 function* allRounds(plan: DrillPlan): Iterable<readonly Fault[]> {
   yield* openingRounds(plan);
-  yield* dealFaults(faultsFor(plan), seeded(`faults ${plan.seed}`));
+  const weights = plan.absent ? weightsBesideAbsence : {};
+  yield* dealFaults(faultsFor(plan), seeded(`faults ${plan.seed}`), weights);
 }
 
 export function* roundsOf(plan: DrillPlan) {
@@ -41,20 +46,22 @@ export async function runDrill(drill: Drill, plan: DrillPlan) {
       .length;
   const endMs = Date.now() + minutes * minuteMs;
   const rounds: Round[] = [];
+  const play = async (faults: readonly Fault[], number = 0): Promise<void> => {
+    const round = await drill.round(faults, number);
+    rounds.push(round);
+    const title = number === 0 ? faults[0]?.host : `round ${number}`;
+    say(`${new Date().toISOString().slice(11, 19)} ${title}, ${describeRound(faults, round)}`);
+  };
+  const { absent } = drill;
+  if (absent) await play([departure(absent)]);
   for (const { faults, number } of roundsOf(plan)) {
     const isDone = Date.now() > endMs && countOf('accepted') >= minChanges;
     if (isDone || stop?.aborted || drill.violations.length > 0) break;
-    const round = await drill.round(faults, number);
-    rounds.push(round);
-    const remedyText = round.cures.map((line) => `, by "${line}"`).join('');
-    const waits = round.waits ? `; ${describeWaits(round.waits)}` : '';
-    const names = faults.map(
-      ({ name, isSequel }, at) => `${isSequel ? ', then ' : at > 0 ? ' + ' : ''}${name}`,
-    );
-    const time = new Date().toISOString().slice(11, 19);
-    say(
-      `${time} round ${number}, ${names.join('')}: ${Math.round(round.wellAfterMs / 1000)} s${remedyText}${waits}`,
-    );
+    await play(faults, number);
+  }
+  if (absent && drill.violations.length === 0) {
+    drill.absent = undefined;
+    await play([comeback(absent)]);
   }
   if (drill.violations.length === 0) await drill.finish();
   const violations: readonly Violation[] = drill.violations;
@@ -69,17 +76,36 @@ export async function runDrill(drill: Drill, plan: DrillPlan) {
       refused: countOf('refused'),
       unanswered: countOf('unanswered'),
     },
+    ...(absent && {
+      absence: {
+        host: absent,
+        /** Rounds in which the product has left the repair to the operator. */
+        decisions: rounds.filter(({ cures }) => cures.some(isDecision)).length,
+        repairs: drill.history.entries.filter(({ kind }) => kind === 'survivor-repair').length,
+      },
+    }),
     rounds,
     violations,
   };
 }
 
+function describeRound(faults: readonly Fault[], { wellAfterMs, cures, waits }: Round): string {
+  const names = faults.map(
+    ({ name, isSequel }, at) => `${isSequel ? ', then ' : at > 0 ? ' + ' : ''}${name}`,
+  );
+  const remedyText = cures.map((line) => `, by "${line}"`).join('');
+  return `${names.join('')}: ${Math.round(wellAfterMs / 1000)} s${remedyText}${waits ? `; ${describeWaits(waits)}` : ''}`;
+}
+
 export function describeDrill(result: DrillResult): string {
-  const { ok, seed, history, faults, requests, writes, violations } = result;
+  const { ok, seed, history, faults, requests, writes, absence, violations } = result;
+  const ofAbsence = absence
+    ? `  Without ${absence.host}: ${count(absence.repairs, 'automatic repair')}, and ${count(absence.decisions, 'round')} with the command of "survivors-differ"\n`
+    : '';
   const counts = `${faults} faults, ${requests} requests at nodes that were up, ${writes.accepted} accepted changes`;
-  if (ok) return `✓ ${counts} (seed ${seed})\n`;
+  if (ok) return `✓ ${counts} (seed ${seed})\n${ofAbsence}`;
   const shown = violations
     .slice(0, 10)
     .map(({ atMs, what }) => `✗ ${new Date(atMs).toISOString()} ${what}\n`);
-  return `${shown.join('')}  ${counts}\n  --seed ${seed} gives the same faults. The history is in ${history}\n`;
+  return `${shown.join('')}  ${counts}\n${ofAbsence}  --seed ${seed} gives the same faults. The history is in ${history}\n`;
 }

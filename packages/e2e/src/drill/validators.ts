@@ -20,8 +20,8 @@ export class Validators {
   readonly #runs = new Map<RelyingParty, Promise<Validation>>();
   readonly #fort: ReturnType<typeof runningFort>;
 
-  /** @param hosts nodes and mirrors */
-  constructor(cluster: Cluster, hosts: readonly LabHost[], history: History) {
+  /** @param hosts nodes and mirrors @param fortHost the one that FORT reads */
+  constructor(cluster: Cluster, hosts: readonly LabHost[], fortHost: LabHost, history: History) {
     this.#cluster = cluster;
     this.#history = history;
     const at = (host: LabHost) => cluster.repositoryAt(cluster.ip(host));
@@ -31,16 +31,17 @@ export class Validators {
         new RelyingParty(index % 2 === 0 ? 'rpki-client' : 'routinator', 'rrdp', at(host)),
       ]),
     );
-    this.#fort = runningFort(at(hosts.at(-1) ?? 'h1'), 0);
+    this.#fort = runningFort(at(fortHost), 0);
   }
 
   /** Lets those with a cache read from random hosts in the middle of faults. @returns a function that ends this */
-  start(random: Random): () => Promise<void> {
+  start(random: Random, absent?: LabHost): () => Promise<void> {
+    const hosts = [...this.#kept.keys()].filter((host) => host !== absent);
     const over = new AbortController();
     const { signal } = over;
     const running = [...this.#kept.values()].map(async (party) => {
       while (!signal.aborted) {
-        await this.#run(party, signal, this.#cluster.ip(random.pick([...this.#kept.keys()])));
+        await this.#run(party, signal, this.#cluster.ip(random.pick(hosts)));
         await sleep(8000, undefined, { signal }).catch(() => undefined);
       }
     });
@@ -51,8 +52,9 @@ export class Validators {
   }
 
   /** Waits until each node gives exactly these payloads. */
-  async compare(wanted: readonly string[]): Promise<void> {
-    const all = [...this.#kept].flatMap(([host, party]) => [
+  async compare(wanted: readonly string[], absent?: LabHost): Promise<void> {
+    const present = [...this.#kept].filter(([host]) => host !== absent);
+    const all = present.flatMap(([host, party]) => [
       this.#compare(
         `${party.name} with its cache on ${host}`,
         wanted,

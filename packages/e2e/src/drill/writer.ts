@@ -19,25 +19,22 @@ const parent = 'testbed';
 
 /** Adds and removes ROAs, makes CAs and rolls keys. It records the outcome of each change. */
 export class Writer {
-  readonly #apis: readonly KrillApi[];
   readonly #history: History;
   readonly #random: Random;
   #nextAs = firstAs;
 
-  /** @param apis one for each node */
-  constructor(apis: readonly KrillApi[], history: History, random: Random) {
-    this.#apis = apis;
+  constructor(history: History, random: Random) {
     this.#history = history;
     this.#random = random;
   }
 
-  /** @returns a function that ends the writing after the present change */
-  start(): () => Promise<void> {
+  /** @param apis one for each node @returns a function that ends the writing after the present change */
+  start(apis: readonly KrillApi[]): () => Promise<void> {
     let isStopped = false;
     const running = (async () => {
       while (!isStopped) {
         // Krill is often away in a drill.
-        await this.change(this.#random.pick(this.#apis)).catch(() => undefined);
+        await this.change(this.#random.pick(apis)).catch(() => undefined);
         await sleep(this.#random.between(0, 1500));
       }
     })();

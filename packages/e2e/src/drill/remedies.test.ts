@@ -1,0 +1,51 @@
+import { expect, test } from '@jest/globals';
+import type { StatusJson } from '../harness/cluster.ts';
+import { confirmed, remediesIn, remedyTimer } from './remedies.ts';
+
+const decision = 'krillmanager compare-copies --example';
+const removal = 'krillmanager --slave-ips=10.0.0.2 init';
+
+test.each([
+  ['survivors-differ', `see "krillmanager init". Run "${decision}"`, true, [{ line: decision }]],
+  [
+    'survivors-differ',
+    `run "${decision}" on this node`,
+    true,
+    [{ line: decision, ip: '10.0.0.2' }],
+  ],
+  ['survivors-differ', `run "${decision}" on 10.0.0.3`, true, [{ line: decision, ip: '10.0.0.3' }]],
+  [
+    'survivors-differ',
+    `on 10.0.0.3, run "${decision}"`,
+    true,
+    [{ line: decision, ip: '10.0.0.3' }],
+  ],
+  ['survivors-differ', `run "${decision}"`, false, []],
+  ['copies-differ', 'see "krillmanager compare-copies"', true, []],
+  ['init-unfinished', `run "${removal}"`, false, [{ line: removal }]],
+  ['init-unfinished', `run "${removal}"`, true, []],
+  ['volume-no-quorum', 'run "krillmanager recover" on 10.0.0.2', true, []],
+  ['node-shut-out', 'run "krillmanager undrain 10.0.0.2"', false, []],
+])('%s says: %s (a node is absent: %s)', (code, todo, hasAbsent, remedies) => {
+  const faults = [{ code, nodes: ['10.0.0.2'], what: 'a fault', todo }];
+  const status = { ok: false, copiesWhole: true, nodes: [], faults } as unknown as StatusJson;
+  expect(remediesIn(status, hasAbsent)).toEqual(remedies);
+});
+
+test.each([
+  ['krillmanager init', false, true],
+  ['krillmanager init', true, false],
+  ['krillmanager accept', true, true],
+  [decision, true, true],
+])('%s (a node is absent: %s) gets --yes: %s', (line, hasAbsent, isConfirmed) => {
+  expect(confirmed(line, hasAbsent)).toBe(isConfirmed ? `${line} --yes` : line);
+});
+
+test.each([
+  ['krillmanager init', [46]],
+  [decision, [6, 53]],
+])('"%s" is recommended for a minute, and runs after %j s', (line, times) => {
+  const nextRemedy = remedyTimer();
+  const seconds = Array.from({ length: 60 }, (_, second) => second);
+  expect(seconds.filter((second) => nextRemedy([{ line }], second * 1000))).toEqual(times);
+});
