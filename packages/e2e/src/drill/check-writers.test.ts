@@ -41,3 +41,19 @@ test.each([
   ] as Entry[];
   expect([...writersGoOn(entries)]).toHaveLength(violations);
 });
+
+test.each([
+  [[149, 150], 0],
+  [[149, 156, 200], 2],
+])(
+  'h1 steps aside, and refuses calls that begin after %j s: %i violations',
+  (starts, violations) => {
+    const refusal = { kind: 'called', host: 'h1', error: 'connect ECONNREFUSED', isAside: true };
+    const entries = [
+      { kind: 'calling', leader: 'h3', atMs: 0 },
+      { kind: 'struck', fault: 'disk-stalls-at-krill', hosts: ['h1'], atMs: 0 },
+      ...starts.map((seconds) => ({ ...refusal, beganMs: seconds * 1000, atMs: seconds * 1000 })),
+    ] as Entry[];
+    expect([...writersGoOn(entries)]).toHaveLength(violations);
+  },
+);

@@ -8,6 +8,8 @@ export const failsWithinMs: Readonly<Record<string, number>> = {
   'disk-stalls-at-krill': 45_000,
 };
 const atLeaderMs = 60_000;
+/** A caller waits this long for `/ready`, so its answer may be that old. */
+const readyAgeMs = 2000;
 
 type Struck = Extract<Entry, { fault: string }>;
 type Called = Extract<Entry, { kind: 'called' }>;
@@ -16,13 +18,17 @@ type Called = Extract<Entry, { kind: 'called' }>;
 export function* writersGoOn(entries: readonly Entry[]): Iterable<Violation> {
   let leader = '';
   let strikes: Struck[] = [];
+  let asideAtMs: number | undefined;
   for (const entry of entries) {
-    if (entry.kind === 'calling') [leader, strikes] = [entry.leader, []];
+    if (entry.kind === 'calling') [leader, strikes, asideAtMs] = [entry.leader, [], undefined];
     if (entry.kind === 'struck') strikes.push(entry);
     if (entry.kind !== 'called' || entry.error === undefined) continue;
     const [struck, sequel] = strikes;
     if (sequel || (struck && isExcused(entry, struck, leader))) continue;
-    if (struck && meetsStepAside(entry, struck)) continue;
+    if (struck && meetsStepAside(entry, struck)) {
+      asideAtMs ??= entry.atMs;
+      if (entry.beganMs <= asideAtMs + readyAgeMs) continue;
+    }
     const when = struck
       ? `${Math.round((entry.atMs - struck.atMs) / 1000)} s after ${struck.fault}`
       : 'without a fault';
@@ -33,7 +39,7 @@ export function* writersGoOn(entries: readonly Entry[]): Iterable<Violation> {
   }
 }
 
-/** A node that steps aside ends its open calls. */
+/** A node that steps aside ends its open calls. After that, `/ready` has to keep the callers away. */
 const meetsStepAside = ({ host, error = '', isAside }: Called, { fault, hosts }: Struck): boolean =>
   isAside === true &&
   fault === 'disk-stalls-at-krill' &&
