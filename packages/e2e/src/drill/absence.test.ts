@@ -1,7 +1,13 @@
 import { expect, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
 import type { StatusJson } from '../harness/cluster.ts';
-import { absentHostFor, repairsIn, weightsBesideAbsence, withoutAbsent } from './absence.ts';
+import {
+  absentHostFor,
+  comeback,
+  repairsIn,
+  weightsBesideAbsence,
+  withoutAbsent,
+} from './absence.ts';
 import { checkHistory } from './check-history.ts';
 import { allFaults, faultsNamed, suitsShape } from './deal-faults.ts';
 import type { Scene } from './faults.ts';
@@ -39,6 +45,23 @@ test('the absent node stays off after a power cut of all', async () => {
   const repair = await faultsNamed('power-all')[0]?.strike(scene as unknown as Scene);
   await repair?.();
   expect(booted).toEqual(['h3', 'h2']);
+});
+
+test.each([
+  [false, 'boot h1'],
+  [true, 'kill h1,wipe h1,boot h1,prepare h1,h3 krillmanager init --yes'],
+])('the absent node returns (replaced: %s) by: %s', async (isReplaced, expected) => {
+  const calls: string[] = [];
+  const call = (name: string) => async (subject: string) => calls.push(`${name} ${subject}`);
+  const lab = { kill: call('kill'), wipe: call('wipe'), boot: call('boot') };
+  const scene = {
+    cluster: { lab, prepareSlave: call('prepare') },
+    hosts: ['h1', 'h3', 'h2'],
+    layout: { managers: ['h2', 'h3'] },
+    command: (host: string, line: string) => call(host)(line),
+  };
+  await comeback('h1', isReplaced).strike(scene as unknown as Scene);
+  expect(calls.join()).toBe(expected);
 });
 
 const [absent, survivor] = ['10.0.0.1', '10.0.0.2'];

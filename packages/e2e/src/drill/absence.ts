@@ -10,6 +10,7 @@ import type { Cluster, StatusJson } from '../harness/cluster.ts';
 import type { Fault } from './faults.ts';
 import type { History } from './history.ts';
 import { brickHosts } from './layout.ts';
+import { replacement } from './tasks.ts';
 
 export const absentHostFor = (seed: number): LabHost =>
   brickHosts[seed % brickHosts.length] as LabHost;
@@ -23,13 +24,18 @@ export const departure = (host: LabHost): Fault => ({
   strike: async ({ cluster }) => void (await cluster.lab.kill(host)),
 });
 
-export const comeback = (host: LabHost): Fault => ({
+const boot: Fault['strike'] = async ({ cluster, hosts }) => void (await cluster.lab.boot(hosts[0]));
+
+/** `compare-copies --from` says so if the chosen brick has missed changes. */
+export const forbidsReturn = (output: string): boolean =>
+  output.includes('must not boot with its brick');
+
+export const comeback = (host: LabHost, isReplaced: boolean): Fault => ({
+  // Its brick lacks nearly as much as a new one, so it gets the same time.
+  ...replacement,
   name: comebackName,
   host,
-  endsServing: true,
-  // Its brick lacks nearly as much as a new one.
-  takesMinutes: 20,
-  strike: async ({ cluster }) => void (await cluster.lab.boot(host)),
+  ...(!isReplaced && { strike: boot }),
 });
 
 /**

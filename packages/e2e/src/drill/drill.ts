@@ -4,7 +4,7 @@ import { seeded } from '@krillmanager/testkit/random';
 import { eventually } from '@krillmanager/testkit/until';
 import { addMirror } from '../harness/add-mirror.ts';
 import type { Cluster } from '../harness/cluster.ts';
-import { recordRepairs } from './absence.ts';
+import { forbidsReturn, recordRepairs } from './absence.ts';
 import { type Aftermath, awaitRecovery } from './await-recovery.ts';
 import { startCallers } from './callers.ts';
 import { ChangeTimer, type TimedNode } from './change-timer.ts';
@@ -240,7 +240,9 @@ export class Drill {
 
   async #command(host: LabHost, line: string, isRemedy: boolean): Promise<boolean> {
     const argv = line.split(' ');
-    const { code, stderr } = await this.#cluster.lab.tryExec(host, argv, { timeoutMs: 600_000 });
+    const { lab } = this.#cluster;
+    const { code, stdout, stderr } = await lab.tryExec(host, argv, { timeoutMs: 600_000 });
+    if (forbidsReturn(stdout + stderr)) this.history.record({ kind: 'brick-outdated' });
     const failure = code === 0 ? {} : { error: stderr.slice(-1000) };
     this.history.record({ kind: 'command', host, line, isRemedy, ...failure });
     return code === 0;

@@ -2,24 +2,13 @@ import { expect, test } from '@jest/globals';
 import type { StatusJson } from '../harness/cluster.ts';
 import { confirmed, remediesIn, remedyTimer } from './remedies.ts';
 
-const decision = 'krillmanager compare-copies --example';
+const decision = 'krillmanager compare-copies --from 10.0.0.3';
+const backup = 'krillmanager backup';
 const removal = 'krillmanager --slave-ips=10.0.0.2 init';
 
 test.each([
-  ['survivors-differ', `see "krillmanager init". Run "${decision}"`, true, [{ line: decision }]],
-  [
-    'survivors-differ',
-    `run "${decision}" on this node`,
-    true,
-    [{ line: decision, ip: '10.0.0.2' }],
-  ],
-  ['survivors-differ', `run "${decision}" on 10.0.0.3`, true, [{ line: decision, ip: '10.0.0.3' }]],
-  [
-    'survivors-differ',
-    `on 10.0.0.3, run "${decision}"`,
-    true,
-    [{ line: decision, ip: '10.0.0.3' }],
-  ],
+  ['survivors-differ', `If you cannot, run "${decision}", which asks`, true, [{ line: decision }]],
+  ['backup-fails', `run "${backup}" on this node`, true, [{ line: backup, ip: '10.0.0.2' }]],
   ['survivors-differ', `run "${decision}"`, false, []],
   ['copies-differ', 'see "krillmanager compare-copies"', true, []],
   ['init-unfinished', `run "${removal}"`, false, [{ line: removal }]],

@@ -27,17 +27,11 @@ export function remediesIn(status: StatusJson, hasAbsent: boolean): readonly Rem
       const [, line] =
         (hasAbsent && isUndecided ? decisionPattern : usualPattern).exec(problem) ?? [];
       if (line === undefined) return [];
-      const ip = placeOf(line, problem);
+      const isLocal = problem.includes(`"${line}" on this node`);
+      const ip = isLocal && /^[\d.]+/.exec(problem)?.[0];
       return { line, ...(ip && { ip }) };
     })
     .filter(({ line }) => !(hasAbsent && line.includes('--slave-ips')));
-}
-
-/** A problem begins with the addresses of the nodes that have it. */
-function placeOf(line: string, problem: string): string | undefined {
-  const text = problem.replace(`"${line}"`, 'COMMAND');
-  if (text.includes('COMMAND on this node')) return /^[\d.]+/.exec(text)?.[0];
-  return /(?<=COMMAND on )[\d.]+\d|[\d.]+(?=, run COMMAND)/.exec(text)?.[0];
 }
 
 /** The cluster gets this long to repair a fault itself, before the command is run that `status` names. */

@@ -61,7 +61,8 @@ export async function runDrill(drill: Drill, plan: DrillPlan) {
   }
   if (absent && drill.violations.length === 0) {
     drill.absent = undefined;
-    await play([comeback(absent)]);
+    const isReplaced = drill.history.entries.some(({ kind }) => kind === 'brick-outdated');
+    await play([comeback(absent, isReplaced)]);
   }
   if (drill.violations.length === 0) await drill.finish();
   const violations: readonly Violation[] = drill.violations;

@@ -78,7 +78,7 @@ async function begin(
 ): Promise<() => Promise<void>> {
   const { history, layout, readers, witness } = stage;
   const { name, strikes = 1, endsServing, strike } = fault;
-  const hosts = fault.host ? [fault.host] : targetsFirst(fault, order, layout);
+  const hosts = targetsFirst(fault, fault.host ? [fault.host, ...order] : order, layout);
   const struck = strikes === 'all' ? hosts : hosts.slice(0, strikes);
   const excuses = endsServing ? struck.map((host) => readers.get(host)?.excuse()) : [];
   history.record({ kind: 'struck', fault: name, hosts: struck, ...leading });

@@ -10,6 +10,24 @@ const task = (name: string, line: string): Fault => ({
   },
 });
 
+export const replacement: Fault = {
+  name: 'replace',
+  needs: 3,
+  endsServing: true,
+  destroys: true,
+  // GlusterFS fills a few files a second on a busy machine, and the writer makes thousands.
+  takesMinutes: 20,
+  strike: async ({ cluster, hosts: [host, ...others], layout, command }) => {
+    const { lab } = cluster;
+    await lab.kill(host);
+    await lab.wipe(host);
+    await lab.boot(host);
+    await cluster.prepareSlave(host);
+    const running = command(firstManager(others, layout), 'krillmanager init --yes');
+    return () => running;
+  },
+};
+
 /** What an operator does. Each command runs once: after that, `status` has to name what is left. */
 export const tasks: readonly Fault[] = [
   task('backup', 'krillmanager backup'),
@@ -23,21 +41,5 @@ export const tasks: readonly Fault[] = [
       return () => running;
     },
   },
-  {
-    name: 'replace',
-    needs: 3,
-    endsServing: true,
-    destroys: true,
-    // GlusterFS fills a few files a second on a busy machine, and the writer makes thousands.
-    takesMinutes: 20,
-    strike: async ({ cluster, hosts: [host, ...others], layout, command }) => {
-      const { lab } = cluster;
-      await lab.kill(host);
-      await lab.wipe(host);
-      await lab.boot(host);
-      await cluster.prepareSlave(host);
-      const running = command(firstManager(others, layout), 'krillmanager init --yes');
-      return () => running;
-    },
-  },
+  replacement,
 ];
