@@ -4,6 +4,7 @@ export { heartbeatTimeoutMs, type SeenByHeartbeats } from './link.ts';
 export * from './node-view.ts';
 export { type BrickCounts, reading, subjectReadings } from './readings.ts';
 export { scheduler } from './scheduler.ts';
+export { staggeredStartMs } from './stagger.ts';
 export { backOff, type Findings, failsAfter, failsAs, seeLog, type Task } from './task.ts';
 export type { TaskPorts } from './task-ports.ts';
 export { volumeFault } from './volume-fault.ts';

@@ -18,7 +18,14 @@ import {
   servingNames,
 } from '@krillmanager/core';
 import type { Findings, Task } from '@krillmanager/tasks';
-import { backOff, failsAfter, hasSettings, isDrained, settingsOf } from '@krillmanager/tasks';
+import {
+  backOff,
+  failsAfter,
+  hasSettings,
+  isDrained,
+  settingsOf,
+  staggeredStartMs,
+} from '@krillmanager/tasks';
 import type { View } from '../reconcile/view.ts';
 import type { TaskPorts } from './task-ports.ts';
 
@@ -38,7 +45,6 @@ type ImagePorts = Pick<
   | 'release'
 >;
 
-/** Also the time until the first check, because a node that has just started has other work. */
 const recheckMs = 5 * minuteMs;
 /** Longer than the start of a service. */
 const downAfterMs = 10_000;
@@ -47,9 +53,11 @@ const minFreeBytes = 1024 * mebibyte;
 
 export function checkImages(ports: ImagePorts): Task<View> {
   const { monotonicMs } = ports;
-  const hasTrouble = troubleWatch(ports);
+  const startedAtMs = monotonicMs();
+  const firstCheckAtMs = (view: View): number => startedAtMs + staggeredStartMs('images', view);
+  const hasTrouble = troubleWatch(ports, firstCheckAtMs);
   let damage: ReadonlyMap<ServiceName, string> = new Map();
-  let dueAtMs = monotonicMs() + recheckMs;
+  let dueAtMs: number | undefined;
   /** By the services that were kept, because a reload that keeps fewer may succeed. */
   const reloadedAtMs = new Map<string, number>();
   const mayReload = (view: View, keep: readonly string[]): boolean =>
@@ -62,7 +70,7 @@ export function checkImages(ports: ImagePorts): Task<View> {
   const check = async (view: View): Promise<void> => {
     const mayRepair = damage.size > 0 && mayReload(view, await servicesToKeep(view, damage, ports));
     if (ports.isImageSuspect() || mayRepair || (await hasTrouble(view))) dueAtMs = 0;
-    if (monotonicMs() < dueAtMs) return;
+    if (monotonicMs() < (dueAtMs ?? firstCheckAtMs(view))) return;
     ports.setImageSuspect(false);
     damage = await findDamage(view, ports);
     ports.setKrillImageDamaged(damage.has('krill'));
@@ -119,9 +127,12 @@ async function servicesToKeep(
 }
 
 /** Finds reasons for an early check: a service stays down, or Krill has exited here. */
-function troubleWatch({ containers, monotonicMs }: ImagePorts) {
+function troubleWatch(
+  { containers, monotonicMs }: ImagePorts,
+  firstCheckAtMs: (view: View) => number,
+) {
   let downAtMs: number | null = null;
-  let historyAtMs = monotonicMs() + recheckMs;
+  let historyAtMs: number | undefined;
   let lastExitedId: string | undefined;
   return async (view: View): Promise<boolean> => {
     const nowMs = monotonicMs();
@@ -134,7 +145,7 @@ function troubleWatch({ containers, monotonicMs }: ImagePorts) {
       downAtMs = nowMs + recheckMs;
       return true;
     }
-    if (nowMs < historyAtMs) return false;
+    if (nowMs < (historyAtMs ?? firstCheckAtMs(view))) return false;
     historyAtMs = nowMs + recheckMs;
     const formerExitedId = lastExitedId;
     lastExitedId = (await containers.history('krill')).findLast(({ running }) => !running)?.id;

@@ -295,6 +295,16 @@ test('a new key causes a backup within minutes, but not more than three a day', 
   expect(counts).toEqual([2, 3, 4, 4]);
 });
 
+test.each([
+  [0, '00:08'],
+  [1, '00:10'],
+])('after a power cut of all nodes, node %i backs up a new key at %s', async (place, time) => {
+  const { after, state } = keeper(nodes[place]);
+  state.keysSinceMs = 1;
+  for (let minute = 0; minute < 20; minute += 1) await after(1 / 60);
+  expect(await after(0)).toMatchObject({ made: 1, last: `2026-12-23T${time}:00Z` });
+});
+
 test('a new server makes no extra backup until its copy of the volume is filled', async () => {
   const { after, state } = keeper();
   Object.assign(state, { keysSinceMs: 1, complete: false });

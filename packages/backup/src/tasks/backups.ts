@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { fault, hourMs, membersOnly, messageOf, minuteMs, paths, until } from '@krillmanager/core';
 import type { Findings, NodeView, Task } from '@krillmanager/tasks';
-import { backOff, settingsOf } from '@krillmanager/tasks';
+import { backOff, settingsOf, staggeredStartMs } from '@krillmanager/tasks';
 import { backupJob } from '../jobs.ts';
 import { keepBackup } from '../retention/kept-backup.ts';
 import type { MadeBackup } from '../retention/list-backups.ts';
@@ -91,7 +91,7 @@ export function backupTasks(ports: BackupPorts): readonly Task[] {
     isNeeded: async (view) => {
       if (!isScheduled(view) || made === null) return false;
       if (upMs() >= restMs) return true;
-      if (upMs() < extra.restMs || !wantsExtra(view)) return false;
+      if (upMs() < staggeredStartMs('backup', view) || !wantsExtra(view)) return false;
       // A new server would read from Krill, which stands still for that while the volume is busiest.
       return lastAt() !== null || (await ports.brick.report())?.complete !== false;
     },

@@ -1,0 +1,16 @@
+import { minuteMs } from '@krillmanager/core';
+import { type NodeView, selfOf } from './node-view.ts';
+
+const heavyWork = ['images', 'backup'] as const;
+/** After a boot of all nodes, Krill reissues its manifests, and again five minutes later. */
+const quietMs = 7 * minuteMs;
+
+/**
+ * The time from an agent's start until it first does this work. Agents start together after a power
+ * cut, and each write of Krill waits for the busiest node. So each node and kind of work gets its own minute.
+ */
+export function staggeredStartMs(work: (typeof heavyWork)[number], view: NodeView): number {
+  const self = selfOf(view);
+  const place = self === null ? 0 : (view.memory.settings?.nodes.indexOf(self) ?? 0);
+  return quietMs + (place * heavyWork.length + heavyWork.indexOf(work)) * minuteMs;
+}
