@@ -298,6 +298,15 @@ groups:
           summary: '{{ $labels.instance }} has had a problem for 15 minutes{{ range printf "krillmanager_faults{instance=%q}" $labels.instance | query | sortByLabel "code" }} [{{ .Labels.code }}]{{ end }}'
           todo: 'Run "krillmanager status" to see the cause, and "krillmanager explain CODE" for its runbook.'
           manual: "docs/runbooks/other.md"
+      # One for each code, so that a fault that is known, or silenced, hides no later one.
+      - alert: KrillManagerFault
+        expr: krillmanager_faults > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has had the fault {{ $labels.code }} for 15 minutes"
+          todo: 'Run "krillmanager explain CODE" with that code, and "krillmanager status" to see the cause. Runbook: "krillmanager explain Fault".'
+          manual: "docs/runbooks/other.md"
       - alert: KrillManagerNotMonitored
         expr: absent(up{job="krillmanager"})
         for: 10m

@@ -173,7 +173,8 @@ const expected = (expr: string, minutes: number, alert?: string) => ({
   eval_time: `${minutes}m`,
   exp_samples: alert === undefined ? [] : [{ labels: `{alertname="${alert}"}`, value: 1 }],
 });
-const firing = 'count by (alertname) (ALERTS{alertstate="firing"})';
+/** `KrillManagerFault` repeats each specific alert after 15 minutes, so it has its own test. */
+const firing = 'count by (alertname) (ALERTS{alertstate="firing",alertname!="KrillManagerFault"})';
 
 const scenario = (name: string, series: Series, tests: readonly object[]) => ({
   name,
@@ -245,6 +246,26 @@ test('a problem that lasts is named by its codes, also if they change', () => {
   expectRulesToPass([{ ...scenario('codes', series, []), alert_rule_test: [named] }]);
 });
 
+test('a fault that lasts hides no later one', () => {
+  const series = {
+    ...healthy,
+    ...one('faults', steady(1), ',code="node-shut-out"'),
+    ...one('faults', '_x60 1+0x100', ',code="backup-fails"'),
+    ...one('faults', '_x60 1+0x5 stale', ',code="volume-silent"'),
+  };
+  const expr = 'count by (code) (ALERTS{alertstate="firing",alertname="KrillManagerFault"})';
+  const codesAt = (minutes: number, ...codes: readonly string[]) => ({
+    ...expected(expr, minutes),
+    exp_samples: codes.map((code) => ({ labels: `{code="${code}"}`, value: 1 })),
+  });
+  const tests = [
+    codesAt(14),
+    codesAt(70, 'node-shut-out'),
+    codesAt(76, 'node-shut-out', 'backup-fails'),
+  ];
+  expectRulesToPass([scenario('two faults', series, tests)]);
+});
+
 test('an old leftover hides neither another reason, nor another CA, nor more leftovers', () => {
   const series = {
     ...healthy,
@@ -282,7 +303,7 @@ test('the alert of a hold says when it ends', () => {
 test('each alert has a test and a row in the manual, and says what to do', () => {
   const rules = readFileSync(alertRules, 'utf8').split('- alert: KrillManager').slice(1);
   const names = rules.map((rule) => rule.slice(0, rule.indexOf('\n')));
-  const tested = new Set([...faults.map(([name]) => name), 'NotMonitored']);
+  const tested = new Set([...faults.map(([name]) => name), 'Fault', 'NotMonitored']);
   expect(names.toSorted()).toEqual([...tested].toSorted());
   const manual = readFileSync(join(dirname(alertRules), '../monitoring.md'), 'utf8');
   expect([...manual.matchAll(/^\| `(\w+)` \|/gm)].map(([, name]) => name)).toEqual(names);
