@@ -1,17 +1,27 @@
 import { expect, test } from '@jest/globals';
-import { hourMs } from '@krillmanager/core';
+import { hourMs, type ShutOut } from '@krillmanager/core';
 import { nodeChooser, type RunsOn } from './choose-node.ts';
 
 const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3'];
 const up = { volume: true, manager: true, seenMs: 0, skewMs: 0 };
 
 /** The nodes that choose themselves. @param first what the others see of the first node */
-function chosen(runsOn: RunsOn, first: object | null | 'no heartbeats', upMs = 0) {
+function chosen(
+  runsOn: RunsOn,
+  first: object | null | 'no heartbeats',
+  upMs = 0,
+  shutOut?: object,
+) {
   return nodes.flatMap((self, at) => {
     const others = nodes.map((ip, of) => [ip, of === 0 ? first : up]).toSpliced(at, 1);
     const seen = Object.fromEntries(first === 'no heartbeats' ? [] : others);
     let nowMs = 0;
-    const isChosen = nodeChooser({ seen: () => ({ majority: true, nodes: seen }) }, () => nowMs);
+    const link = { seen: () => ({ majority: true, nodes: seen }) };
+    const isChosen = nodeChooser(
+      link,
+      () => nowMs,
+      () => shutOut as ShutOut | undefined,
+    );
     nowMs = upMs;
     const view = {
       addresses: [self],
@@ -39,4 +49,12 @@ test.each<[RunsOn, string, Parameters<typeof chosen>[1], number[]]>([
 test('a node that has not answered since the agent began gets an hour, too', () => {
   expect(chosen('first-two', null, hourMs - 1)).toEqual([1, 2]);
   expect(chosen('first-two', null, hourMs)).toEqual([1, 2, 3]);
+});
+
+test.each([
+  ['node', [nodes[0]], [2, 3]],
+  ['brick', [nodes[1]], [1, 3]],
+  ['link', [nodes[0], nodes[1]], [1, 2]],
+])('first-two, while the %s of %j is shut out', (kind, subjects, expected) => {
+  expect(chosen('first-two', up, 0, { kind, nodes: subjects })).toEqual(expected);
 });

@@ -1,4 +1,4 @@
-import { hourMs, type Ip } from '@krillmanager/core';
+import { hourMs, type Ip, type ShutOut } from '@krillmanager/core';
 import { heartbeatTimeoutMs, type Link } from './link.ts';
 import { leads, type NodeView, selfOf } from './node-view.ts';
 
@@ -8,13 +8,18 @@ import { leads, type NodeView, selfOf } from './node-view.ts';
  *
  * - `leader`: the one on the Swarm's leader. A mirror is its own leader.
  * - `lowest-address`: of the nodes that have the volume. This needs no Docker.
- * - `first-two`: in the list of nodes. The next one takes over from a node that is down for an hour.
+ * - `first-two`: in the list of nodes. The next one takes over from a node that is down for an hour,
+ *   and at once from one whose brick is shut out, alone or with the node.
  */
 export type RunsOn = 'leader' | 'lowest-address' | 'first-two';
 
 export type IsChosen = (runsOn: RunsOn, view: NodeView) => boolean;
 
-export function nodeChooser(link: Pick<Link, 'seen'>, monotonicMs: () => number): IsChosen {
+export function nodeChooser(
+  link: Pick<Link, 'seen'>,
+  monotonicMs: () => number,
+  shutOut: () => ShutOut | null | undefined = () => null,
+): IsChosen {
   const startedAtMs = monotonicMs();
 
   const hasLowestAddress = (view: NodeView): boolean => {
@@ -32,9 +37,15 @@ export function nodeChooser(link: Pick<Link, 'seen'>, monotonicMs: () => number)
     return node === undefined || (node?.seenMs ?? monotonicMs() - startedAtMs) < hourMs;
   };
 
+  const isOnVolume = (ip: Ip): boolean => {
+    const subject = shutOut();
+    return !subject || subject.kind === 'link' || !subject.nodes.includes(ip);
+  };
+
   const isAmongFirstTwo = (view: NodeView): boolean => {
     const [self, nodes] = [selfOf(view), view.memory.settings?.nodes ?? []];
-    return self !== null && nodes.slice(0, nodes.indexOf(self)).filter(isUp).length < 2;
+    if (self === null || !isOnVolume(self)) return false;
+    return nodes.slice(0, nodes.indexOf(self)).filter(isUp).filter(isOnVolume).length < 2;
   };
 
   const rules = { leader: leads, 'lowest-address': hasLowestAddress, 'first-two': isAmongFirstTwo };
