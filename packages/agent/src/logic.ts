@@ -1,6 +1,7 @@
 // Code that acts only through ports, for the simulation. Without adapters it loads quickly.
 
 export { controlRoutes } from './api/control-routes.ts';
+export { readServerPair } from './api/server-pair.ts';
 export { takeTrust } from './api/take-trust.ts';
 export { type SwarmRejoin, swarmRejoin } from './cluster/swarm-rejoin.ts';
 export { type Automation, openAutomation } from './events/automation.ts';

@@ -53,6 +53,8 @@ export const agentPorts = (
   isKrillPortTaken: readings.isKrillPortTaken,
   isKrillImageDamaged: readings.isKrillImageDamaged,
   lag: () => readings.peerState().lag,
+  release: () => release.release,
+  peerCertificate: readings.peerCertificate,
   imageReload: readings.imageReload,
   clearImageReload: () => readings.setImageReload(null),
   volume: machine.files,

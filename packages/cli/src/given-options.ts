@@ -22,6 +22,7 @@ type Text =
   | 'caFile'
   | 'rsync'
   | 'textfile'
+  | 'without'
   | 'krillConf';
 type Flag =
   | 'wizard'

@@ -267,7 +267,11 @@ function addCommands(program: Command, add: Add): void {
     "replace the nodes' keys, the cluster's TLS CA and Krill's token, if an attacker may have read them",
   );
   const rollback = new Option('--rollback', 'roll back to the previous release');
-  add(program, 'upgrade', allRoles, [rollback, dryRun, yes, noInput, json], upgradeCommand)
+  const without = new Option(
+    '--without <ips>',
+    'leave out these nodes, which are down or shut out; separated by commas',
+  );
+  add(program, 'upgrade', allRoles, [rollback, without, dryRun, yes, noInput, json], upgradeCommand)
     .description('install another release on all servers, one after the other')
     .argument(
       '[file]',

@@ -95,7 +95,7 @@ export { recruitText, sealedText } from './plan/steps/join.ts';
 export { issueKrillCertificate, listFormerData, readKrillState } from './plan/steps/krill.ts';
 export { KrillDoesNotStart } from './plan/steps/krill-watch.ts';
 export { startAgent } from './plan/steps/node.ts';
-export { UnfitRelease } from './plan/steps/release.ts';
+export { hasRelease, UnfitRelease } from './plan/steps/release.ts';
 export * from './policy.ts';
 export * from './port-numbers.ts';
 export type * from './ports/containers.ts';

@@ -21,6 +21,7 @@ import {
   paths,
   peerReportSchema,
   type RecordSchema,
+  serverPairSchema,
   servingReportSchema,
   statusSchema,
 } from '@krillmanager/core';
@@ -70,6 +71,7 @@ export function agentsClient(endpoints: AgentEndpoints = realEndpoints()): Agent
     ip: Ip,
     path: string,
     timeoutMs: number,
+    { mayAskPlain = true } = {},
   ) => {
     const identity = await endpoints.identity();
     const name = identity && inspectCertificate(identity.certificate).names.find(isIp);
@@ -82,7 +84,7 @@ export function agentsClient(endpoints: AgentEndpoints = realEndpoints()): Agent
       connectTimeoutMs,
     });
     const isOlderAgent = status === 404 && headers[noPlainHeader] === undefined;
-    if (isOlderAgent)
+    if (isOlderAgent && mayAskPlain)
       return (await askPlain(schema, peer, plainPort, path, timeoutMs))?.unverified ?? null;
     // With a 403, a former member gets the membership.
     return status === 200 || status === 403 ? parseAnswer(schema, body) : null;
@@ -106,6 +108,10 @@ export function agentsClient(endpoints: AgentEndpoints = realEndpoints()): Agent
     facts: (ip, timeoutMs) => ask(factsSchema, ip, '/facts', timeoutMs),
     status: (ip, timeoutMs) => ask(statusSchema, ip, '/status', timeoutMs),
     serving: (ip) => ask(servingReportSchema, ip, '/serving', servingTimeoutMs),
+    serverPair: (ip) =>
+      askOverTls(serverPairSchema, ip, '/server-pair', busyMs, { mayAskPlain: false }).catch(
+        () => null,
+      ),
     report: async (ip) =>
       (await ask(peerReportSchema, ip, '/heartbeats')) ??
       askPlain(peerReportSchema, ip, plainPort, '/heartbeats', connectTimeoutMs),

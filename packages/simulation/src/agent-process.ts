@@ -69,6 +69,8 @@ export class AgentProcess {
       agents,
       brick: node.brick,
       lag: () => this.#readings.peerState().lag,
+      release: () => node.installation.present.release,
+      peerCertificate: () => this.#readings.peerCertificate(),
       imageReload: () => this.#readings.imageReload(),
       clearImageReload: () => this.#readings.setImageReload(null),
       nginxStatus: async () =>

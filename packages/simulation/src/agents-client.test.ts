@@ -5,7 +5,7 @@ import { type AddressInfo, connect } from 'node:net';
 import { afterEach, expect, test } from '@jest/globals';
 import { parseIp } from '@krillmanager/core';
 import { agentsClient } from '@krillmanager/peers/agents-client';
-import { openClusterPort } from '@krillmanager/peers/cluster-port/cluster-port';
+import { openClusterPort, type Route } from '@krillmanager/peers/cluster-port/cluster-port';
 import { identityOf } from '@krillmanager/peers/testing/identity-of';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { opensslCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
@@ -36,11 +36,11 @@ const answering = (body: unknown) =>
   createServer((_request, response) => response.end(JSON.stringify(body)));
 
 /** In every test, something answers on the plain port. */
-const clientOf = async (clusterPort: number, at = peer) =>
+const clientOf = async (clusterPort: number, at = peer, plainAnswer: object = plainStatus) =>
   agentsClient({
     socketPath,
     clusterPort,
-    plainPort: await listen(answering(plainStatus), at),
+    plainPort: await listen(answering(plainAnswer), at),
     isOwn: (ip) => ip === self,
     identity: async () => own,
   });
@@ -108,6 +108,14 @@ test('an agent that proves to be from before 1.3.0 is asked on the plain port', 
   expect(await (await clientOf(await olderAgent(own, self), self)).status(self)).toEqual(
     plainStatus,
   );
+});
+
+test('the HTTPS key comes over mutual TLS, and never from the plain port', async () => {
+  const pair = { certificate: 'certificate', key: 'key' };
+  const route: Route = async (_query, response) => void response.end(JSON.stringify(pair));
+  const client = await clientOf(await agent({ routes: { '/server-pair': route } }));
+  expect(await client.serverPair(peer)).toEqual(pair);
+  expect(await (await clientOf(await olderAgent(), peer, pair)).serverPair(peer)).toBeNull();
 });
 
 test("this server's agent answers on its socket, and no other program in its place", async () => {

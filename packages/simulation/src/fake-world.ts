@@ -47,9 +47,17 @@ export class FakeWorld {
     const { cluster, releases } = this;
     const taskPortsAt = (ip: Ip) => {
       const { units, certificates, agents } = this.portsAt(ip);
-      const askPeer = this.#agentsAt(ip).report;
+      const { report: askPeer, serverPair: askServerPair } = this.#agentsAt(ip);
       const volumeLock = (command: string) => this.lock('volume', ip, command);
-      return { units, certificates, agents, askPeer, volumeLock, jobs: simulatedJobs(this, ip) };
+      return {
+        units,
+        certificates,
+        agents,
+        askPeer,
+        askServerPair,
+        volumeLock,
+        jobs: simulatedJobs(this, ip),
+      };
     };
     const around = {
       krill: this.krill,

@@ -129,6 +129,24 @@ describe('with waiting slaves at the addresses of two nodes', () => {
     await expectRecovered(world, [h1]);
   });
 
+  test.each(['init', 'init --dry-run'])('"%s" advises recover at once', async (line) => {
+    const world = await formed([h1, h2, h3]);
+    lose(world, [h2, h3]);
+    await answerAsSlaves(world);
+    const { clock } = world.cluster;
+    // Without a leader, Docker takes longer to answer than a command waits for it.
+    world.at(h1).machine.swarm.membership = async (timeoutMs = 5000) => {
+      await clock.sleep(timeoutMs);
+      throw new Error('no answer');
+    };
+    const startMs = clock.now();
+    await expect(krillmanager(world, h1, line, allUp)).rejects.toMatchObject({
+      message: expect.stringContaining(`${h2}, ${h3} are in no cluster`),
+      hint: expect.stringContaining('krillmanager recover'),
+    });
+    expect(clock.now() - startMs).toBeLessThan(10_000);
+  });
+
   test('recover refuses if a brick still runs there', async () => {
     const world = await formed([h1, h2, h3]);
     lose(world, [h2]);

@@ -1,3 +1,4 @@
+import { readServerPair } from '@krillmanager/agent/logic';
 import type { Agents, Ip, PeerQueries, Unverified } from '@krillmanager/core';
 import type { SimulatedNode } from './simulated-node.ts';
 
@@ -33,6 +34,10 @@ export function simulatedAgents(self: Ip, nodeAt: (ip: Ip) => SimulatedNode): Ag
     offerTrust: async (ip, offer) => unverified(await running(ip)?.offerTrust(offer, self)),
     // No simulated node steps aside: that has its own timer and simulation.
     serving: async () => null,
+    serverPair: async (ip) => {
+      const node = await authenticated(ip);
+      return node && readServerPair(node.files).catch(() => null);
+    },
     report: async (ip) => {
       const access = await accessTo(ip);
       const { peerReport } = nodeAt(ip);

@@ -45,7 +45,10 @@ export interface Surroundings {
   /** What the tasks of a node get from the world. */
   readonly taskPortsAt: (
     ip: Ip,
-  ) => Pick<TaskPorts, 'units' | 'certificates' | 'volumeLock' | 'agents' | 'askPeer' | 'jobs'>;
+  ) => Pick<
+    TaskPorts,
+    'units' | 'certificates' | 'volumeLock' | 'agents' | 'askPeer' | 'askServerPair' | 'jobs'
+  >;
 }
 
 /** A server with our package: its disk, its fake daemons and its agent. Tests change its fields. */

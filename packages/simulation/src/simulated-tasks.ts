@@ -22,6 +22,7 @@ export interface TaskHost {
     | 'volumeLock'
     | 'agents'
     | 'askPeer'
+    | 'askServerPair'
     | keyof Readings
     | 'status'
     | 'release'

@@ -8,6 +8,7 @@ import { survivorRoutes } from '@krillmanager/storage/survivors/survivor-routes'
 import { trialPath, trialRoute } from '@krillmanager/trial/trial-route';
 import type { Machine } from '../machine/machine.ts';
 import { type Routes, send } from './serve.ts';
+import { readServerPair } from './server-pair.ts';
 
 /** What the agent answers to other nodes on port 9654, behind mutual TLS. */
 export const clusterRoutes = (
@@ -21,6 +22,8 @@ export const clusterRoutes = (
       async (query, response) => send(response, await route(null, query), false),
     ]),
   ),
+  '/server-pair': async (_query, response) =>
+    send(response, { status: 200, body: await readServerPair(machine.files) }, false),
   '/logs': logsRoute(machine),
   [exportPath]: exportRoute(),
   [trialPath]: trialRoute(machine, release),

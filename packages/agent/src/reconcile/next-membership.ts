@@ -104,10 +104,13 @@ function nextSwarmStep(view: View, volume: VolumeView, self: Ip): Action | null 
   return null;
 }
 
-function adoptServingStack({ memory }: View, volume: VolumeView): Action {
-  if (volume.wanted === null) return { do: 'wait', for: 'the master to assign the serving stack' };
-  if (memory.serving?.hash !== volume.wanted.hash) return { do: 'adopt', wanted: volume.wanted };
-  return { do: 'rest' };
+function adoptServingStack({ memory, release }: View, { wanted }: VolumeView): Action {
+  if (wanted === null) return { do: 'wait', for: 'the master to assign the serving stack' };
+  if (memory.serving?.hash === wanted.hash) return { do: 'rest' };
+  // A rollback to 1.4.0 also assigns its containers to a node that is away. Their programs may be
+  // missing here, so the present ones stay until this node has that release.
+  const needsOtherRelease = wanted.release !== release && wanted.spec.containers.length > 0;
+  return needsOtherRelease && memory.serving !== null ? { do: 'rest' } : { do: 'adopt', wanted };
 }
 
 const differs = (a: unknown, b: unknown): boolean => JSON.stringify(a) !== JSON.stringify(b);

@@ -1,4 +1,4 @@
-import type { Actions, Agents, Ip, IpFamily, VolumeFiles } from '@krillmanager/core';
+import type { Actions, Agents, Ip, IpFamily, ServerPair, VolumeFiles } from '@krillmanager/core';
 import type { Machine } from '../machine/machine.ts';
 import type { Lag } from './lag.ts';
 import type { MembershipWatch } from './membership-watch.ts';
@@ -25,6 +25,10 @@ export interface NodePorts
   /** The task "images" requests it if an image is corrupt. */
   readonly imageReload: () => ImageReload | null;
   readonly clearImageReload: () => void;
+  /** The name of this agent's release. */
+  readonly release: () => string;
+  /** NGINX's certificate and key from another node; null while this one reads the volume. */
+  readonly peerCertificate: () => ServerPair | null;
   /** The image references of the installed package. */
   readonly images: readonly string[];
   /** The image archive of the installed package, checked against its digest. */

@@ -16,7 +16,6 @@ import {
   ownAddress,
   paths,
   type ServingSpec,
-  type VolumeFiles,
   volumeName,
 } from '@krillmanager/core';
 import { imagesToLoad } from '@krillmanager/docker';
@@ -28,7 +27,7 @@ import { isRepositoryUnreadable } from './follow-peers.ts';
 import type { NodePorts } from './node-ports.ts';
 import { observeLag } from './observe-lag.ts';
 import { readVolumeRecords } from './read-volume-records.ts';
-import { compareServingFiles } from './serving-files.ts';
+import { asVolume, compareServingFiles, type FileSource } from './serving-files.ts';
 import type { JoinTermsView, PoolView, TlsView, View, VolumeView } from './view.ts';
 
 /** The view without the agent's own attempts. */
@@ -43,7 +42,11 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
   const krillBlockedBy = await ports.local.read(paths.krillBlocked);
   // Each of these may take long while the node is busy, so none waits for another.
   const { serving, ...details } = await allByName({
-    serving: observeServingFiles(spec, ports.local, seesVolume ? ports.volume : null),
+    serving: observeServingFiles(
+      spec,
+      ports.local,
+      seesVolume ? ports.volume : asVolume(ports.peerCertificate()),
+    ),
     hostsFileIps: withErrorContext('reading the names of the nodes', ports.names.named()),
     joinTerms: hasYetToJoin(basics)
       ? withErrorContext(
@@ -69,6 +72,7 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
     nowMs: ports.clock.now(),
     recruitedOver: ports.recruitedOver(),
     role: ports.role,
+    release: ports.release(),
     krillBlockedBy,
     imageReload: ports.imageReload(),
     files: serving.files,
@@ -194,7 +198,7 @@ async function observeStorageTls(ports: NodePorts, { settings }: Memory): Promis
 async function observeServingFiles(
   spec: ServingSpec | null,
   local: HostFiles,
-  volume: VolumeFiles | null,
+  volume: FileSource | null,
 ) {
   try {
     return { files: await compareServingFiles(spec, local, volume), volumeProblem: null };

@@ -11,7 +11,9 @@ import {
   contentHash,
   type FileEncoding,
   type HostFiles,
+  onVolume,
   paths,
+  type ServerPair,
   type ServingSpec,
   type VolumeFiles,
 } from '@krillmanager/core';
@@ -34,11 +36,23 @@ interface ComparedFile extends Omit<WantedFile, 'content'> {
   readonly wantedContent: string | null;
 }
 
+export type FileSource = Pick<VolumeFiles, 'read'>;
+
+/** Offers the pair that another node has sent as the only files of a volume. */
+export function asVolume(pair: ServerPair | null): FileSource | null {
+  if (pair === null) return null;
+  const files = new Map<string, string>([
+    [onVolume.certificate, pair.certificate],
+    [onVolume.certificateKey, pair.key],
+  ]);
+  return { read: async (path) => files.get(path) ?? null };
+}
+
 /** @param volume null if it is unavailable */
 export async function compareServingFiles(
   spec: ServingSpec | null,
   local: HostFiles,
-  volume: VolumeFiles | null,
+  volume: FileSource | null,
 ): Promise<ServingFiles> {
   const comparisons = await Promise.all(
     (await readWantedFiles(spec, volume)).map(async ({ content, ...file }) => {
@@ -94,7 +108,7 @@ function wouldBreakPair(certificate: ComparedFile, key: ComparedFile): boolean {
 
 async function readWantedFiles(
   spec: ServingSpec | null,
-  volume: VolumeFiles | null,
+  volume: FileSource | null,
 ): Promise<readonly WantedFile[]> {
   if (spec === null) return [];
   const renderedFiles = spec.files.map(({ path, content }) => ({

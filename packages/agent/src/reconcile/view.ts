@@ -123,6 +123,8 @@ export interface AttemptHistory {
 export interface View extends NodeView {
   /** Milliseconds since the epoch, the clock that Docker uses. */
   readonly nowMs: number;
+  /** The name of this agent's release. */
+  readonly release: string;
   /** The addresses to which the agent has given a name in /etc/hosts. */
   readonly hostsFileIps: readonly Ip[];
   /** What the other nodes say of this node's membership. */

@@ -42,6 +42,7 @@ import { checkKrillReport } from './krill-report.ts';
 import { recallKrillSeen, recordKrillSeen } from './krill-seen.ts';
 import { keepLink } from './link.ts';
 import { resolveOrigins } from './origins.ts';
+import { fetchPeerCertificate } from './peer-certificate.ts';
 import { checkPeers } from './peers.ts';
 import { pruneRecords } from './prune.ts';
 import { watchPublishers } from './publishers.ts';
@@ -97,6 +98,7 @@ const allTasks: readonly ((ports: TaskPorts) => Task<View> | readonly Task<View>
   renewCertificates,
   followOwnCertificate,
   acmeTasks,
+  fetchPeerCertificate,
   checkServedCertificate,
   keepFirewall,
   rotateLogs,
@@ -129,7 +131,7 @@ export function openTasks(
   ports: Omit<AgentPorts, RunPorts> & { readonly link: Omit<TaskPorts['link'], 'follow'> },
 ) {
   const { actions, clock } = ports;
-  const isChosen = nodeChooser(ports.link, ports.monotonicMs);
+  const isChosen = nodeChooser(ports.link, ports.monotonicMs, () => ports.link.health()?.shutOut());
   const { add, look, findings, metrics } = scheduler<View>([], { ...ports, isChosen });
   return {
     add,

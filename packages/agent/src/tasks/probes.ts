@@ -48,6 +48,7 @@ export const openProbes = (
   checkReverts: StorageTaskPorts['checkReverts'],
 ) => ({
   askPeer: machine.peers.report,
+  askServerPair: machine.peers.serverPair,
   listenerUids,
   listening: allListeningPorts,
   routes: ownIpv4Routes,

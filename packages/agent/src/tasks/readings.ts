@@ -1,4 +1,4 @@
-import type { AssessedPublisher, Installation } from '@krillmanager/core';
+import type { AssessedPublisher, Installation, ServerPair } from '@krillmanager/core';
 import type { DiskRoom } from '@krillmanager/host';
 import { reading, subjectReadings } from '@krillmanager/tasks';
 import type { Lag } from '../reconcile/lag.ts';
@@ -42,6 +42,7 @@ export function agentReadings() {
   const [disks, setDisks] = reading<readonly DiskRoom[]>([]);
   const [installation, setInstallation] = reading<Installation | null>(null);
   const [history, setHistory] = reading<History | null>(null);
+  const [peerCertificate, setPeerCertificate] = reading<ServerPair | null>(null);
   // Two requests, each cleared by its reader: from `drain` to the task "images", and from it to the loop.
   const [isImageSuspect, setImageSuspect] = reading(false);
   const [imageReload, setImageReload] = reading<ImageReload | null>(null);
@@ -52,6 +53,7 @@ export function agentReadings() {
     ...{ isKrillImageDamaged, setKrillImageDamaged, publishers, setPublishers, disks, setDisks },
     ...{ installation, setInstallation, history, setHistory },
     ...{ isImageSuspect, setImageSuspect, imageReload, setImageReload },
+    ...{ peerCertificate, setPeerCertificate },
   };
 }
 

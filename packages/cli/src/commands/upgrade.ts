@@ -5,9 +5,11 @@ import {
   type ClusterSettings,
   everything,
   exitCodes,
+  hasRelease,
   membersOnly,
   messageOf,
   mirrorOnly,
+  type NodeStatus,
   paths,
   type ReleaseOrder,
   releaseOnly,
@@ -26,6 +28,7 @@ import { presentCluster } from '../run/present-cluster.ts';
 import { requireRole } from '../run/require-role.ts';
 import { ownStatus } from '../status/cluster-status.ts';
 import { applyRelease } from '../upgrade/apply-release.ts';
+import { finishedText, nodesWithout, parseLeftOut, refuseConversion } from '../upgrade/left-out.ts';
 import { releaseBefore } from '../upgrade/release-before.ts';
 
 /**
@@ -41,6 +44,12 @@ export async function upgradeCommand(context: Context, given?: string): Promise<
       'it brings back the release before the present one',
     );
   }
+  if (given === undefined && !rollback && context.options.without !== undefined) {
+    throw usageError(
+      '--without needs a file or --rollback',
+      'after an upgrade by package or by hand, "krillmanager upgrade" skips a node that is down',
+    );
+  }
   machine.requireRoot('krillmanager upgrade');
   if (given === undefined && !rollback) return followRelease(context);
   requireRole(
@@ -49,10 +58,14 @@ export async function upgradeCommand(context: Context, given?: string): Promise<
     rollback ? 'upgrade --rollback' : 'upgrade FILE',
     'install that release here, then run "krillmanager upgrade"',
   );
-  const { settings } = await presentCluster(machine);
+  const { settings, nodes, self } = await presentCluster(machine);
+  const without = parseLeftOut(context.options.without, { nodes, self });
   const own = await ownStatus(machine.agents);
   if (given === undefined) {
-    const answers = await statusOfAll(settings.nodes, machine.agents);
+    const answers = await statusOfAll(
+      nodes.filter((ip) => !without.includes(ip)),
+      machine.agents,
+    );
     const releases = [...answers.values()].map(({ release }) => release);
     const to = releaseBefore(own, releases, settings.release);
     if (to === null) {
@@ -60,11 +73,14 @@ export async function upgradeCommand(context: Context, given?: string): Promise<
         hint: 'run "krillmanager upgrade FILE" with the archive of the release that you want',
       });
     }
-    const { krillVersion, directory } = await machine.release(join(paths.releases, to));
+    const release = await machine.release(join(paths.releases, to));
+    const { krillVersion, directory } = release;
+    if (without.length > 0)
+      refuseConversion(without, await dataVersion(context, release), krillVersion);
     const schema = await machine.schemaOf(directory);
     return install(context, {
       settings,
-      wanted: { to, sha256: null, schema },
+      wanted: { to, sha256: null, schema, without },
       krillVersion,
       before: null,
     });
@@ -73,16 +89,32 @@ export async function upgradeCommand(context: Context, given?: string): Promise<
     say(`Checking ${given} …`);
     const { file, sha256, release } = await machine.openRelease(resolve(given), work);
     const { release: to, krillVersion } = release;
-    const before = settings.release === to ? releaseBefore(own, [to], to) : settings.release;
+    const before = await fallbackFor(to, settings, own, context);
     const schema = await machine.schemaOf(release.directory);
-    await tryOtherKrill(context, release, await dataVersion(context, release));
+    const written = await dataVersion(context, release);
+    refuseConversion(without, written, krillVersion);
+    await tryOtherKrill(context, release, written);
     return install(context, {
       settings,
-      wanted: { to, sha256, file, schema },
+      wanted: { to, sha256, file, schema, without },
       krillVersion,
       before,
     });
   });
+}
+
+/** The release to which all nodes roll back if `to` does not work; null if they keep `to`. */
+async function fallbackFor(
+  to: string,
+  { release: applied, nodes }: ClusterSettings,
+  own: NodeStatus,
+  { machine }: Context,
+): Promise<string | null> {
+  if (applied !== to) return applied;
+  // A node that was left out catches up. Its failure says nothing about the others.
+  const answers = await statusOfAll(nodes, machine.agents);
+  const isCatchUp = [...answers.values()].some((status) => !hasRelease(status, to));
+  return isCatchUp ? null : releaseBefore(own, [to], to);
 }
 
 /** The services of all nodes take the installed release, also after a package was installed. */
@@ -105,11 +137,13 @@ async function followRelease(context: Context): Promise<number> {
     mirrorScope: mirrorOnly,
     desired: () => presentCluster(machine),
     confirm: () => confirmKrill(context, present ?? krillVersion, krillVersion),
-    finish: (_desired, steps) =>
+    finish: async (desired, steps) => {
+      const leftOut = await nodesWithout(desired, context);
       print(
-        { event: 'finished', ok: true, steps, release },
-        `All services run with release ${release}.\n`,
-      ),
+        { event: 'finished', ok: true, steps, release, ...(leftOut.length > 0 && { leftOut }) },
+        finishedText(release, leftOut),
+      );
+    },
   });
 }
 
@@ -144,7 +178,7 @@ async function install(context: Context, upgrade: Upgrade): Promise<number> {
     const written = upgrade.krillVersion === present ? present : await machine.krillData.version();
     if (written !== present) throw converted(error, wanted.to, settings);
     say(`✗ ${messageOf(error)}\nRelease ${before} comes back …`);
-    await changeTo({ to: before, sha256: null });
+    await changeTo({ to: before, sha256: null, without: wanted.without });
     throw new UserError(`release ${wanted.to} does not work here: ${messageOf(error)}`, {
       hint: `all servers have release ${before} again; ${error.hint ?? 'see "krillmanager logs agent"'}`,
       cause: error,

@@ -3,6 +3,7 @@ import {
   awaitPublished,
   awaitServed,
   type Desired,
+  exceptShutOut,
   messageOf,
   onChange,
   onVolume,
@@ -50,7 +51,7 @@ export async function awaitCertificate(
 ): Promise<void> {
   const { notAfterMs } = await certificates.inspect((await files.read(onVolume.certificate)) ?? '');
   const isPresented = async (): Promise<boolean> =>
-    [...(await statusOfAll(nodes, agents)).values()].every(
+    [...exceptShutOut(await statusOfAll(nodes, agents)).values()].every(
       ({ certificate, copies }) =>
         !certificate || !copies || Date.parse(certificate.notAfter) === notAfterMs,
     );

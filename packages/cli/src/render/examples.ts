@@ -86,6 +86,7 @@ const ofCommands: Readonly<Record<string, readonly string[]>> = {
   upgrade: [
     'krillmanager upgrade --dry-run krillmanager-1.4.0.tar.gz',
     'krillmanager upgrade krillmanager-1.4.0.tar.gz',
+    'krillmanager upgrade --without 10.0.0.3 krillmanager-1.4.0.tar.gz',
     'krillmanager upgrade --rollback',
   ],
   report: ['krillmanager report', 'krillmanager report --json /tmp/report.tar.gz'],

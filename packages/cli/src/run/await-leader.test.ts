@@ -19,7 +19,11 @@ async function wait(...answers: readonly Answer[]) {
     return answer;
   };
   const clock = { now: () => now, sleep: async () => undefined };
-  await awaitLeader({ swarm: { membership }, clock }, (line) => void said.push(line));
+  await awaitLeader(
+    { swarm: { membership }, clock },
+    (line) => void said.push(line),
+    async () => undefined,
+  );
   return { seconds: now / 1000, said: said.length };
 }
 

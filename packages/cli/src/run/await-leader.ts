@@ -7,10 +7,12 @@ const timeoutMs = 60_000;
  * Waits while the Swarm's managers elect a leader. Docker is silent until there is a new one. An
  * open request stays silent for 20 s even then, but a new request is answered at once. So this
  * function asks again often. A Docker that does not run refuses at once, which preflight reports.
+ * @param beforeWaiting is called once if there is no leader, and throws if the wait would be in vain
  */
 export async function awaitLeader(
   { swarm, clock }: { readonly swarm: Pick<Swarm, 'membership'>; readonly clock: Clock },
   say: (line: string) => void,
+  beforeWaiting: () => Promise<void>,
 ): Promise<void> {
   const endMs = clock.now() + timeoutMs;
   let isSaid = false;
@@ -20,6 +22,7 @@ export async function awaitLeader(
     const isElecting =
       answer === null ? clock.now() - askedMs >= questionMs : answer.problem !== null;
     if (isElecting && !isSaid) {
+      await beforeWaiting();
       say('Waiting for the managers of the Docker Swarm to elect a leader …');
       isSaid = true;
     }

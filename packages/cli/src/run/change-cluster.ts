@@ -20,6 +20,7 @@ import { fitItem } from '../render/fit-terminal.ts';
 import { awaitLeader } from './await-leader.ts';
 import type { Context } from './context.ts';
 import type { Stream } from './machine.ts';
+import { refuseReinstalled } from './refuse-reinstalled.ts';
 import { runPlan } from './run-plan.ts';
 import { takeLock } from './take-lock.ts';
 
@@ -113,13 +114,15 @@ const silentMs = 2000;
 async function lookAt(
   { machine, say }: Context,
   { self, nodes, settings, joinSecret }: Desired,
-  { lost, observesFinish, needsAllAgents }: CommandScope,
+  { lost, observesFinish, needsAgentsExcept }: CommandScope,
 ): Promise<Observed> {
   const notice = setTimeout(() => {
     if (machine.stderr.isTTY) say('looking at the servers …');
   }, silentMs);
   try {
-    if (machine.role === 'member') await awaitLeader(machine, say);
+    // `recover` is the remedy for a Swarm that can never elect a leader.
+    const refuseHopeless = async () => (lost ? undefined : refuseReinstalled(machine));
+    if (machine.role === 'member') await awaitLeader(machine, say, refuseHopeless);
     return await observe({
       ports: machine,
       self,
@@ -127,7 +130,7 @@ async function lookAt(
       ...(joinSecret && { joinSecret }),
       ...(lost && { lost }),
       ...(observesFinish && { observesFinish }),
-      ...(needsAllAgents && { needsAllAgents }),
+      ...(needsAgentsExcept && { needsAgentsExcept }),
       ownFacts: () => machine.facts(settings.release),
     });
   } finally {

@@ -7,7 +7,7 @@
 
 import type { HeldUpdate } from '../model/held-update.ts';
 import type { Ip } from '../model/ip.ts';
-import type { NodeStatus, RepositoryVersion } from '../model/node-status.ts';
+import { exceptShutOut, type NodeStatus, type RepositoryVersion } from '../model/node-status.ts';
 import { sessionAndSerial } from '../model/notification.ts';
 import { type Answers, statusOfAll } from '../model/status-of-all.ts';
 import { onVolume } from '../paths.ts';
@@ -93,7 +93,7 @@ interface AwaitServedOptions {
 
 /**
  * Waits until clients get this version or a later one over RRDP and rsync. It does not wait for
- * nodes that do not answer or have no volume: they catch up when they are back.
+ * nodes that do not answer, are shut out or have no volume: they catch up when they are back.
  * @throws UserError (`notConverged`) after the timeout
  */
 export async function awaitServed(
@@ -105,7 +105,7 @@ export async function awaitServed(
   const isServed = async (): Promise<boolean> => {
     const statusByNode = await statusOfAll(nodes, agents);
     await onPoll?.(statusByNode);
-    const laggingNodes = [...statusByNode]
+    const laggingNodes = [...exceptShutOut(statusByNode)]
       .filter(([, status]) => isBehind(status, version))
       .map(([ip]) => ip);
     if (statusByNode.size > 0 && laggingNodes.length === 0) return true;

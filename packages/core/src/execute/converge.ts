@@ -10,6 +10,7 @@
  */
 
 import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluster.ts';
+import type { Ip } from '../model/ip.ts';
 import { exitCodes, UserError } from '../model/user-error.ts';
 import type { CommandScope } from '../plan/command-scope.ts';
 import type { Plan, Step } from '../plan/step.ts';
@@ -69,7 +70,7 @@ export async function converge(convergence: Convergence): Promise<Converged> {
     stepCount += plan.steps.length;
     const wasUnreadable = isVolumeUnreadable(observed);
     observed = requireDaemons(await observe(), scope);
-    if (scope.needsAllAgents) requireAgents(observed, desired);
+    if (scope.needsAgentsExcept) requireAgents(observed, desired, scope.needsAgentsExcept);
     // The earlier check could not see the contents of the volume.
     if (wasUnreadable) check(observed);
     plan = withoutRepeatedAcmeOrder(scope.plan(observed, desired), executedChanges);
@@ -94,8 +95,8 @@ function requireDaemons(observed: Observed, { asks: requiredDaemons }: CommandSc
 }
 
 /** @throws UserError that names the nodes whose state is unknown */
-function requireAgents({ status }: Observed, { nodes }: Desired): void {
-  const silentNodes = nodes.filter((ip) => !status.has(ip)).join(', ');
+function requireAgents({ status }: Observed, { nodes }: Desired, except: readonly Ip[]): void {
+  const silentNodes = nodes.filter((ip) => !status.has(ip) && !except.includes(ip)).join(', ');
   if (silentNodes === '') return;
   throw new UserError(
     `the agent does not answer on ${silentNodes}, so the remaining steps are unknown`,

@@ -50,8 +50,8 @@ export interface Observation {
   readonly lost?: readonly Ip[];
   /** Also observe what the last steps of `init` need. */
   readonly observesFinish?: true;
-  /** Retry until the agent of each configured node answers, or the timeout passes. */
-  readonly needsAllAgents?: true;
+  /** Retry until the agent of each configured node but these answers, or the timeout passes. */
+  readonly needsAgentsExcept?: readonly Ip[];
   /** This machine's facts, read without its agent. */
   readonly ownFacts: () => Promise<NodeFacts>;
 }
@@ -148,7 +148,7 @@ async function askCluster(nodeGroups: NodeGroups, local: LocalState, observation
   const statusRequests = answersOf(nodeGroups.all, (ip) => fetchStatus(ip, observation));
   // Wait for slow agents before fetching the facts. Otherwise such a node would have a status but
   // no facts, and the checks of its facts would be skipped.
-  if (observation.needsAllAgents) await statusRequests;
+  if (observation.needsAgentsExcept) await statusRequests;
   // The removal of a node is refused if the running bricks are unknown, so it is worth retrying.
   const brickAttempts = nodeGroups.leaving.length > 0 && !isRecovery(observation) ? 3 : 1;
   const [replies, status, onlineBricks, services] = await Promise.all([
@@ -218,9 +218,9 @@ function dropWrongServers(
 
 async function fetchStatus(
   ip: Ip,
-  { ports: { agents, clock }, nodes, needsAllAgents }: Observation,
+  { ports: { agents, clock }, nodes, needsAgentsExcept }: Observation,
 ) {
-  const isRequired = needsAllAgents && nodes.includes(ip);
+  const isRequired = needsAgentsExcept?.includes(ip) === false && nodes.includes(ip);
   const deadline = clock.now() + timeoutsMs.agentAnswer;
   for (;;) {
     const status = await agents.status(ip);

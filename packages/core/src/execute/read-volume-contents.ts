@@ -43,6 +43,9 @@ export async function readVolumeContents(
     ),
     // The hash of the serving configuration that is assigned to each node.
     wanted: new Map([...servingSpecs].map(([ip, { hash }]) => [ip, hash])),
+    wantedRelease: new Map(
+      [...servingSpecs].flatMap(([ip, { release }]) => (release ? [[ip, release]] : [])),
+    ),
     evicted: [...(await answersOf(allNodes, (ip) => files.read(onVolume.evicted(ip)))).keys()],
     // This directory offers the Swarm's join token to new nodes. Even the partial file of an
     // interrupted write counts, because it may hold the token.

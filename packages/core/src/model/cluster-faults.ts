@@ -3,7 +3,7 @@ import { type Fault, fault } from './fault.ts';
 import type { FaultCode } from './fault-codes.ts';
 import type { FaultAt } from './fold-faults.ts';
 import type { Ip } from './ip.ts';
-import { faultsOf, hasPart, type NodeStatus } from './node-status.ts';
+import { exceptShutOut, faultsOf, hasPart, type NodeStatus } from './node-status.ts';
 import type { Answers } from './status-of-all.ts';
 
 /** The faults that show only in the answers of all nodes together. */
@@ -122,7 +122,7 @@ function unfinishedChange(
     return fault('init-unfinished', what, todo);
   }
   const differ = (of: (status: NodeStatus) => unknown): boolean =>
-    new Set([...answers.values()].map(of)).size > 1;
+    new Set([...exceptShutOut(answers).values()].map(of)).size > 1;
   // Different releases are reported as such.
   if (!differ(({ serving }) => serving.hash) || differ(({ release }) => release)) return null;
   return fault('init-unfinished', 'a change of the services has not reached all nodes', todo);

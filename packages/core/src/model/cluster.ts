@@ -144,6 +144,8 @@ export interface VolumeContents {
   readonly settings: ClusterSettings | null;
   readonly members: ReadonlyMap<Ip, MemberRecord>;
   readonly wanted: ReadonlyMap<Ip, string>;
+  /** The release that has written each of these. Those up to 1.4.0 are missing. */
+  readonly wantedRelease: ReadonlyMap<Ip, string>;
   /** Nodes that were told to leave, and whose records still exist. */
   readonly evicted: readonly Ip[];
   readonly joinOpen: boolean;
@@ -218,6 +220,8 @@ export const isVolumeUnreadable = ({ volume, contents }: Observed): boolean =>
 export interface WantedServing {
   readonly hash: string;
   readonly spec: ServingSpec;
+  /** The author's release, whose programs the containers run. Since 1.5.0. */
+  readonly release?: string;
 }
 
 /** What a slave needs to join. It exists only while a node is expected to join. */

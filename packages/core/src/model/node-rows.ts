@@ -4,6 +4,7 @@ import { copyState, isSyncing } from './copy-state.ts';
 import { describeFault, type Fault, fault } from './fault.ts';
 import type { Ip } from './ip.ts';
 import { faultsOf, type NodeStatus } from './node-status.ts';
+import { releaseFaults } from './release-differs.ts';
 import type { Answers } from './status-of-all.ts';
 
 /**
@@ -12,10 +13,9 @@ import type { Answers } from './status-of-all.ts';
  */
 export function nodeRows(own: NodeStatus, all: Answers, agent: Ip | null) {
   const answers = answersOfCluster(own, all);
-  const usual = usualRelease(own, answers);
   const rowOf = (ip: Ip) => {
     const status = all.get(ip);
-    if (status !== undefined) return nodeRow(status, own, usual);
+    if (status !== undefined) return nodeRow(status, own, answers);
     return isSpared(ip, own, all) ? spared : silentRow([ip === agent ? nodeHangs : nodeDown]);
   };
   return own.nodes.map((ip, at) => ({
@@ -64,9 +64,9 @@ const silentRow = (faults: readonly Fault[], notes: readonly string[] = []) =>
 /** A drained node that does not answer. If the others cannot do without it, they have problems. */
 const spared = silentRow([], ['drained: it may be off']);
 
-function nodeRow(status: NodeStatus, own: NodeStatus, usual: string) {
+function nodeRow(status: NodeStatus, own: NodeStatus, answers: Answers) {
   const { storage, swarm, session, serial, release, krillStart, notes = [] } = status;
-  const compared = compareNode(own, status, usual);
+  const compared = compareNode(own, status, answers);
   const starts = krillStart === undefined ? [] : [`Krill is starting here: ${krillStart}`];
   return {
     online: true,
@@ -87,7 +87,7 @@ const isOurs = (own: NodeStatus, { cluster }: NodeStatus): boolean =>
   cluster === null || (cluster.id === own.cluster?.id && cluster.epoch === own.cluster.epoch);
 
 /** A fault of a node that shows only in comparison with the others. */
-function compareNode(own: NodeStatus, status: NodeStatus, usual: string): readonly Fault[] {
+function compareNode(own: NodeStatus, status: NodeStatus, answers: Answers): readonly Fault[] {
   if (!isOurs(own, status)) {
     const { id, epoch } = status.cluster ?? {};
     const what = `this server belongs to another cluster (${id}, epoch ${epoch}) than the server on which you run this command`;
@@ -109,15 +109,5 @@ function compareNode(own: NodeStatus, status: NodeStatus, usual: string): readon
       ),
     ];
   }
-  if (status.release === usual) return [];
-  const what = `it has release ${status.release}, and the other servers have ${usual}`;
-  const todo = 'install the same release on all servers, then run "krillmanager init"';
-  return [fault('release-differs', what, todo)];
-}
-
-/** The release of most nodes. If two are equally frequent, that of the node listed first. */
-function usualRelease({ nodes, release: own }: NodeStatus, answers: Answers): string {
-  const releases = nodes.flatMap((ip) => answers.get(ip)?.release ?? []);
-  const countOf = (release: string) => releases.filter((each) => each === release).length;
-  return releases.toSorted((a, b) => countOf(b) - countOf(a))[0] ?? own;
+  return releaseFaults(status, own, answers);
 }

@@ -225,6 +225,10 @@ export function describeEmptyFiles([first, ...others]: readonly string[]): strin
 export const shutOutIn = (answers: ReadonlyMap<Ip, NodeStatus>): ShutOut | undefined =>
   [...answers.values()].find(({ shutOut }) => shutOut)?.shutOut;
 
+/** The answers of the nodes that can follow a change: one that is shut out cannot read the volume. */
+export const exceptShutOut = (answers: ReadonlyMap<Ip, NodeStatus>): ReadonlyMap<Ip, NodeStatus> =>
+  new Map([...answers].filter(([ip]) => !isShutOut(ip, answers)));
+
 /** Whether this node has left both the volume and the Swarm by a shut-out. */
 export function isShutOut(node: Ip, answers: ReadonlyMap<Ip, NodeStatus>): boolean {
   const shutOut = shutOutIn(answers);

@@ -28,3 +28,9 @@ export interface Installation {
   readonly previous: string | null;
   readonly change?: ReleaseChange;
 }
+
+/** Whether the server came to this release by a rollback from the one that it keeps. */
+export function isRollbackTo(release: string, installation: Installation | undefined): boolean {
+  const { previous, change } = installation ?? {};
+  return change?.sha256 === null && change.to === release && change.from === previous;
+}

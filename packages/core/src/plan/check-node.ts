@@ -25,10 +25,11 @@ export const checkNode: CheckNode = (ip, facts, observed, desired) => {
   return checks.flatMap((check) => check(ip, facts, observed, desired));
 };
 
-export const checkRelease: CheckNode = (ip, facts, _observed, { release }) => {
+export const checkRelease: CheckNode = (ip, facts, { status }, { release }) => {
   if (facts.release === release.release) return [];
+  const advice = status.has(ip) ? ': "krillmanager status" gives the command' : '';
   return finding(`${ip} has release ${facts.release}, and this server has ${release.release}`, {
-    hint: 'install the same release on both',
+    hint: `install the same release on both${advice}`,
   });
 };
 
@@ -46,18 +47,21 @@ export const checkGlusterVersion: CheckNode = (ip, { gluster }, { facts, self, v
 };
 
 /**
- * GlusterFS 11.1 needs fields in a volume's description that version 10 does not send. It would join
- * the pool without the volume, and then fail the pool's commands.
+ * Since 11.0, GlusterFS needs fields in a volume's description that version 10 does not send. It
+ * would join the pool without the volume, and then fail the pool's commands.
  */
 const checkVolumeImport: CheckNode = (ip, { gluster }, { facts, self, volume }) => {
-  if (volume === null || gluster?.version !== '11.1') return [];
+  if (volume === null || gluster === null || majorOf(gluster.version) < 11) return [];
   const memberVersions = [...facts].flatMap(([node, { gluster: each }]) =>
     each !== null && (node === self || each.peers.length > 0) ? [each.version] : [],
   );
   if (memberVersions.some((version) => majorOf(version) >= 11)) return [];
-  return finding(`GlusterFS 11.1 on ${ip} cannot import the volume from an older GlusterFS`, {
-    hint: 'install Debian 12 there. Or first upgrade this server to Debian 13: see docs/upgrading.md',
-  });
+  return finding(
+    `GlusterFS ${gluster.version} on ${ip} cannot import the volume from an older GlusterFS`,
+    {
+      hint: 'install Debian 12 there. Or first upgrade this server to Debian 13: see docs/upgrading.md',
+    },
+  );
 };
 
 /** A pool keeps the op-version of its first server, e.g. 100000 of GlusterFS 10, until it is raised. */

@@ -6,6 +6,7 @@
 import type { Desired, Observed } from '../model/cluster.ts';
 import type { Ip } from '../model/ip.ts';
 import type { UserError } from '../model/user-error.ts';
+import { ignoringShutOut } from './absent-nodes.ts';
 import { serverWarnings } from './check-node-server.ts';
 import { planDrainChange } from './command-scope-drain.ts';
 import {
@@ -26,8 +27,8 @@ export interface CommandScope {
   readonly warnings?: (observed: Observed, desired: Desired) => readonly string[];
   /** The daemons of this server that must answer. Without them the plan would be wrong. */
   readonly asks: readonly ('docker' | 'gluster')[];
-  /** The agents of all nodes must answer, too. */
-  readonly needsAllAgents?: true;
+  /** The agents of all nodes must answer, too, except those of these nodes. */
+  readonly needsAgentsExcept?: readonly Ip[];
   /** Servers that are gone for good. The Swarm may have lost its leader with them. */
   readonly lost?: readonly Ip[];
   /**
@@ -38,12 +39,12 @@ export interface CommandScope {
 }
 
 /** The scope of `init`, which may change any part of the cluster. */
-export const everything: CommandScope = {
+export const everything: CommandScope = ignoringShutOut({
   plan: planInit,
   check: preflight,
   warnings: serverWarnings,
   asks: ['docker', 'gluster'],
-};
+});
 
 /** Adds a backup as the first step, if the plan creates or replaces Krill's Swarm service. */
 export const afterBackup = (scope: CommandScope): CommandScope => ({
@@ -59,11 +60,12 @@ export const afterBackup = (scope: CommandScope): CommandScope => ({
 });
 
 /** The scope of `start`, `stop` and `restart`. */
-export const servicesOnly = (affected: AffectedServices): CommandScope => ({
-  plan: (observed, desired) => planServices(observed, desired, affected),
-  check: (observed, desired) => checkServiceChange(observed, desired, affected),
-  asks: ['docker'],
-});
+export const servicesOnly = (affected: AffectedServices): CommandScope =>
+  ignoringShutOut({
+    plan: (observed, desired) => planServices(observed, desired, affected),
+    check: (observed, desired) => checkServiceChange(observed, desired, affected),
+    asks: ['docker'],
+  });
 
 /** The scope of `drain` and `undrain`, which change only the given node. */
 export const drainOnly = (node: Ip): CommandScope => ({

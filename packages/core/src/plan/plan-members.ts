@@ -19,6 +19,7 @@ import { hostName, type Ip } from '../model/ip.ts';
 import { nodeOf } from '../ports/storage-pool.ts';
 import type { SwarmNode } from '../ports/swarm.ts';
 import { krillLabel, krillLabelValues } from '../services/krill.ts';
+import { leftOutNodes } from './absent-nodes.ts';
 import type { Step } from './step.ts';
 
 /** The steps by which nodes join, and by which they may run Krill. */
@@ -30,6 +31,10 @@ export function planMembers(observed: Observed, desired: Desired): readonly Step
     ...planJoining(observed, desired),
     ...inactiveNodes.map((node): Step => ({ kind: 'swarm.activate', node })),
     ...planLabels(observed, desired),
+    // Before Krill gets this release, because Swarm would try to start it there in vain.
+    ...leftOutNodes(observed, desired)
+      .filter((ip) => swarmNodeOf(observed, ip)?.labels[krillLabel] !== undefined)
+      .map((node): Step => ({ kind: 'krill.keepOff', node })),
   ];
 }
 
@@ -55,10 +60,9 @@ function planJoining(observed: Observed, desired: Desired): readonly Step[] {
 export function planLabels(observed: Observed, desired: Desired): readonly Step[] {
   // Labelled nodes are left alone. The agent of a manager changes the label if a node cannot run
   // Krill, and changes it back later.
-  const { self, nodes } = desired;
-  const unlabelledNodes = nodes.filter(
-    (ip) =>
-      swarmNodeOf(observed, ip)?.labels[krillLabel] === undefined && !isKrillKeptOff(desired, ip),
+  const { self } = desired;
+  const unlabelledNodes = krillNodes(observed, desired).filter(
+    (ip) => swarmNodeOf(observed, ip)?.labels[krillLabel] === undefined,
   );
   return unlabelledNodes.map(
     (node): Step => ({
@@ -73,9 +77,13 @@ export function planLabels(observed: Observed, desired: Desired): readonly Step[
   );
 }
 
-/** Krill does not run on drained nodes, unless there are no others. */
-const isKrillKeptOff = ({ nodes, settings: { drained = [] } }: Desired, ip: Ip): boolean =>
-  drained.includes(ip) && nodes.some((node) => !drained.includes(node));
+/** Krill runs on nodes with this release. It avoids drained ones, unless there are no others. */
+function krillNodes(observed: Observed, desired: Desired): readonly Ip[] {
+  const leftOut = leftOutNodes(observed, desired);
+  const capableNodes = desired.nodes.filter((ip) => !leftOut.includes(ip));
+  const nodesInService = capableNodes.filter((ip) => !desired.settings.drained?.includes(ip));
+  return nodesInService.length > 0 ? nodesInService : capableNodes;
+}
 
 /**
  * Krill avoids the Swarm's leader, so that one failure does not need both an election and a
@@ -160,7 +168,10 @@ export const planDrain = (observed: Observed, desired: Desired): readonly Step[]
  * Takes the Krill label from leaving and drained nodes, so that Krill fails over to another one.
  */
 export function planKrillEvacuation(observed: Observed, desired: Desired): readonly Step[] {
-  const drainedNodes = desired.nodes.filter((ip) => isKrillKeptOff(desired, ip));
+  const allowedNodes = krillNodes(observed, desired);
+  const drainedNodes = desired.nodes.filter(
+    (ip) => desired.settings.drained?.includes(ip) && !allowedNodes.includes(ip),
+  );
   return [...leavingNodes(observed, desired), ...drainedNodes]
     .filter((ip) => swarmNodeOf(observed, ip)?.labels[krillLabel] !== undefined)
     .map((node): Step => ({ kind: 'krill.vacate', node }));

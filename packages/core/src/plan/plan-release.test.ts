@@ -29,12 +29,12 @@ const withH2 = (change: Partial<NodeStatus> | null): Observed => ({
 });
 
 const steps = (observed: Observed, order = upgradeOrder) =>
-  releaseOnly(order)
+  releaseOnly({ ...order, without: [] })
     .plan(observed, desired)
     .steps.map((step) => (step.kind === 'release.change' ? [step.node, step.order.from] : step));
 
 const findings = (observed: Observed, order: { id: string; to: string; sha256: string | null }) =>
-  releaseOnly(order)
+  releaseOnly({ ...order, without: [] })
     .check(observed, desired)
     .map(({ message }) => message);
 

@@ -8,14 +8,14 @@
  * server has kept.
  *
  * Invariant: all servers that lack the release are checked before the first one changes, and they
- * change one at a time.
+ * change one at a time. The only exceptions are those that the operator leaves out by name.
  */
 
 import type { SchemaNode } from '../config/schema-tree.ts';
 import { ignoredSettings, knownSettings } from '../config/unknown-keys.ts';
 import type { Desired, Observed } from '../model/cluster.ts';
 import type { Ip } from '../model/ip.ts';
-import { hasPart, isWell, type NodeStatus } from '../model/node-status.ts';
+import { hasPart, isShutOut, isWell, type NodeStatus } from '../model/node-status.ts';
 import { isUnderWay, type ReleaseOrder } from '../model/release-change.ts';
 import { mebibyte } from '../model/units.ts';
 import { finding, type UserError, usageError } from '../model/user-error.ts';
@@ -33,6 +33,8 @@ export interface WantedRelease extends Omit<ReleaseOrder, 'from'> {
    * The configuration keys that it knows; absent if it has run with the current settings before.
    */
   readonly schema?: SchemaNode;
+  /** The nodes that keep their release, because they are down or shut out. */
+  readonly without: readonly Ip[];
 }
 
 export const releaseOnly = (target: WantedRelease): CommandScope => ({
@@ -42,7 +44,7 @@ export const releaseOnly = (target: WantedRelease): CommandScope => ({
     ...checkServers(observed, desired, target),
   ],
   asks: [],
-  needsAllAgents: true,
+  needsAgentsExcept: target.without,
 });
 
 function planRelease(observed: Observed, desired: Desired, target: WantedRelease): Plan {
@@ -83,9 +85,14 @@ function planUnknownKeyRemoval({ contents }: Observed, { schema }: WantedRelease
 }
 
 /** One step for each server that lacks the release. The server that runs Krill is last. */
-function planChanges({ status }: Observed, { nodes }: Desired, { id, to, sha256 }: WantedRelease) {
+function planChanges(
+  { status }: Observed,
+  { nodes }: Desired,
+  { id, to, sha256, without }: WantedRelease,
+) {
   const runsKrill = (ip: Ip): number => Number(hasPart(status.get(ip), 'krill'));
   return nodes
+    .filter((ip) => !without.includes(ip))
     .toSorted((a, b) => runsKrill(a) - runsKrill(b))
     .flatMap((node): readonly Step[] => {
       const nodeStatus = status.get(node);
@@ -95,6 +102,7 @@ function planChanges({ status }: Observed, { nodes }: Desired, { id, to, sha256 
           kind: 'release.change',
           node,
           order: { id, to, sha256, from: stableRelease(nodeStatus) },
+          ...(without.length > 0 && { without }),
         },
       ];
     });
@@ -102,7 +110,7 @@ function planChanges({ status }: Observed, { nodes }: Desired, { id, to, sha256 
 
 /**
  * The release to return to after a failure. One that is still being tested does not qualify. It is
- * empty if the agent does not answer, but `checkServer` then refuses the command.
+ * empty if the agent does not answer, but `checkServers` then refuses the command.
  */
 function stableRelease(status: NodeStatus | undefined): string {
   const change = status?.installation?.change;
@@ -132,22 +140,32 @@ function checkServers(observed: Observed, { nodes }: Desired, target: WantedRele
   return nodes.flatMap((ip) => {
     const status = observed.status.get(ip);
     if (status !== undefined && hasRelease(status, target.to)) return [];
+    const isAbsent = status === undefined || isShutOut(ip, observed.status);
+    if (target.without.includes(ip)) return isAbsent ? [] : refuseToLeaveOut(ip);
+    if (isAbsent) return refuseAbsent(ip, status === undefined);
     const errors = checkServer(ip, status, target);
     return errors.length > 0 ? errors : checkFreeSpace(ip, observed);
   });
 }
 
+/** The commands that follow would refuse a working node with another release. */
+const refuseToLeaveOut = (ip: Ip): readonly UserError[] =>
+  finding(`${ip} answers, and only a node that is down or shut out can be left out`, {
+    hint: 'run the command without leaving it out, or switch that server off',
+  });
+
+const refuseAbsent = (ip: Ip, isSilent: boolean): readonly UserError[] =>
+  finding(isSilent ? `the agent of ${ip} does not answer` : `${ip} is shut out`, {
+    hint: `${isSilent ? 'start' : 'repair'} the server, or remove it with "krillmanager init", then run this command again. To upgrade it later, add --without ${ip}`,
+  });
+
 const manualUpgradeDocs = `${paths.release}/docs/upgrading.md, "By package or by hand"`;
 
 function checkServer(
   ip: Ip,
-  status: NodeStatus | undefined,
+  status: NodeStatus,
   { to, sha256 }: WantedRelease,
 ): readonly UserError[] {
-  if (status === undefined) {
-    const hint = `start the server, or remove it with "krillmanager init", then run this command again`;
-    return finding(`the agent of ${ip} does not answer`, { hint });
-  }
   const { installation, release, problems } = status;
   if (installation === undefined) {
     const hint = `for this upgrade only, install the new release on each server by hand: see ${manualUpgradeDocs}`;

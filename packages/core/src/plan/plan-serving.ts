@@ -11,6 +11,7 @@
 import type { Desired, Observed } from '../model/cluster.ts';
 import type { Ip } from '../model/ip.ts';
 import { servingHash } from '../services/serving-spec.ts';
+import { leftOutNodes } from './absent-nodes.ts';
 import type { Step } from './step.ts';
 import { serves } from './steps/serving.ts';
 
@@ -35,25 +36,29 @@ export type IsUnavailable = (observed: Observed, ip: Ip) => boolean;
  *
  * The steps cover three groups of nodes, in this order:
  * 1. Deferred: unavailable, and not assigned it yet. `serving.leaveWord` assigns it without
- *    waiting, and the node applies it when it is back.
+ *    waiting, and the node applies it when it is back. A node that has missed an upgrade is skipped.
  * 2. Outdated: available. Each is assigned it and awaited.
  * 3. Stuck: unavailable and already assigned it, but the agent reports that it is not served. Each
  *    is awaited. An example is a node whose agent runs while Docker is down.
  */
 export function planServing(
   observed: Observed,
-  { nodes, serving, settings }: Desired,
+  desired: Desired,
   isUnavailable: IsUnavailable,
 ): readonly Step[] {
+  const { nodes, serving, settings, release } = desired;
+  const { contents } = observed;
   const hash = servingHash(serving);
-  const isAssigned = (ip: Ip): boolean => observed.contents?.wanted.get(ip) === hash;
+  const isAssigned = (ip: Ip): boolean =>
+    contents?.wanted.get(ip) === hash && contents.wantedRelease.get(ip) === release.release;
   const isAvailable = (ip: Ip): boolean => !isUnavailable(observed, ip);
   const reportsNotServing = (ip: Ip): boolean => {
     const status = observed.status.get(ip);
     return status !== undefined && !serves(status, hash);
   };
   const unavailableNodes = nodes.filter((ip) => isUnavailable(observed, ip));
-  const deferredNodes = unavailableNodes.filter((ip) => !isAssigned(ip));
+  const leftOut = leftOutNodes(observed, desired);
+  const deferredNodes = unavailableNodes.filter((ip) => !isAssigned(ip) && !leftOut.includes(ip));
   const outdatedNodes = nodes
     .filter(isAvailable)
     .filter((ip) => !isAssigned(ip) || reportsNotServing(ip));
@@ -66,7 +71,7 @@ export function planServing(
       ? [{ kind: 'serving.leaveWord', nodes: deferredNodes, hash } as const]
       : []),
     ...[...outdatedNodes, ...stuckNodes].map((node): Step => {
-      const hasOtherSpec = observed.contents?.wanted.has(node) && !isAssigned(node);
+      const hasOtherSpec = contents?.wanted.has(node) && !isAssigned(node);
       // Both kinds assign and wait. `roll` runs alone, and `await` on several nodes at once.
       return { kind: hasOtherSpec ? 'serving.roll' : 'serving.await', node, hash, ...stopFlag };
     }),

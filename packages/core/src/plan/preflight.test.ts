@@ -165,14 +165,18 @@ describe('a server that is not ready', () => {
   });
 
   test.each([
-    ['is refused if all members have 10', '10.3', [], 1],
-    ['is accepted if a member has 11', '11.1', [], 0],
-    ['stays if it is an upgraded member', '10.3', [h1], 0],
-  ])('has GlusterFS 11.1, and the volume exists: it %s', (_what, member, peers, found) => {
+    ['11.0', 'is refused if all members have 10', '10.3', [], 1],
+    ['11.1', 'is refused if all members have 10', '10.3', [], 1],
+    ['11.2', 'is refused if all members have 10', '10.3', [], 1],
+    ['12.0', 'is refused if all members have 10', '10.3', [], 1],
+    ['10.5', 'is accepted if all members have 10', '10.3', [], 0],
+    ['11.1', 'is accepted if a member has 11', '11.1', [], 0],
+    ['11.1', 'stays if it is an upgraded member', '10.3', [h1], 0],
+  ])('has GlusterFS %s, and the volume exists: it %s', (version, _what, member, peers, found) => {
     const facts = new Map([
       [h1, factsOf(h1, gluster('10.3', [h2]))],
       [h2, factsOf(h2, gluster(member, [h1]))],
-      [h3, factsOf(h3, gluster('11.1', peers))],
+      [h3, factsOf(h3, gluster(version, peers))],
     ]);
     const refusals = findings({ ...formed, facts }).filter(({ message }) =>
       message.includes('cannot import the volume'),

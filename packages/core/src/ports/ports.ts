@@ -5,7 +5,12 @@ import type { NodeStatus } from '../model/node-status.ts';
 import type { Secret } from '../model/secret.ts';
 import type { StorageTrust, TrustOffer } from '../model/storage-trust.ts';
 import type { Unverified } from '../model/unverified.ts';
-import type { Membership, PeerReport, ServingReport } from '../records/agent-answers.ts';
+import type {
+  Membership,
+  PeerReport,
+  ServerPair,
+  ServingReport,
+} from '../records/agent-answers.ts';
 import type { HostFiles, HostNames, Units, VolumeFiles, VolumeMount } from './files.ts';
 import type { KrillData, KrillLocks } from './krill-data.ts';
 import type { PoolRecord, StoragePool } from './storage-pool.ts';
@@ -41,6 +46,8 @@ export interface PlainAgents {
 /** What only agents ask each other. */
 export interface PeerQueries {
   serving(ip: Ip): Promise<ServingReport | null>;
+  /** As another node reads it on the volume; null if it cannot. Only over mutual TLS. */
+  serverPair(ip: Ip): Promise<ServerPair | null>;
   /** Unverified if only port 9655 answers. */
   report(ip: Ip): Promise<PeerReport | Unverified<PeerReport> | null>;
   /** Unverified only if port 9654 is open, and one side refuses the other's certificate. */

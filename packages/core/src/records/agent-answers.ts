@@ -94,6 +94,14 @@ export const membershipSchema = recordOf<Membership>(() => ({
   nodesReadAgoMs: number.optional(),
 }));
 
+/** The certificate that NGINX presents, and its key, as PEM. A secret. */
+export interface ServerPair {
+  readonly certificate: string;
+  readonly key: string;
+}
+
+export const serverPairSchema = recordOf<ServerPair>(() => ({ certificate: text, key: text }));
+
 /** What a node's own NGINX and rsyncd have just answered to its agent. */
 export interface ServingReport {
   /** It can take the clients of a node that steps aside. */

@@ -60,6 +60,7 @@ export const keyOfferSchema = recordOf<KeyOffer>(() => ({ renewal: text, certifi
 
 export const servingSchema = recordOf<WantedServing>(() => ({
   hash: text,
+  release: text.optional(),
   spec: object({
     files: list({ path: text, content: text }),
     follows: list({ from: text, to: text, mode: number }),

@@ -135,6 +135,7 @@ export const contents: VolumeContents = {
   settings,
   members: new Map(nodes.map((ip) => [ip, { ip, swarmNodeId: `n-${ip}` }])),
   wanted: new Map(nodes.map((ip) => [ip, hash])),
+  wantedRelease: new Map(nodes.map((ip) => [ip, settings.release])),
   evicted: [],
   joinOpen: false,
   trust: null,

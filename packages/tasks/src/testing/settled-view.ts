@@ -11,6 +11,7 @@ export const container = (name: string): ContainerSpec => ({ name, image: name }
 export const [krillsync, nginx] = [container('krillsync'), container('nginx')];
 export const serving = {
   hash: 's1',
+  release: 'r1',
   spec: { files: [], follows: [], containers: [krillsync, nginx] },
 };
 export const running = (spec: ContainerSpec) => ({

@@ -12,6 +12,7 @@ import type { View } from '../view.ts';
 export const settled: View = {
   ...settledView,
   nowMs: 200_000,
+  release: serving.release,
   hostsFileIps: [h1, h2],
   joinTerms: null,
   standing: { is: 'unchanged' },

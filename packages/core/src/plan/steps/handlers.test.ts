@@ -216,6 +216,10 @@ const lines: { readonly [K in Step['kind']]: readonly [Extract<Step, { kind: K }
     "bring Krill's secret settings on the volume up to date",
   ],
   'krill.vacate': [{ kind: 'krill.vacate', node: h2 }, 'move Krill from 10.55.0.2 to another node'],
+  'krill.keepOff': [
+    { kind: 'krill.keepOff', node: h2 },
+    'keep Krill off 10.55.0.2 until it has this release',
+  ],
   'swarm.demote': [{ kind: 'swarm.demote', node: h2 }, 'make 10.55.0.2 a Swarm worker'],
   'node.evict': [
     { kind: 'node.evict', node: h2, destructive: true },

@@ -23,6 +23,8 @@ export type LeaveStep = Readonly<
   /** Forgets a lost node, so that a new server with the same address can join. */
   | { kind: 'node.replace'; node: Ip; destructive: true }
   | { kind: 'krill.vacate'; node: Ip }
+  /** Unlike `krill.vacate`, it does not wait for Krill, which may need the upgrade to start. */
+  | { kind: 'krill.keepOff'; node: Ip }
   | { kind: 'swarm.demote'; node: Ip }
   | { kind: 'node.evict'; node: Ip; destructive: true }
   | { kind: 'swarm.remove'; node: Ip; nodeId: string; destructive: true }
@@ -86,6 +88,11 @@ export const leaveHandlers: Handlers<LeaveStep> = {
         hint: 'see "docker service ps krillmanager-krill --no-trunc"',
       });
     },
+  },
+  'krill.keepOff': {
+    describe: ({ node }) => `keep Krill off ${node} until it has this release`,
+    apply: async ({ node }, { ports }) =>
+      ports.swarm.setLabel(await recordedNodeId(ports, node), krillLabel, null),
   },
   'swarm.demote': {
     describe: ({ node }) => `make ${node} a Swarm worker`,

@@ -6,8 +6,9 @@
 
 import { observeDrainSafety } from '../../execute/observe-drain-safety.ts';
 import { until } from '../../execute/until.ts';
+import { answersOf } from '../../model/answers-of.ts';
 import type { Ip } from '../../model/ip.ts';
-import type { NodeStatus } from '../../model/node-status.ts';
+import { isWell, type NodeStatus } from '../../model/node-status.ts';
 import { isUnderWay, type ReleaseOrder } from '../../model/release-change.ts';
 import { UserError } from '../../model/user-error.ts';
 import { onVolume } from '../../paths.ts';
@@ -19,7 +20,8 @@ import type { Handlers, StepContext } from '../step.ts';
 export type ReleaseStep = Readonly<
   /** `file` is the archive's local path, and `name` its file name in `onVolume.releases`. */
   | { kind: 'release.stage'; file: string; name: string }
-  | { kind: 'release.change'; node: Ip; order: ReleaseOrder }
+  /** `without` has the nodes that the operator leaves out. */
+  | { kind: 'release.change'; node: Ip; order: ReleaseOrder; without?: readonly Ip[] }
   | { kind: 'release.clear' }
 >;
 
@@ -44,12 +46,12 @@ export const releaseHandlers: Handlers<ReleaseStep> = {
   'release.change': {
     describe: ({ node, order: { from, to } }) =>
       `install release ${to} on ${node}, in place of ${from}`,
-    apply: async ({ node, order }, context) => {
+    apply: async ({ node, order, without }, context) => {
       const { files } = context.ports;
       // A rollback brings no archive, and so no hash.
       const isRollback = order.sha256 === null;
       // It does not wait for the other nodes to be healthy: their failure may be its reason.
-      if (!isRollback) await awaitDrainSafety(node, context);
+      if (!isRollback) await awaitOtherNodes(node, without, context);
       await files.write(onVolume.releaseOrder(node), JSON.stringify(order), rootOnly);
       await awaitRelease(node, order, context);
       await files.remove(onVolume.releaseOrder(node));
@@ -83,15 +85,30 @@ async function awaitRelease(node: Ip, order: ReleaseOrder, { ports, progress }: 
   });
 }
 
-/** Waits until the cluster can do without the node, in case the new release breaks it. */
-async function awaitDrainSafety(
+/**
+ * Waits until the cluster can do without the node, in case the new release breaks it. If nodes are
+ * left out, there may be no node to spare, and no heal ends. Then the others only have to be healthy.
+ */
+async function awaitOtherNodes(
   node: Ip,
+  without: readonly Ip[] | undefined,
   { ports, desired, progress }: StepContext,
 ): Promise<void> {
+  const findObstacle = async (): Promise<string | undefined> => {
+    if (without === undefined)
+      return checkDrainSafety(node, await observeDrainSafety(ports, desired)).problems[0]?.message;
+    const others = desired.nodes.filter((ip) => ip !== node && !without.includes(ip));
+    const answers = await answersOf(others, ports.agents.status);
+    const unhealthy = others.find((ip) => {
+      const status = answers.get(ip);
+      return status === undefined || !isWell(status);
+    });
+    return unhealthy && `${unhealthy} is not healthy`;
+  };
   const isSafe = async (): Promise<boolean> => {
-    const { problems } = checkDrainSafety(node, await observeDrainSafety(ports, desired));
-    progress(problems[0]?.message);
-    return problems.length === 0;
+    const obstacle = await findObstacle();
+    progress(obstacle);
+    return obstacle === undefined;
   };
   await until(isSafe, {
     clock: ports.clock,

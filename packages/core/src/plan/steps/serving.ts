@@ -95,7 +95,7 @@ async function assignAll(
 async function assign(node: Ip, hash: string, { ports, desired }: StepContext): Promise<void> {
   // The nodes' krillsyncs coordinate through this directory, so it must exist before they start.
   await ports.files.directory(onVolume.barrier, krillsyncDirectory);
-  const record = JSON.stringify({ hash, spec: desired.serving });
+  const record = JSON.stringify({ hash, spec: desired.serving, release: desired.release.release });
   await ports.files.write(onVolume.wanted(node), record, rootOnly);
 }
 
