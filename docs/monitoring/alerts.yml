@@ -219,7 +219,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $value }} bricks are down. If another one fails, Krill stops"
+          summary: "Bricks that are down: {{ $value }}. If another one fails, Krill stops"
           todo: 'Run "krillmanager status" to find the node, and check glusterd and the disk there. Take no other server down. Runbook: "krillmanager explain CopyAway".'
           manual: "docs/runbooks/brick-down.md"
       - alert: KrillManagerCopyIncomplete
