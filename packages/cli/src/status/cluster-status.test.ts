@@ -129,17 +129,28 @@ describe('the status of a cluster', () => {
   });
 
   test('shows only the brick that is behind as healing', () => {
-    const healing = (aheadOf: readonly Ip[]): Partial<NodeStatus> => ({
+    const healing = (aheadOf: readonly Ip[], files: number): Partial<NodeStatus> => ({
       storage: 'healing',
       brick: { complete: true, aheadOf },
-      notes: ['a copy of the volume is being filled: 7 known files to go'],
+      notes: [`a copy of the volume is being filled: ${files} known files to go`],
     });
-    const source = healing(ips.slice(2));
-    const status = summarise(own, all({ 0: source, 1: source, 2: healing([]) }));
+    const behind = ips.slice(2);
+    const status = summarise(
+      own,
+      all({ 0: healing(behind, 7), 1: healing(behind, 9), 2: healing([], 8) }),
+    );
     const text = statusText(status);
     expect(text.match(/(?<=storage )\w+/g)).toEqual(['ok', 'ok', 'healing']);
-    expect(text).toMatch(/^ {2}! a .* 7 known files to go$/m);
+    expect(text.match(/.*known files.*/g)).toEqual([
+      '  ! 10.0.0.3: a copy of the volume is being filled: 7 known files to go',
+    ]);
     expect(status.nodes.map(({ storage }) => storage)).toEqual(['healing', 'healing', 'healing']);
+  });
+
+  test('does not call the only brick that is left healing', () => {
+    const last = { storage: 'healing', brick: { complete: true, aheadOf: ips.slice(1) } } as const;
+    const text = statusText(summarise(own, all({ 0: last, 1: null, 2: null })));
+    expect(text).toMatch(/10\.0\.0\.1 .* storage up \(not compared\)/);
   });
 
   test.each<[string, Parameters<typeof all>[0]]>([

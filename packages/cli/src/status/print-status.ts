@@ -4,8 +4,8 @@ import {
   count,
   describeAudit,
   describeFault,
+  foldNotes,
   hourMs,
-  isHealingNote,
   isInHeadline,
   namesItsNodes,
   nextSteps,
@@ -17,18 +17,13 @@ import type { ConfigurationDrift } from './configuration-drift.ts';
 
 export function statusText(status: ClusterStatus): string {
   const { cluster, nodes, services, krill, uris, origins } = status;
-  const rows = nodes.map(({ ip, role, online, storage, copy, syncing, swarm, serial }) => [
-    ip,
-    role,
-    online ? 'online' : 'OFFLINE',
-    ...(origins
-      ? []
-      : [
-          `storage ${brickHealth({ storage, copy })}${copy === 'behind' || copy === 'incomplete' ? ` (${syncing ? 'syncing' : copy})` : ''}`,
-          swarm,
-        ]),
-    content(serial, status),
-    ip === krill.node ? 'Krill' : '',
+  const rows = nodes.map((node) => [
+    node.ip,
+    node.role,
+    node.online ? 'online' : 'OFFLINE',
+    ...(origins ? [] : [storageText(node), node.swarm]),
+    content(node.serial, status),
+    node.ip === krill.node ? 'Krill' : '',
   ]);
   const faults = status.faults.filter((fault) => !isInHeadline(fault));
   const notes = [...status.notes.map((note) => `  ! ${note}`), ...nodeNotes(nodes)];
@@ -90,14 +85,15 @@ const drift = ({ file, keys }: ConfigurationDrift): string =>
     ? `  ! ${file} is not valid: see "krillmanager config check"`
     : `  ! ${file} differs from what was applied (${keys.join(', ')}): "krillmanager init" applies it, unless "krillmanager edit" has replaced it since`;
 
-/** Several nodes often have the same note, so it is printed once. */
-function nodeNotes(nodes: ClusterStatus['nodes']): readonly string[] {
-  const all = new Set(nodes.flatMap(({ notes }) => notes));
-  return [...all].map((note) => {
-    if (isHealingNote(note)) return `  ! ${note}`;
-    const ips = nodes.filter(({ notes }) => notes.includes(note)).map(({ ip }) => ip);
-    return `  ! ${ips.join(', ')}: ${note}`;
-  });
+const nodeNotes = (nodes: ClusterStatus['nodes']): readonly string[] =>
+  foldNotes(nodes).map(({ where, text }) => `  ! ${where === '' ? '' : `${where}: `}${text}`);
+
+function storageText({ storage, copy, syncing }: ClusterStatus['nodes'][number]): string {
+  const health = brickHealth({ storage, copy });
+  // Too few other bricks answer to tell which one lacks changes. This may be the only good one.
+  if (health === 'healing' && copy === 'unknown') return 'storage up (not compared)';
+  const lacksChanges = copy === 'behind' || copy === 'incomplete';
+  return `storage ${health}${lacksChanges ? ` (${syncing ? 'syncing' : copy})` : ''}`;
 }
 
 function headline({ ok, stopped, copiesWhole, cluster, nodes, origins }: ClusterStatus): string {

@@ -53,5 +53,25 @@ export const brickHealth = (node: {
 export const healingNote = 'a brick is healing';
 
 /** Agents of 1.0.0 send the second text. */
-export const isHealingNote = (note: string): boolean =>
+const isHealingNote = (note: string): boolean =>
   note.startsWith(healingNote) || note.startsWith('a copy of the volume is being filled');
+
+interface NodeWithNotes {
+  readonly ip: Ip;
+  readonly copy: CopyState | null;
+  readonly notes: readonly string[];
+}
+
+/**
+ * Each note once, with the nodes that have it. A heal is one note, with the nodes whose bricks lack
+ * changes. Each agent has counted the files at another moment, so the first one's figures are shown.
+ */
+export function foldNotes(nodes: readonly NodeWithNotes[]) {
+  const notes = nodes.flatMap((node) => node.notes);
+  const texts = notes.filter((note) => !isHealingNote(note) || note === notes.find(isHealingNote));
+  return [...new Set(texts)].map((text) => {
+    const isConcerned = ({ copy, notes: ownNotes }: NodeWithNotes): boolean =>
+      isHealingNote(text) ? copy === 'behind' || copy === 'incomplete' : ownNotes.includes(text);
+    return { where: nodes.flatMap((node) => (isConcerned(node) ? node.ip : [])).join(', '), text };
+  });
+}

@@ -128,7 +128,7 @@ test('only the brick that is behind is shown as healing', () => {
     'complete brick',
     'brick is healing',
   ]);
-  expect(notes.map(({ where }) => where)).toEqual(['', '']);
+  expect(notes.map(({ where }) => where)).toEqual(['', third]);
 });
 
 test('the arbiter is no complete brick', () => {

@@ -6,9 +6,9 @@ import {
   dayMs,
   describeAudit,
   durationText,
+  foldNotes,
   hasPart,
   type Ip,
-  isHealingNote,
   isInHeadline,
   mayRunKrill,
   type NodeStatus,
@@ -128,15 +128,11 @@ const keepUnits = (text: string): string =>
 
 const healingAdvice = 'Stop no other server until all bricks are complete.';
 
-/** Several nodes often have the same note. */
 function notesOf({ nodes, notes, ok, stopped, copiesWhole }: ClusterSummary) {
-  const nodeNotes = new Set(nodes.flatMap((node) => node.notes));
-  const where = (note: string) =>
-    nodes.flatMap((node) => (node.notes.includes(note) ? [node.ip] : [])).join(', ');
   return [
     ...(copiesWhole || stopped || !ok ? [] : [{ where: '', text: healingAdvice }]),
     ...notes.map((text) => ({ where: '', text })),
-    ...[...nodeNotes].map((text) => ({ where: isHealingNote(text) ? '' : where(text), text })),
+    ...foldNotes(nodes),
   ];
 }
 
