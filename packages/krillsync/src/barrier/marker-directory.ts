@@ -80,6 +80,9 @@ export interface Look {
  */
 const namesOfOneFile = 10;
 
+/** What follows the counter in a marker's name. */
+const versionIn = (file: string): string => file.split('~').slice(2).join('~');
+
 /** The shared directory as one node sees it. Times are in ms, by a monotonic clock of this node. */
 export class MarkerDirectory {
   readonly #dir: string;
@@ -171,9 +174,11 @@ export class MarkerDirectory {
     this.#names = 0;
   }
 
-  /** @returns whether a new file has taken the place of one with too many names */
+  /** @returns whether a new file has taken the place of the former one */
   #renew(from: string, to: string): boolean {
-    if (this.#names < namesOfOneFile || from === to) return false;
+    // Beats come every second, and GlusterFS's client leaks memory at each rename while a brick is down.
+    const isBeat = versionIn(from) === versionIn(to);
+    if ((this.#names < namesOfOneFile && !isBeat) || from === to) return false;
     // A full disk may still allow a rename.
     unlessCode(['ENOSPC'], () => this.#create(to));
     if (this.#names > 0) return false;

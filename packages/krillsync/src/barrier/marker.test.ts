@@ -70,13 +70,26 @@ describe('the shared directory', () => {
   test('gives no file more than ten names, because GlusterFS may bring all of them back', () => {
     const a = new MarkerDirectory(dir);
     const names = Array.from({ length: 35 }, (_, counter) => {
-      a.write(marker('a', counter));
-      expect(a.read(counter).markers).toEqual([marker('a', counter)]);
-      const file = join(dir, markerFile(marker('a', counter)));
+      const next = { ...marker('a', counter), staged: { session, serial: counter } };
+      a.write(next);
+      expect(a.read(counter).markers).toEqual([next]);
+      const file = join(dir, markerFile(next));
       linkSync(file, join(dir, `.former-${counter}`));
       return statSync(file).nlink - 1;
     });
     expect(Math.max(...names)).toBe(10);
+  });
+
+  test('beats without a rename, at which a client of GlusterFS may leak memory', () => {
+    const a = new MarkerDirectory(dir);
+    for (const counter of [1, 2, 3]) {
+      a.write(marker('a', counter));
+      const file = join(dir, markerFile(marker('a', counter)));
+      expect(statSync(file).nlink).toBe(1);
+      expect(a.read(counter).markers).toEqual([marker('a', counter)]);
+      linkSync(file, join(dir, `.former-${counter}`));
+    }
+    expect(readdirSync(dir).filter((name) => name.startsWith('a~'))).toHaveLength(1);
   });
 
   test('gets a removed marker back', () => {

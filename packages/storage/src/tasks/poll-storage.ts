@@ -18,7 +18,10 @@ import type { BrickCounts, NodeView } from '@krillmanager/tasks';
 import { selfOf } from '@krillmanager/tasks';
 import type { StorageTaskPorts } from './ports.ts';
 
-export type StoragePorts = Pick<StorageTaskPorts, 'files' | 'clock' | 'brick' | 'pool'>;
+export type StoragePorts = Pick<
+  StorageTaskPorts,
+  'files' | 'clock' | 'brick' | 'pool' | 'isDegraded'
+>;
 
 /** How often glusterd is asked. Its commands lock the whole cluster. */
 export const storagePollMs = 30_000;
@@ -80,7 +83,7 @@ export async function pollStorage(
   }
   const mustPublish = usableReport === null && isPoller && isAnswering;
   const writeFailure = mustPublish
-    ? await writeReport(files, report).then(() => null, messageOf)
+    ? await writeReport(ports, report).then(() => null, messageOf)
     : null;
   const { volume, online, healPending } = report;
   const allRun = online.length === volume.bricks.length;
@@ -120,17 +123,23 @@ export async function pollStorage(
 const readReport = (files: StoragePorts['files']) =>
   readRecord(files, onVolume.storage, reportSchema).catch(() => null);
 
-async function writeReport(files: StoragePorts['files'], report: StorageReport): Promise<void> {
+async function writeReport(
+  { files, isDegraded }: StoragePorts,
+  report: StorageReport,
+): Promise<void> {
   // Agents of earlier releases take anything but a positive number for "complete".
   const record = { ...report, healPending: report.healPending ?? 1 };
-  // While a brick is down, polls are frequent, and the volume's client leaks memory at each write.
-  const storedReport =
-    report.online.length < report.volume.bricks.length ? await readReport(files) : null;
-  const text = JSON.stringify(record);
+  // While a brick is away, polls are frequent, and the volume's client leaks memory at each write.
+  const isBrickAway = report.online.length < report.volume.bricks.length || isDegraded();
+  const storedReport = isBrickAway ? await readReport(files) : null;
   const isRecent = storedReport !== null && isFresh(report.atMs - storedReport.atMs, renewAfterMs);
-  if (isRecent && JSON.stringify({ ...storedReport, atMs: report.atMs }) === text) return;
-  await files.write(onVolume.storage, text, readableToAll);
+  if (isRecent && newsIn(storedReport) === newsIn(record)) return;
+  await files.write(onVolume.storage, JSON.stringify(record), readableToAll);
 }
+
+/** The size of a backlog changes all the time. It can wait for the next renewal. */
+const newsIn = ({ volume, online, healPending }: StorageReport): string =>
+  JSON.stringify([volume, online, healPending === 0]);
 
 async function askGlusterd(
   { pool, clock }: StoragePorts,

@@ -277,7 +277,7 @@ test('a copy that does not run is noticed while the volume lacks its quorum', as
   expect(watch.ports.storageState()).toMatchObject({ health: 'down', isIdle: true });
 });
 
-test('while a brick is down, an unchanged report is written once a minute, and news at once', async () => {
+test('while a brick is down, its growing backlog is written once a minute, and news at once', async () => {
   const nodes = ['10.55.0.1', '10.55.0.2', '10.55.0.3'].map(parseIp);
   const bricks = nodes.map((ip) => ({ host: hostName(ip), path: '/brick' }));
   const reports: string[] = [];
@@ -288,7 +288,7 @@ test('while a brick is down, an unchanged report is written once a minute, and n
     pool: {
       volume: async () => ({ status: 'started', bricks, options: {} }),
       onlineBricks: async () => (now < 140_000 ? bricks.slice(0, 2) : bricks.slice(1)),
-      healPending: async () => null,
+      healPending: async () => now / 1000 || null,
       peers: async () => [],
     },
     files: {

@@ -27,10 +27,7 @@ const faultPollMs = storagePollMs / 6;
 /** Polls the state of the volume. */
 export function storageTasks(
   ports: StoragePorts &
-    Pick<
-      StorageTaskPorts,
-      'isChosen' | 'monotonicMs' | 'storageState' | 'setStorageState' | 'isDegraded' | 'say'
-    >,
+    Pick<StorageTaskPorts, 'isChosen' | 'monotonicMs' | 'storageState' | 'setStorageState' | 'say'>,
 ): readonly Task[] {
   const { isChosen, storageState, setStorageState, isDegraded, say } = ports;
   const healingText = healProgress(ports.monotonicMs);
