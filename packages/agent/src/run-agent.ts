@@ -77,6 +77,10 @@ export async function runAgent(
   timers.defer(freshness.close);
   const taskPorts = { ...machine, ...probes, ...readings, link, monotonicMs, say, warn };
   const tasks = openTasks(taskPorts);
+  // The next agent may be of 1.4.0, which would leave the sweeps hourly.
+  cleanUps.defer(async () => {
+    await within(2000, probes.setHealSweeps('usual')).catch(() => undefined);
+  });
   // A reboot may follow, and empty the inbox.
   cleanUps.defer(async () => {
     await within(2000, tasks.collectEvents().then(actions.save)).catch(() => undefined);

@@ -13,6 +13,7 @@ export interface TaskHost {
     | 'clock'
     | 'swarm'
     | 'pool'
+    | 'mount'
     | 'glusterd'
     | 'containers'
     | 'brick'
@@ -74,6 +75,10 @@ export function simulatedTaskPorts({
     uploadBackups: async () => ({ isOffSite: true, notes: [] }),
     clusterOfArchive: async () => null,
     syncGlusterdWrites: async () => undefined,
+    backlog: { hasAtLeast: async () => false, orderFullHeals: refuse },
+    setHealSweeps: async () => false,
+    readClientMemory: async () => ({ bytes: null, limitBytes: null }),
+    stopKrill: refuse,
     readKrillPhase: async () => undefined,
     krillCan: async () => capabilitiesOf(dataPatches),
     krillOnBrick: { identity: async () => null, set: refuse, clear: refuse },

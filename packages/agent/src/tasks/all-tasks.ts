@@ -5,6 +5,7 @@ import { backupTasks } from '@krillmanager/backup/tasks/backups';
 import type { NodeStatus } from '@krillmanager/core';
 import { isPauseOn } from '@krillmanager/core';
 import { copyLogs, countRequests, rotateLogs } from '@krillmanager/logs/tasks';
+import { absentBrickTasks } from '@krillmanager/storage/tasks/absent-brick';
 import { comparisonTasks } from '@krillmanager/storage/tasks/comparison';
 import { restartGlusterd } from '@krillmanager/storage/tasks/glusterd';
 import { keepHealing } from '@krillmanager/storage/tasks/healing';
@@ -15,6 +16,7 @@ import { seedBrick } from '@krillmanager/storage/tasks/seed';
 import { watchSplitBrain } from '@krillmanager/storage/tasks/split-brain';
 import { storageTasks } from '@krillmanager/storage/tasks/storage';
 import { keepSurvivorsEqual, removeOrphans } from '@krillmanager/storage/tasks/survivors';
+import { watchVolumeClient } from '@krillmanager/storage/tasks/volume-client';
 import type { Task } from '@krillmanager/tasks';
 import { nodeChooser, scheduler } from '@krillmanager/tasks';
 import { acmeTasks } from '@krillmanager/tls/tasks/acme';
@@ -80,6 +82,8 @@ const allTasks: readonly ((ports: TaskPorts) => Task<View> | readonly Task<View>
   checkGluster,
   restartGlusterd,
   keepHealing,
+  absentBrickTasks,
+  watchVolumeClient,
   seedBrick,
   watchSplitBrain,
   keepSurvivorsEqual,

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { clusterOfArchive } from '@krillmanager/backup/retention/archive-origin';
 import { uploadBackups } from '@krillmanager/backup/retention/off-site';
 import type { Release, ServiceName } from '@krillmanager/core';
-import { capabilitiesOf, onVolume, paths } from '@krillmanager/core';
+import { capabilitiesOf, krillGraceSeconds, minuteMs, onVolume, paths } from '@krillmanager/core';
 import type { FirewallScope, FirewallWish } from '@krillmanager/host';
 import {
   allListeningPorts,
@@ -27,10 +27,13 @@ import {
 import { krillApi, throughNginx } from '@krillmanager/krill-api';
 import { logRotation } from '@krillmanager/logs/log-rotation';
 import { requestCounts } from '@krillmanager/logs/request-counts';
+import { healBacklog } from '@krillmanager/storage/brick/heal-backlog';
 import { synchronousDirectories } from '@krillmanager/storage/brick/synchronous-directories';
 import { syncGlusterdWrites } from '@krillmanager/storage/glusterd/glusterd-options';
+import { setHealSweeps } from '@krillmanager/storage/glusterd/heal-sweeps';
 import { survivorPorts } from '@krillmanager/storage/survivors/running-bricks';
 import type { StorageTaskPorts } from '@krillmanager/storage/tasks/ports';
+import { readClientMemory } from '@krillmanager/storage/volume/client-memory';
 import { isPair } from '@krillmanager/tls/certificates/compare-certificates';
 import { judgeServer } from '@krillmanager/tls/certificates/judge-pair';
 import { missingFiles } from '@krillmanager/trial/missing-files';
@@ -74,6 +77,12 @@ export const openProbes = (
   uploadBackups,
   clusterOfArchive,
   syncGlusterdWrites,
+  backlog: healBacklog(),
+  setHealSweeps: (interval: 'usual' | 'hourly') => setHealSweeps(machine.local, interval),
+  readClientMemory,
+  stopKrill: async (id: string): Promise<void> => {
+    await runCommand(['docker', 'stop', '-t', `${krillGraceSeconds}`, id], { timeoutMs: minuteMs });
+  },
   readKrillPhase,
   krillCan: async () => capabilitiesOf((await installedRelease()).krillPatches),
   krillOnBrick: synchronousDirectories(join(paths.brick, onVolume.krill)),

@@ -4,7 +4,7 @@
  *
  * A pause must not stop what keeps Krill single, its data sound, or its manifests valid.
  */
-import { hourMs, minuteMs } from '../model/units.ts';
+import { dayMs, hourMs, minuteMs } from '../model/units.ts';
 
 export interface AutomaticAction {
   readonly does: string;
@@ -126,6 +126,13 @@ const table = {
   'volume-mount': {
     does: 'Mounts the volume',
     trigger: 'it is not mounted, does not answer, or blocks a killed process',
+  },
+  'volume-remount': {
+    does: 'Mounts the volume again. If Krill runs there, it gets a planned stop first',
+    trigger: "GlusterFS's client has reached 70 % of its memory limit",
+    limit: 'one node at a time; not beside a running node with 1.4.0 or earlier',
+    budget: { count: 6, perMs: dayMs },
+    isPausable: true,
   },
   'volume-client-kill': {
     does: "Kills the volume's client",

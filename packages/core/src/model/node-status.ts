@@ -62,6 +62,8 @@ export interface NodeStatus {
   readonly plainByDefault?: true;
   /** The copies to which this node's volume client is connected, each as "HOST:PATH". */
   readonly copies?: readonly string[];
+  /** The memory of that client. Null: no client runs, or it has no limit. Absent up to 1.4.0. */
+  readonly volumeClient?: { readonly bytes: number | null; readonly limitBytes: number | null };
   /** Its own copy; null if it has none. Absent if the agent is of an earlier release. */
   readonly brick?: BrickReport | null;
   /** How many copies the volume has; absent if that is not known. */

@@ -31,6 +31,8 @@ export const killedWithSupervisor = 'Krill has exited: its supervisor or its con
 export const krillStopSeconds = 30;
 /** The supervisor then releases the locks. A hanging volume can delay this. */
 const lockReleaseSeconds = 10;
+/** After this time, Docker kills a container that it stops. */
+export const krillGraceSeconds = krillStopSeconds + lockReleaseSeconds;
 
 /**
  * Docker before 25 has no separate interval for the start. If the first check is early, all checks
@@ -106,7 +108,7 @@ export function krillSpec(
     pids: limits.krillPids,
     nofile: limits.nofile,
     stopSignal: 'SIGTERM',
-    stopGraceSeconds: krillStopSeconds + lockReleaseSeconds,
+    stopGraceSeconds: krillGraceSeconds,
     health: {
       // A waiting container is healthy, because it is ready to take over.
       argv: ['sh', '-c', `${pauseUnlessFirst}; test -e ${krillWaiting} || exec krillc health`],

@@ -17,9 +17,9 @@ import {
   metaDirOf,
   tarAttributes,
 } from '../brick/brick-layout.ts';
+import { chooseFullHeals, fullHealsSchema, markFullHeal } from '../brick/full-heals.ts';
 import { markedBricks, readBrickIds } from '../brick/own-brick.ts';
 import { readGfids } from '../brick/read-gfids.ts';
-import { chooseFullHeals, fullHealsSchema, markFullHeal } from './full-heals.ts';
 
 const rootId = '00000000-0000-0000-0000-000000000001';
 

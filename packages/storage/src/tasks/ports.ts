@@ -1,5 +1,15 @@
-import type { Glusterd, KrillCapabilities, StoragePool, Units } from '@krillmanager/core';
+import type {
+  Containers,
+  Glusterd,
+  KrillCapabilities,
+  NodeStatus,
+  StoragePool,
+  Units,
+  VolumeMount,
+} from '@krillmanager/core';
+import type { NamedLock } from '@krillmanager/host';
 import type { TaskPorts } from '@krillmanager/tasks';
+import type { HealBacklog } from '../brick/heal-backlog.ts';
 import type { OwnBrick } from '../brick/own-brick.ts';
 import type { SynchronousDirectories } from '../brick/synchronous-directories.ts';
 import type { OwnStorageTls } from '../glusterd/storage-tls.ts';
@@ -10,6 +20,15 @@ export interface StorageTaskPorts extends TaskPorts {
   readonly pool: StoragePool;
   readonly glusterd: Glusterd;
   readonly brick: OwnBrick;
+  readonly backlog: HealBacklog;
+  /** @returns whether the interval has changed */
+  readonly setHealSweeps: (interval: 'usual' | 'hourly') => Promise<boolean>;
+  readonly mount: VolumeMount;
+  readonly readClientMemory: () => Promise<NonNullable<NodeStatus['volumeClient']>>;
+  readonly volumeLock: (command: string) => NamedLock;
+  readonly containers: Containers;
+  /** A planned stop of Krill's container: its open calls finish. The Swarm starts the next one. */
+  readonly stopKrill: (containerId: string) => Promise<void>;
   readonly brickSeed: BrickSeed;
   readonly storageTls: OwnStorageTls;
   readonly units: Units;

@@ -4,6 +4,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
+import { clientBytes } from './client-memory.ts';
 import { clientsOf, killClients, mountAt } from './client-process.ts';
 
 const client = ['/usr/sbin/glusterfs', '--process-name', 'fuse', '--volfile-id=/v', '/mnt/volume'];
@@ -59,6 +60,22 @@ test('a client that has already ended is ignored', async () => {
   await once(short, 'exit');
   await living(Number(short.pid), client);
   await killClients('/mnt/volume', [Number(short.pid)], proc);
+});
+
+test('after a remount, only the memory of the new client counts', async () => {
+  expect(await clientBytes('/mnt/volume', proc)).toBeNull();
+  for (const [pid, startedAt, kib] of [
+    [77, 900, 20],
+    [88, 5, 700],
+  ] as const) {
+    await living(pid, client);
+    await writeFile(
+      join(proc, `${pid}/stat`),
+      `${pid} (glusterfs) S ${'0 '.repeat(18)}${startedAt} 0`,
+    );
+    await writeFile(join(proc, `${pid}/status`), `VmRSS:\t 999 kB\nRssAnon:\t  ${kib} kB\n`);
+  }
+  expect(await clientBytes('/mnt/volume', proc)).toBe(20 * 1024);
 });
 
 const mountinfo = `22 28 0:20 / /proc rw,nosuid shared:12 - proc proc rw

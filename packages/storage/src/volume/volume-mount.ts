@@ -24,7 +24,7 @@ const releaseMs = 45_000;
 /** Longer than the unit's TimeoutSec, so that systemd ends the attempt first and reports why. */
 const unitTimeoutMs = 60_000;
 
-const unit = 'var-lib-krillmanager-volume.mount';
+export const mountUnit = 'var-lib-krillmanager-volume.mount';
 const volumeType = 'fuse.glusterfs';
 
 const lazyUnmountArgv = (path: string): Argv => ['umount', '--lazy', path];
@@ -41,7 +41,7 @@ export function volumeMount(heldMs: number = releaseMs): VolumeMount {
   const path = paths.volume;
   const probe = mountProbe(path);
   const connectedBricks = connectedBricksProbe(path);
-  const mountedSince = rememberedSince(unit);
+  const mountedSince = rememberedSince(mountUnit);
   const monotonicMs = () => performance.now();
   const served = async () => (await clientsOf(path)).length > 0;
   const watch = { probe, served, monotonicMs, sleep };
@@ -61,7 +61,7 @@ export function volumeMount(heldMs: number = releaseMs): VolumeMount {
   };
 
   const stop = async (): Promise<void> => {
-    await runCommand(systemctl('stop', unit), { timeoutMs: unitTimeoutMs });
+    await runCommand(systemctl('stop', mountUnit), { timeoutMs: unitTimeoutMs });
     // If the volume was remounted while the old mount was in use, the new mount covers the old one.
     while ((await readMount()) !== null) await runCommand(lazyUnmountArgv(path));
   };
@@ -84,12 +84,16 @@ export function volumeMount(heldMs: number = releaseMs): VolumeMount {
       await stop();
     }
     await prepareMountPoint(path, async () => (await readMount()) !== null);
-    await writeDropIn(unit, await volumeServer(await hostNames().named(), ownAddresses()), volume);
-    await runCommand(systemctl('reset-failed', unit), { accept: [1] });
-    await runCommand(systemctl('start', unit), { timeoutMs: unitTimeoutMs });
+    await writeDropIn(
+      mountUnit,
+      await volumeServer(await hostNames().named(), ownAddresses()),
+      volume,
+    );
+    await runCommand(systemctl('reset-failed', mountUnit), { accept: [1] });
+    await runCommand(systemctl('start', mountUnit), { timeoutMs: unitTimeoutMs });
     const newMount = await readMount();
     if (newMount === null)
-      throw new UserError(`${unit} is started, but nothing is mounted at ${path}`);
+      throw new UserError(`${mountUnit} is started, but nothing is mounted at ${path}`);
     assertOurs(newMount, volume);
   };
 

@@ -228,6 +228,16 @@ function clusterMetrics({ status, others, copies }: NodeFindings): readonly Metr
       'Files that a brick still lacks.',
       copies?.healPending ?? undefined,
     ),
+    single(
+      'volume_client_memory_bytes',
+      "Memory of GlusterFS's client. It grows while a brick is down.",
+      status.volumeClient?.bytes ?? undefined,
+    ),
+    single(
+      'volume_client_memory_limit_bytes',
+      'The client is killed if it needs more. The agent remounts the volume before that.',
+      status.volumeClient?.limitBytes ?? undefined,
+    ),
     {
       name: 'node_seen',
       help: '1 if the agent of the other node answers this one.',

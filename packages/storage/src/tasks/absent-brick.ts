@@ -1,0 +1,61 @@
+/**
+ * Keeps a long absence of a brick cheap. GlusterFS heals nothing until all bricks are connected, but
+ * it would examine the whole backlog every 10 s. At the return, it would visit each name ever used.
+ *
+ * Invariant: while all bricks are connected, or the backlog is small, GlusterFS works as configured.
+ */
+import { count, membersOnly, minuteMs } from '@krillmanager/core';
+import type { Task } from '@krillmanager/tasks';
+import type { StorageTaskPorts } from './ports.ts';
+
+type AbsencePorts = Pick<
+  StorageTaskPorts,
+  'backlog' | 'setHealSweeps' | 'findBricks' | 'storageState' | 'isDegraded' | 'say'
+>;
+
+/** A sweep of fewer entries takes a fraction of a second. */
+const largeBacklog = 100;
+
+export function absentBrickTasks(ports: AbsencePorts): readonly Task[] {
+  const { backlog, setHealSweeps, findBricks, storageState, isDegraded, say } = ports;
+  let absentIds: readonly string[] = [];
+
+  const findAbsentIds = async (): Promise<readonly string[]> => {
+    // glusterd may count a brick that is shut out as online.
+    if (storageState().allRun && !isDegraded()) return [];
+    if (!(await backlog.hasAtLeast(largeBacklog))) return [];
+    const bricks = await findBricks();
+    // A client that does not answer tells nothing.
+    return bricks.running.size === 0 ? absentIds : bricks.absentIds;
+  };
+
+  const paceSweeps: Task = {
+    name: 'heal-sweeps',
+    roles: membersOnly,
+    everyMs: 0,
+    timeoutMs: 5 * minuteMs,
+    run: async () => {
+      absentIds = await findAbsentIds();
+      const isAbsent = absentIds.length > 0;
+      if (await setHealSweeps(isAbsent ? 'hourly' : 'usual'))
+        say(`self-heal sweeps ${isAbsent ? 'hourly while a brick is away' : 'as usual again'}`);
+      return {};
+    },
+  };
+
+  const orderFullHeals: Task = {
+    name: 'full-heals',
+    roles: membersOnly,
+    everyMs: 10 * minuteMs,
+    timeoutMs: 15 * minuteMs,
+    isNeeded: () => absentIds.length > 0,
+    run: async () => {
+      for (const id of absentIds) {
+        const marked = await backlog.orderFullHeals(id);
+        if (marked > 0) say(`ordered ${count(marked, 'full heal')} of directories for ${id}`);
+      }
+      return {};
+    },
+  };
+  return [paceSweeps, orderFullHeals];
+}
