@@ -25,7 +25,7 @@ const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
 const patient = { timeoutMs: 30 * minuteMs };
 /** Krill makes a test bed of this size within a minute. A larger one is put in its place. */
 const maxMade = 500;
-const cluster = new Cluster({
+export const cluster = new Cluster({
   dir: '/var/tmp/krillmanager-lab-95',
   net: '10.95.0',
   net6: 'fd95::',
@@ -153,9 +153,13 @@ export async function timeOfFailover(): Promise<number> {
 /**
  * Replaces a server that does not run Krill.
  * @param writes how often a file is replaced between the loss and the replacement, as Krill does it
+ * @param whileAway what else happens in that time
  * @returns the seconds of `init`, from its start until all bricks are complete, and of a tar pipe
  */
-export async function timeOfReplacement(writes = 0): Promise<readonly number[]> {
+export async function timeOfReplacement(
+  writes = 0,
+  whileAway?: (dead: LabHost) => Promise<void>,
+): Promise<readonly number[]> {
   const dead = (await cluster.status('h1')).krill.node === cluster.ip('h2') ? 'h3' : 'h2';
   await lab.kill(dead);
   const write = `import os
@@ -165,6 +169,7 @@ for number in range(${writes}):
     os.rename(file.name, 'written')
 os.remove('written')`;
   if (writes > 0) await lab.exec('h1', ['python3', '-c', write], patient);
+  await whileAway?.(dead);
   await lab.wipe(dead);
   await lab.boot(dead);
   await cluster.prepareSlave(dead);

@@ -26,7 +26,7 @@ test_packages() {
   ! is_for unit lab || echo fort-validator strace python3 rclone xz-utils attr gcc libc6-dev iproute2 iptables nftables \
     dbus chromium-headless-shell
   ! is_for faketime lab || echo libfaketime
-  ! is_for lab || echo busybox-static haproxy varnish vde-switch vde-wirefilter
+  ! is_for lab || echo busybox-static logrotate psmisc haproxy varnish vde-switch vde-wirefilter
   ! is_for all-suites || echo qemu-system-x86 openssh-client python3-apt
 }
 

@@ -370,6 +370,12 @@ any-krill:
     - packages/core/src/model/krill-capabilities
     - packages/supervisor/src/{reissue,unpatched,krill-capabilities}
     - scripts/images.d/{choose-krill,cargo-tool}
+absent:
+  needs: [hosts]
+  minutes: 8
+  proves: GlusterFS's logs rotate under writes. Beside a dead node, self-heal rests, and a client that leaks is replaced without a failed call. The node returns after 150,000 names
+  paths:
+    - packages/storage/src/{tasks/absent-brick,tasks/volume-client,brick/full-heals,brick/heal-backlog,glusterd/heal-sweeps,volume/client-memory}
 arbiter:
   needs: [hosts]
   minutes: 6
