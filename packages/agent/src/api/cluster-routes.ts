@@ -1,11 +1,11 @@
 import { exportPath, exportRoute } from '@krillmanager/backup/source/fetch-export';
 import type { Release } from '@krillmanager/core';
-import { runCommand } from '@krillmanager/host';
 import { logsRoute } from '@krillmanager/logs/read/remote-log';
 import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
 import { brickRoutes } from '@krillmanager/storage/compare/brick-routes';
 import { survivorRoutes } from '@krillmanager/storage/survivors/survivor-routes';
 import { trialPath, trialRoute } from '@krillmanager/trial/trial-route';
+import { stopKrill } from '../cluster/stop-krill.ts';
 import type { Machine } from '../machine/machine.ts';
 import { type Routes, send } from './serve.ts';
 import { readServerPair } from './server-pair.ts';
@@ -28,11 +28,10 @@ export const clusterRoutes = (
   [exportPath]: exportRoute(),
   [trialPath]: trialRoute(machine, release),
   ...brickRoutes(machine.jobs),
-  ...survivorRoutes(machine.jobs, () => stopKrill(machine)),
+  ...survivorRoutes(machine.jobs, () => stopKrillHere(machine)),
 });
 
-async function stopKrill({ containers }: Machine): Promise<void> {
+async function stopKrillHere({ containers }: Machine): Promise<void> {
   for (const { name, running, id } of await containers.singletons())
-    if (name === 'krill' && running)
-      await runCommand(['docker', 'stop', id], { timeoutMs: 60_000 });
+    if (name === 'krill' && running) await stopKrill(id);
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { clusterOfArchive } from '@krillmanager/backup/retention/archive-origin';
 import { uploadBackups } from '@krillmanager/backup/retention/off-site';
 import type { Release, ServiceName } from '@krillmanager/core';
-import { capabilitiesOf, krillGraceSeconds, minuteMs, onVolume, paths } from '@krillmanager/core';
+import { capabilitiesOf, onVolume, paths } from '@krillmanager/core';
 import type { FirewallScope, FirewallWish } from '@krillmanager/host';
 import {
   allListeningPorts,
@@ -39,6 +39,7 @@ import { judgeServer } from '@krillmanager/tls/certificates/judge-pair';
 import { missingFiles } from '@krillmanager/trial/missing-files';
 import { tryImage } from '@krillmanager/trial/try-image';
 import { readKrillPhase } from '../cluster/krill-calls.ts';
+import { stopKrill } from '../cluster/stop-krill.ts';
 import { readSupervisorActions } from '../events/collect-events.ts';
 import type { Machine } from '../machine/machine.ts';
 import { hasFreshTroubles } from '../status/supervisor-reports.ts';
@@ -80,9 +81,7 @@ export const openProbes = (
   backlog: healBacklog(),
   setHealSweeps: (interval: 'usual' | 'hourly') => setHealSweeps(machine.local, interval),
   readClientMemory,
-  stopKrill: async (id: string): Promise<void> => {
-    await runCommand(['docker', 'stop', '-t', `${krillGraceSeconds}`, id], { timeoutMs: minuteMs });
-  },
+  stopKrill,
   readKrillPhase,
   krillCan: async () => capabilitiesOf((await installedRelease()).krillPatches),
   krillOnBrick: synchronousDirectories(join(paths.brick, onVolume.krill)),

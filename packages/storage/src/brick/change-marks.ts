@@ -6,7 +6,7 @@ import { runCommand, syncFileSystem } from '@krillmanager/host';
 import { gfidLinkOf, indexOf } from './brick-layout.ts';
 import { parseGetfattr } from './parse-getfattr.ts';
 
-export interface EntryName {
+interface EntryName {
   readonly path: string;
   readonly gfid: string;
   readonly isDirectory: boolean;

@@ -8,6 +8,7 @@ import { eventually } from '@krillmanager/testkit/until';
 import { Publishing } from '../clients/publisher.ts';
 import { Cluster } from '../harness/cluster.ts';
 import { backlogOf } from './backlog.ts';
+import { workBesideAbsent } from './work-beside-absent.ts';
 
 const place = { dir: '/var/tmp/krillmanager-lab-absent', net: '10.54.0', net6: 'fd54::' };
 const cluster = new Cluster(place);
@@ -132,3 +133,5 @@ for number in range(2000): os.rename(f'leak/{number % 2}', f'leak/{1 - number % 
     }
   });
 });
+
+workBesideAbsent(cluster);
