@@ -37,5 +37,7 @@ export async function acceptCommand(context: Context): Promise<number> {
 
 const linesOf = ({ update, nodes }: HeldTogether): readonly string[] => [
   `${describeHeldUpdate(update)} (serial ${update.serial}, held on ${nodes.join(', ')})`,
-  ...update.points.slice(0, shownPoints).map((point) => `all ROAs or all objects of ${point}`),
+  ...update.points
+    .slice(0, shownPoints)
+    .map((point) => `all ROAs or all objects of ${point} would vanish`),
 ];

@@ -28,7 +28,7 @@ test('each node is listed with its certificate, and also without one', () => {
     renewAt: null,
   });
   expect(certificatesText(found)).toMatchInlineSnapshot(`
-"  10.0.0.1   from R12                                            until 2027-03-01 10:20 UTC  renewed 2027-02-01 01:02 UTC  krill.example.net rrdp.example.net
+"  10.0.0.1   from R12                                            until 2027-03-01 10:20 UTC  renewal 2027-02-01 01:02 UTC  krill.example.net rrdp.example.net
   10.0.0.2   from R12                                            until 2027-03-01 10:20 UTC  no date of renewal            krill.example.net rrdp.example.net
   10.0.0.30  presents no certificate: see "krillmanager status"
 "

@@ -39,7 +39,7 @@ export const certificatesText = (found: ReturnType<typeof certificatesOf>): stri
               node,
               `from ${issuer}`,
               `until ${timeText(Date.parse(notAfter))}`,
-              renewAt === null ? 'no date of renewal' : `renewed ${timeText(Date.parse(renewAt))}`,
+              renewAt === null ? 'no date of renewal' : `renewal ${timeText(Date.parse(renewAt))}`,
               names.join(' '),
             ],
       ),
