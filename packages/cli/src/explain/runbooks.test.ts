@@ -32,9 +32,9 @@ test.each(runbooks)('$name has the four sections, and is in the index', (runbook
 });
 
 describe('commands', () => {
-  /** Those in backticks, in quotes, or on a line of their own, up to a comment or a pipe. */
+  /** Those in backticks, in quotes, or on a line of their own, up to a comment, a pipe or a redirection. */
   const commandsIn = (text: string): readonly string[] =>
-    text.match(/(?<=(?:[`"]|^ *)krillmanager )[^`"|#\n]+/gm)?.map((each) => each.trim()) ?? [];
+    text.match(/(?<=(?:[`"]|^ *)krillmanager )[^`"|>#\n]+/gm)?.map((each) => each.trim()) ?? [];
 
   /** Each command first asks for the server's role. This server ends it there, so nothing runs. */
   async function usageErrorOf(command: string): Promise<string | null> {

@@ -171,7 +171,9 @@ test('few snapshots are relayed from another node at once, and any number of del
   try {
     await start(changes, ip, []);
     const clients = strangers(relays + 1);
-    expect(await download(uriOf(snapshot), clients)).toEqual([...Array(relays).fill(200), 503]);
+    // The requests arrive in any order.
+    const statuses = await download(uriOf(snapshot), clients);
+    expect(statuses.toSorted()).toEqual([...Array(relays).fill(200), 503]);
     expect(await download(uriOf(delta), clients)).toEqual(clients.map(() => 200));
     expect(await downloads.finish(1)).toEqual([fileBytes]);
   } finally {
