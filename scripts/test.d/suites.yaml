@@ -372,7 +372,7 @@ any-krill:
     - scripts/images.d/{choose-krill,cargo-tool}
 absent:
   needs: [hosts]
-  minutes: 8
+  minutes: 15
   proves: GlusterFS's logs rotate under writes. Beside a dead node, self-heal rests, and a client that leaks is replaced without a failed call. The node returns after 150,000 names. `init`, `upgrade` and its rollback work beside an absent node
   paths:
     - packages/storage/src/{tasks/absent-brick,tasks/volume-client,brick/full-heals,brick/heal-backlog,glusterd/heal-sweeps,volume/client-memory}

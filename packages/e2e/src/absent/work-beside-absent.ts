@@ -57,6 +57,12 @@ export function workBesideAbsent(cluster: Cluster): void {
     const [after] = await releases();
     expect(after).not.toBe(before);
     expect(await releases()).toEqual([after, after, before]);
+    // An upgrade refuses a node that has not rejoined the Swarm yet.
+    await eventually(
+      async () => (await cluster.status('h1')).faults ?? [],
+      (faults) => faults.every(({ code }) => code === 'release-differs'),
+      3 * minuteMs,
+    );
     await command(`upgrade ${words}`);
     await cluster.awaitWhole();
     expect(await releases()).toEqual([after, after, after]);
@@ -66,9 +72,12 @@ export function workBesideAbsent(cluster: Cluster): void {
     test(
       'beside a node that is shut out: init applies a setting, and that node gets a new certificate',
       async () => {
-        await lab.sh('h3', 'fsfreeze --freeze /srv');
+        // A frozen disk could not store the certificate.
+        await lab.throttle('h3', 3);
         try {
-          await awaitFaults(/disk-stalls.*has shut out/);
+          const write = `dd if=/dev/zero of=${paths.volume}/load bs=4k count=100000 oflag=sync`;
+          await lab.sh('h1', `systemd-run --quiet timeout 45 ${write}`);
+          await awaitFaults(/has shut out/);
           const line = `rsync: { maxConnections: ${maxConnections} }`;
           await lab.sh('h1', `echo '${line}' >>${paths.configuration}`);
           await command('init --yes');
@@ -81,7 +90,7 @@ export function workBesideAbsent(cluster: Cluster): void {
             3 * minuteMs,
           );
         } finally {
-          await lab.sh('h3', 'fsfreeze --unfreeze /srv');
+          await lab.throttle('h3', 0);
         }
         await cluster.awaitWhole();
         expect(await hasSetting('h3')).toBe(true);
