@@ -1,13 +1,12 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { copyFile, lstat, mkdir, readdir, rename, rm } from 'node:fs/promises';
 import { join, normalize } from 'node:path';
 import { createInterface } from 'node:readline';
-import { Readable } from 'node:stream';
+import type { Readable } from 'node:stream';
 import { type Listing, paths } from '@krillmanager/core';
 import { orWhenMissing, runCommand, timeInName, withoutLinks } from '@krillmanager/host';
 import { damagedDirOf, gfidLinkOf, uuidOf } from './brick-layout.ts';
 import { getfattrParser, isGfid, parseGetfattr } from './parse-getfattr.ts';
+import { runListing } from './run-listing.ts';
 
 /** Which files a listing has. Without a field, all. */
 export interface ListingScope {
@@ -49,23 +48,7 @@ export function listBrick(
 ): Readable {
   only?.forEach(requireOnVolume);
   const startPaths = only?.map((path) => `./${path}`) ?? ['.'];
-  return Readable.from(
-    (async function* () {
-      // The child's working directory keeps the view.
-      yield* await withoutLinks(brick, async (view) => {
-        const lister = spawn(
-          'nice',
-          ['sh', '-c', listFilesScript, 'sh', String(share ?? ''), ...startPaths],
-          {
-            cwd: view,
-            stdio: ['ignore', 'pipe', 'ignore'],
-          },
-        );
-        await once(lister, 'spawn');
-        return lister.stdout;
-      });
-    })(),
-  );
+  return runListing(brick, listFilesScript, [String(share ?? ''), ...startPaths]);
 }
 
 /** @throws Error if the text ends early, because all other files would seem to be missing */

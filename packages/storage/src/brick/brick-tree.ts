@@ -1,12 +1,10 @@
 /** All entries of one brick, with GlusterFS's ids and marks, read from the brick's own disk. */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { createInterface } from 'node:readline';
-import { Readable } from 'node:stream';
+import type { Readable } from 'node:stream';
 import { paths } from '@krillmanager/core';
-import { withoutLinks } from '@krillmanager/host';
 import { uuidOf } from './brick-layout.ts';
 import { getfattrParser, isGfid } from './parse-getfattr.ts';
+import { runListing } from './run-listing.ts';
 
 export interface Entry {
   readonly gfid: string;
@@ -52,17 +50,7 @@ const listScript = `export LC_ALL=C
 
 /** As text for `parseTree`. Names with a backslash or a line break are left out: the product makes none. */
 export function listTree(onlyDirectories: boolean, brick: string = paths.brick): Readable {
-  const argv = ['sh', '-c', listScript, 'sh', onlyDirectories ? '-type d' : ''];
-  return Readable.from(
-    (async function* () {
-      // The child's working directory keeps the view.
-      yield* await withoutLinks(brick, async (view) => {
-        const lister = spawn('nice', argv, { cwd: view, stdio: ['ignore', 'pipe', 'ignore'] });
-        await once(lister, 'spawn');
-        return lister.stdout;
-      });
-    })(),
-  );
+  return runListing(brick, listScript, [onlyDirectories ? '-type d' : '']);
 }
 
 const ticksPerSecond = 100;

@@ -1,11 +1,9 @@
 import type { Agents, Clock, ClusterSettings, Difference, Ip, Listing } from '@krillmanager/core';
 import { findDifferences, statusOfAll } from '@krillmanager/core';
 import type { ListingScope } from '../brick/brick-files.ts';
+import { settleMs } from '../brick/run-listing.ts';
 import { findHolders, isHealStuck, whyUnsettled } from './find-holders.ts';
 import { findGfidMismatches, resolveSplitBrain } from './resolve-split-brain.ts';
-
-/** A change reaches all bricks within this time. */
-const settleMs = 2000;
 
 /** The second check reads only the files that differ, if their names fit into a request. */
 export const maxPathsPerRequest = 50;

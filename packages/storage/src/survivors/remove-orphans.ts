@@ -8,6 +8,7 @@ import { dirname } from 'node:path';
 import { type Clock, type Ip, ownAddress } from '@krillmanager/core';
 import type { JobContext } from '@krillmanager/tasks';
 import type { Entries } from '../brick/brick-tree.ts';
+import { settleMs } from '../brick/run-listing.ts';
 import type { SurvivorPorts } from './running-bricks.ts';
 
 export type OrphanContext = JobContext<{
@@ -30,8 +31,6 @@ export function findMissing(own: Entries, others: readonly Entries[]) {
   });
 }
 
-/** A change reaches all bricks within this time. */
-const settleMs = 2000;
 const maxLookups = 200;
 
 /** Removes the orphans of this server's brick, if all of three or more bricks run. @returns their paths */

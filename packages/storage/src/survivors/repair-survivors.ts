@@ -16,6 +16,7 @@ import {
   type Ip,
   isPaused,
   type KrillLocks,
+  krillGraceSeconds,
   krillUid,
   onVolume,
   repairOfBricks,
@@ -24,6 +25,7 @@ import {
 } from '@krillmanager/core';
 import { leaveEvent, readPause, recallMembership } from '@krillmanager/host';
 import type { JobContext } from '@krillmanager/tasks';
+import { settleMs } from '../brick/run-listing.ts';
 import { recordComparison } from '../compare/comparison-record.ts';
 import { clearOutdatedMarks, repairArea } from './change-survivors.ts';
 import type { Difference, Survivor } from './find-differences.ts';
@@ -64,8 +66,6 @@ interface Options {
   readonly from?: Ip;
 }
 
-/** A change reaches all bricks within this time. */
-const settleMs = 2000;
 /** A repair takes five: to confirm, to stop Krill, to copy, to verify, and to clear the marks. */
 const maxRounds = 9;
 
@@ -157,9 +157,6 @@ const blocks =
   ({ path, wanted, found }: Difference): boolean =>
     wanted?.gfid !== found?.gfid && files.some((file) => `${file}/`.startsWith(`${path}/`));
 
-/** Krill needs up to 30 s to exit. */
-const krillStopMs = 40_000;
-
 /** The cluster's lock, and Krill's. Each is taken when a repair first needs it. */
 function repairGuard({ machine, lockCluster, say }: SurvivorContext) {
   let clusterLock: Awaited<ReturnType<typeof lockCluster>> | null = null;
@@ -183,7 +180,7 @@ function repairGuard({ machine, lockCluster, say }: SurvivorContext) {
       say('Stopping Krill …');
       // The Swarm starts the next Krill, which waits for the locks.
       await machine.survivors.stopKrill();
-      krillLocks = await machine.holdKrill(krillStopMs);
+      krillLocks = await machine.holdKrill(1000 * krillGraceSeconds);
       return null;
     },
     whileHeld:
