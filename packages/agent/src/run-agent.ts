@@ -95,6 +95,7 @@ export async function runAgent(
     ...taskPorts,
     link: { ...link, follow: (newView) => link.follow(newView, routes.peers) },
     isDegraded: () => (link.health()?.faults().length ?? 0) > 0,
+    hasShutOut: () => Boolean(link.health()?.shutOut()),
     status,
     release: () => release.release,
   });

@@ -93,6 +93,7 @@ export function simulatedTaskPorts({
     ...probes,
     monotonicMs: () => clock.now(),
     isDegraded: () => false,
+    hasShutOut: () => false,
     say: (line) => void log.push(line),
     warn: (line) => void log.push(`! ${line}`),
     // Heartbeats need sockets.

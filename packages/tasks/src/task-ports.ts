@@ -33,6 +33,8 @@ export interface TaskPorts extends SchedulerPorts, SubjectReadings {
   readonly jobs: Jobs;
   /** A disk, a brick or a link fails. A client that misses a brick may refuse files that are sound. */
   readonly isDegraded: () => boolean;
+  /** The degraded part is shut out, so it no longer slows the volume. */
+  readonly hasShutOut: () => boolean;
   readonly release: () => string;
   /** Writes a line to the agent's log. */
   readonly say: (line: string) => void;

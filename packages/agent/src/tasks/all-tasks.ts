@@ -125,7 +125,7 @@ const allTasks: readonly ((ports: TaskPorts) => Task<View> | readonly Task<View>
 type AgentPorts = Omit<TaskPorts, 'isChosen' | 'collectEvents'>;
 
 /** The ports without which the tasks cannot run, but their findings can be read. */
-type RunPorts = 'status' | 'release' | 'isDegraded' | 'link';
+type RunPorts = 'status' | 'release' | 'isDegraded' | 'hasShutOut' | 'link';
 
 /**
  * The scheduler of one agent, on a real server or on a simulated one. It has no task before

@@ -29,6 +29,7 @@ function keeper(own = nodes[1], change: object = {}, records = new Map<string, s
     complete: true,
     krill: { mode: 'own' },
     isBehind: false,
+    hasShutOut: false,
     cas: ['a', 'b'],
     objects: ['a.json', 'b.json'],
     held: null as HeldUpdate | null,
@@ -73,6 +74,7 @@ function keeper(own = nodes[1], change: object = {}, records = new Map<string, s
     // As on a node that follows its peers, where only the parked note tells of the hold.
     served: { held: async (options) => (options?.orParked ? state.held : null) },
     uploadBackups,
+    hasShutOut: () => state.hasShutOut,
     brick: { report: async () => ({ complete: state.complete, aheadOf: [] }) },
     link: { seen: () => ({ majority: true, nodes: others as never }) },
   });
@@ -330,6 +332,14 @@ test('a backup by hand ends the fault, as its advice says', async () => {
   expect((await after(1)).problem).toContain('there is no backup');
   await writeFile(join(directory, 'backup-20261223-010030.tgz'), '');
   expect(await after(0.02)).toMatchObject({ made: 1, problem: null });
+});
+
+test('once the degraded part is shut out, a node without a good brick makes backups, too', async () => {
+  const { after, state, kept } = keeper(nodes[0]);
+  kept.setDegraded(true);
+  state.isBehind = true;
+  state.hasShutOut = true;
+  expect(await after(1)).toMatchObject({ made: 1, problem: null });
 });
 
 test('in a degraded cluster, only a node with a good brick makes backups', async () => {

@@ -31,6 +31,7 @@ type BackupPorts = Pick<
   | 'keysSinceMs'
   | 'clockReport'
   | 'isDegraded'
+  | 'hasShutOut'
   | 'say'
 >;
 
@@ -135,9 +136,11 @@ function backupFails(what: string, view: NodeView): Findings {
 }
 
 /** Agents that started together want their backups at the same time. Krill gives one at a time. */
-function backUpInTurn({ jobs, clock, isDegraded }: BackupPorts, directory: string): Promise<void> {
+function backUpInTurn(ports: BackupPorts, directory: string): Promise<void> {
+  const { jobs, clock, isDegraded, hasShutOut } = ports;
   const isMade = async (): Promise<boolean> =>
-    (await jobs.run(backupJob, { directory, isBrickOnly: isDegraded() })) === 'made';
+    (await jobs.run(backupJob, { directory, isBrickOnly: isDegraded() && !hasShutOut() })) ===
+    'made';
   return until(isMade, {
     clock,
     timeoutMs: restMs,
