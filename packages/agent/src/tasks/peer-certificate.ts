@@ -8,8 +8,10 @@ import type { TaskPorts } from './task-ports.ts';
  */
 export function fetchPeerCertificate({
   askServerPair,
+  peerCertificate,
   setPeerCertificate,
-}: Pick<TaskPorts, 'askServerPair' | 'setPeerCertificate'>): Task {
+  say,
+}: Pick<TaskPorts, 'askServerPair' | 'peerCertificate' | 'setPeerCertificate' | 'say'>): Task {
   const askOthers = async (view: NodeView): Promise<ServerPair | null> => {
     const others = (view.memory.settings?.nodes ?? []).filter((ip) => ip !== selfOf(view));
     for (const ip of others) {
@@ -26,7 +28,10 @@ export function fetchPeerCertificate({
     // A pair that was kept beyond the volume's return would be outdated at the next loss.
     dependsOn: ({ volume }) => String(volume === null),
     run: async (view) => {
-      setPeerCertificate(view.volume === null ? await askOthers(view) : null);
+      const pair = view.volume === null ? await askOthers(view) : null;
+      if (pair !== null && pair.certificate !== peerCertificate()?.certificate)
+        say('another node has sent the current HTTPS certificate');
+      setPeerCertificate(pair);
     },
   };
 }
