@@ -3,6 +3,7 @@ import { type Ip, krillLabel, onVolume, paths, rootOnly } from '@krillmanager/co
 import { addresses, crashAnywhere, formedWorld, release } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { initWith, krillmanager } from './run-command.ts';
+import type { Conditions } from './simulated-machine.ts';
 
 const nodes = addresses(3);
 const [h1, h2, h3] = nodes as unknown as [Ip, Ip, Ip];
@@ -102,6 +103,35 @@ describe('upgrade beside a dead node', () => {
     world.releases.set('next', { ...release, release: 'next', problem: 'its disk is too small' });
     await expect(krillmanager(world, h1, 'upgrade next')).rejects.toThrow('disk is too small');
     expect(installed(world)).toEqual(['next', 'next', former]);
+  });
+
+  test('if only init can repair that node, the refusal says how to get there', async () => {
+    const world = await upgradedWithout();
+    await switchOn(world);
+    const statusOf = world.at(h3).status.bind(world.at(h3));
+    world.at(h3).status = async () => {
+      const status = await statusOf();
+      return status && { ...status, storage: 'down' };
+    };
+    await expect(krillmanager(world, h1, 'upgrade next')).rejects.toMatchObject(
+      refusal(`${h3} is unhealthy`, 'install the release there by hand'),
+    );
+  });
+
+  test('its return in the middle of the upgrade rolls nothing back', async () => {
+    const world = await switchOff(await prepare());
+    const replace: Conditions['replace'] = (machine) => ({
+      installed: {
+        ...machine.installed,
+        run: (argv) => switchOn(world).then(() => machine.installed.run(argv)),
+      },
+    });
+    await expect(
+      krillmanager(world, h1, `upgrade next --without ${h3}`, { replace }),
+    ).rejects.toMatchObject({ message: expect.stringContaining(`${h3} has returned`) });
+    expect(installed(world)).toEqual(['next', 'next', former]);
+    await krillmanager(world, h1, 'upgrade next');
+    await expectUniform(world, 'next');
   });
 
   test('a new server at its address gets the present release', async () => {
@@ -260,6 +290,16 @@ describe('beside a node that is shut out', () => {
     await readmit();
     await krillmanager(world, h1, 'upgrade next');
     await expectUniform(world, 'next');
+  });
+
+  test('a rollback to a release that would wait for it is refused', async () => {
+    const world = await prepare();
+    await krillmanager(world, h1, 'upgrade next');
+    await shutOut(world);
+    await expect(
+      krillmanager(world, h1, `upgrade --rollback --without ${h3}`),
+    ).rejects.toMatchObject(refusal(`release ${former} fails beside`, `switch ${h3} off`));
+    expect(installed(world)).toEqual(['next', 'next', 'next']);
   });
 
   test('it gets a new HTTPS certificate from the others', async () => {

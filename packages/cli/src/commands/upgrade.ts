@@ -28,7 +28,13 @@ import { presentCluster } from '../run/present-cluster.ts';
 import { requireRole } from '../run/require-role.ts';
 import { ownStatus } from '../status/cluster-status.ts';
 import { applyRelease } from '../upgrade/apply-release.ts';
-import { finishedText, nodesWithout, parseLeftOut, refuseConversion } from '../upgrade/left-out.ts';
+import {
+  explainReturn,
+  finishedText,
+  nodesWithout,
+  parseLeftOut,
+  refuseConversion,
+} from '../upgrade/left-out.ts';
 import { releaseBefore } from '../upgrade/release-before.ts';
 
 /**
@@ -166,7 +172,11 @@ async function install(context: Context, upgrade: Upgrade): Promise<number> {
   }
   const changeTo = async (release: Upgrade['wanted']): Promise<void> => {
     await installEverywhere(context, release);
-    await applyRelease(machine.installed, { json, stopped: settings.stopped === true });
+    await applyRelease(machine.installed, { json, stopped: settings.stopped === true }).catch(
+      async (error: unknown) => {
+        throw (await explainReturn(release, settings.nodes, context)) ?? error;
+      },
+    );
   };
   const present = (await machine.release()).krillVersion;
   await confirmKrill(context, present, upgrade.krillVersion);

@@ -1,11 +1,15 @@
 import {
   type Desired,
+  exitCodes,
   type Ip,
   isIp,
+  isShutOut,
   parseIp,
   servingHash,
   statusOfAll,
+  UserError,
   usageError,
+  type WantedRelease,
 } from '@krillmanager/core';
 import type { Context } from '../run/context.ts';
 
@@ -42,6 +46,28 @@ export function refuseConversion(
     `no node can be left out, because Krill ${krillVersion} would convert the data of Krill ${written}; nothing was changed`,
     `wait for ${without.join(', ')}, or remove or replace it with "krillmanager init". Or choose a release with Krill ${written}`,
   );
+}
+
+/**
+ * The services refuse to follow a release while a working node lacks it. That is no fault of the
+ * release, and so no reason for a rollback.
+ * @returns the error if a node that was left out has returned meanwhile; otherwise null
+ */
+export async function explainReturn(
+  { to, without }: Pick<WantedRelease, 'to' | 'without'>,
+  nodes: readonly Ip[],
+  { machine }: Context,
+): Promise<UserError | null> {
+  if (without.length === 0) return null;
+  const answers = await statusOfAll(nodes, machine.agents);
+  const returned = without.filter(
+    (ip) => answers.has(ip) && answers.get(ip)?.release !== to && !isShutOut(ip, answers),
+  );
+  if (returned.length === 0) return null;
+  return new UserError(`${returned.join(', ')} has returned meanwhile, and lacks release ${to}`, {
+    hint: 'run the command again, and do not leave it out',
+    exitCode: exitCodes.notConverged,
+  });
 }
 
 /** The other nodes that do not report this release and its services. */

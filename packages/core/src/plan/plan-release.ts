@@ -136,23 +136,34 @@ function checkSettings({ settings }: Desired, { to, schema }: WantedRelease): re
   ];
 }
 
-function checkServers(observed: Observed, { nodes }: Desired, target: WantedRelease) {
+function checkServers(observed: Observed, { nodes, settings }: Desired, target: WantedRelease) {
+  const isCatchUp = settings.release === target.to;
   return nodes.flatMap((ip) => {
     const status = observed.status.get(ip);
     if (status !== undefined && hasRelease(status, target.to)) return [];
     const isAbsent = status === undefined || isShutOut(ip, observed.status);
-    if (target.without.includes(ip)) return isAbsent ? [] : refuseToLeaveOut(ip);
+    if (target.without.includes(ip))
+      return status === undefined ? [] : checkLeftOut(ip, isAbsent, target);
     if (isAbsent) return refuseAbsent(ip, status === undefined);
-    const errors = checkServer(ip, status, target);
+    const errors = checkServer(ip, status, target, isCatchUp);
     return errors.length > 0 ? errors : checkFreeSpace(ip, observed);
   });
 }
 
-/** The commands that follow would refuse a working node with another release. */
-const refuseToLeaveOut = (ip: Ip): readonly UserError[] =>
-  finding(`${ip} answers, and only a node that is down or shut out can be left out`, {
-    hint: 'run the command without leaving it out, or switch that server off',
-  });
+/** The first release whose commands do not wait for a node that is shut out. */
+const skipsShutOutSince = '1.5.0';
+
+/** For a node that answers: the commands that follow would refuse it with another release. */
+function checkLeftOut(ip: Ip, isOut: boolean, { to }: WantedRelease): readonly UserError[] {
+  if (!isOut) {
+    const message = `${ip} answers, and only a node that is down, or shut out as a whole, can be left out`;
+    const hint = 'run the command without leaving it out, or switch that server off';
+    return finding(message, { hint });
+  }
+  if (to.localeCompare(skipsShutOutSince, 'en', { numeric: true }) >= 0) return [];
+  const hint = `switch ${ip} off, then run this command again`;
+  return finding(`release ${to} fails beside a node that is shut out`, { hint });
+}
 
 const refuseAbsent = (ip: Ip, isSilent: boolean): readonly UserError[] =>
   finding(isSilent ? `the agent of ${ip} does not answer` : `${ip} is shut out`, {
@@ -165,6 +176,7 @@ function checkServer(
   ip: Ip,
   status: NodeStatus,
   { to, sha256 }: WantedRelease,
+  isCatchUp: boolean,
 ): readonly UserError[] {
   const { installation, release, problems } = status;
   if (installation === undefined) {
@@ -190,7 +202,10 @@ function checkServer(
     return finding(`${ip} is drained`, { hint });
   }
   if (isWell(status)) return [];
-  const hint = 'remove the cause first: an upgrade begins with servers that work';
+  // `init` refuses a node with another release, so it cannot come first.
+  const hint = isCatchUp
+    ? `remove the cause first. If that needs "krillmanager init", install the release there by hand before: see ${manualUpgradeDocs}`
+    : 'remove the cause first: an upgrade begins with servers that work';
   return finding(`${ip} is unhealthy: ${problems.join('; ') || status.doing}`, { hint });
 }
 
