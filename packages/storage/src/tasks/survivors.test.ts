@@ -16,7 +16,7 @@ const equal: SurvivorResult = {
 
 function watchSurvivors(result: Partial<SurvivorResult> = {}) {
   const calls: string[] = [];
-  const state = { running: [h1, h2] };
+  const state = { running: [h1, h2], runMs: 0 };
   const watch = tryTasks(keepSurvivorsEqual, {
     checkReverts: async () => void calls.push('stamps'),
     findBricks: async () => ({
@@ -25,6 +25,7 @@ function watchSurvivors(result: Partial<SurvivorResult> = {}) {
     }),
     jobs: jobDoes(repairSurvivorsJob, async ({ mayRepair }) => {
       calls.push(mayRepair ? 'repair' : 'compare');
+      watch.time.nowMs += state.runMs;
       return { ...equal, ...result };
     }),
   });
@@ -67,6 +68,17 @@ test('a doubt is a fault with the file, the cause and a command', async () => {
       todo: expect.stringContaining(`"krillmanager compare-copies --from ${h1}"`),
     },
   ]);
+});
+
+test('a lasting doubt about large bricks takes a small share of the time', async () => {
+  const doubts = [{ path: 'krill/a', cause: 'corrupt', best: h1 }] as const;
+  const { watch, calls, state, settle } = watchSurvivors({ doubts });
+  state.runMs = 30_000;
+  await settle();
+  await watch.after(8 * minuteMs);
+  expect(calls).toHaveLength(2);
+  await watch.after(2 * minuteMs);
+  expect(calls).toHaveLength(4);
 });
 
 test('during a pause it only compares, and reports what waits', async () => {

@@ -23,6 +23,7 @@ type Ports = Pick<
   | 'findBricks'
   | 'isDegraded'
   | 'jobs'
+  | 'monotonicMs'
   | 'nodeFaults'
   | 'storageState'
 >;
@@ -38,6 +39,9 @@ const symptoms: readonly FaultCode[] = [
   'data-damaged',
 ];
 
+/** A doubt may last for weeks. Reading the bricks then takes a twentieth of the time at most. */
+const restAfter = (runMs: number): number => Math.min(hourMs, Math.max(minuteMs, 20 * runMs));
+
 /**
  * While a brick is absent, each node with a running brick compares the running ones: when they
  * change, and every hour. Any node does so while it has a symptom.
@@ -45,7 +49,7 @@ const symptoms: readonly FaultCode[] = [
 export function keepSurvivorsEqual(ports: Ports): Task {
   const { actions, findBricks, jobs, storageState } = ports;
   let runningNodes: readonly string[] = [];
-  let isSettled = true;
+  let restMs = hourMs;
   const hasSymptom = (): boolean =>
     ports.nodeFaults().some(({ code }) => symptoms.some((symptom) => symptom === code));
 
@@ -67,17 +71,19 @@ export function keepSurvivorsEqual(ports: Ports): Task {
     isNeeded,
     // One node after the other, so that the later ones find the work done.
     firstAfterMs: (_runs, view) => 10_000 * (1 + runningNodes.indexOf(selfOf(view) ?? '')),
-    everyMs: () => (isSettled && !hasSymptom() ? hourMs : minuteMs),
+    everyMs: () => (hasSymptom() ? minuteMs : restMs),
     retryMs: backOff(10_000, minuteMs),
     timeoutMs: 2 * hourMs,
     run: async () => {
       // A reverted brick has to be marked first, or it could become the source.
       await ports.checkReverts();
       const mayRepair = actions.permits('survivor-repair', { isDue: false });
+      const startedAtMs = ports.monotonicMs();
       // Its event spends the budget.
       const result = await jobs.run(repairSurvivorsJob, { mayRepair }).finally(ports.collectEvents);
       // The other nodes may get this release soon.
-      isSettled = result?.isSettled === true && result.doubts.length === 0;
+      const isSettled = result?.isSettled === true && result.doubts.length === 0;
+      restMs = isSettled ? hourMs : restAfter(ports.monotonicMs() - startedAtMs);
       if (result === null) return {};
       const isHeldBack = !mayRepair && result.due.length > 0 && !actions.permits('survivor-repair');
       return { faults: faultsOf(result, isHeldBack) };
