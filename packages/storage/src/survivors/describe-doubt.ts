@@ -5,7 +5,7 @@ const causes: Readonly<Record<Doubt['cause'], string>> = {
   'each-lacks-changes': 'each of them has missed changes that another has',
   'only-absent-has-data': 'only the absent brick has the content of all changes',
   'no-known-cause': 'no missed write and no power cut explains it, so either may be damaged',
-  corrupt: 'one of them has corrupted it, and no third one shows which',
+  corrupt: 'one of them has corrupted it',
 };
 
 /** What `status` says. A doubt that stops Krill comes before a corrupt file. */

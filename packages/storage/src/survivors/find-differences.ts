@@ -50,8 +50,10 @@ export function differsInContent(source: Survivor, { sink, wanted, found }: Diff
   if (wanted === undefined || wanted.gfid !== found?.gfid || wanted.isDirectory) return false;
   // An arbiter has no content. Only its mark shows that the source's is outdated.
   if (sink.isArbiter) return source.id in found.marks;
-  const hasHashes = wanted.hash !== undefined && found.hash !== undefined;
-  return wanted.size !== found.size || (hasHashes && wanted.hash !== found.hash);
+  if (wanted.size !== found.size) return true;
+  // A heal sets the size first, so one that broke off leaves only the mark as a trace.
+  if (wanted.hash === undefined || found.hash === undefined) return sink.id in wanted.marks;
+  return wanted.hash !== found.hash;
 }
 
 /** Linux writes its cache to the disk within about half a minute. */

@@ -146,6 +146,21 @@ describe('where the evidence does not decide, nothing is repaired', () => {
   });
 });
 
+test('an old command whose heal broke off has its size, and is copied all the same', () => {
+  const complete = { 'krill/command': blames('b') };
+  const halfHealed = { 'krill/command': { hash: 'zeros' } };
+  expect(summary([brick('a', complete), brick('b', halfHealed)])).toEqual([
+    'krill/command: a to b',
+  ]);
+});
+
+test('of four bricks, the one with a corrupt file is not suggested', () => {
+  const corrupt = brick('a', { 'krill/old': { hash: 'rotten' } }, { uptimeMs: 60 * dayMs });
+  expect(summary([corrupt, brick('b'), brick('c'), brick('d')])).toEqual([
+    'krill/old: corrupt, best b',
+  ]);
+});
+
 test('a file that has vanished for no reason is not removed from the other brick', () => {
   expect(summary([brick('a', { 'krill/old': null }), brick('b')])).toEqual(['krill/old: b to a']);
 });

@@ -148,7 +148,10 @@ function judgeArea(evidence: Evidence, area: string, paths: readonly string[]): 
       isChanging: !all.every(isCorrupt),
     };
   };
-  const comparisons = dataBricks.map(compare);
+  // A brick with a corrupt file differs in it from all others, and each of them only from that one.
+  const comparisons = dataBricks
+    .map(compare)
+    .toSorted((a, b) => a.corrupt.length - b.corrupt.length);
   const chosen =
     comparisons.find(({ source, isSafe }) => !isBlamed(source) && isSafe) ??
     comparisons.find(({ source }) => isScratch(area) || source.node === from);
