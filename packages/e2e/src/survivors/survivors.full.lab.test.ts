@@ -23,7 +23,7 @@ testLostChanges(context);
 test('bricks that blame each other are left alone, and the command in status decides', async () => {
   await lab.sh('h1', `cd ${paths.volume}/krill/lost; touch on-h1 on-h2`);
   const blame = (client: number) =>
-    `setfattr -n trusted.afr.krillmanager-client-${client} -v 0x000000000000000000000001 krill/lost`;
+    `setfattr -n trusted.afr.krillmanager-client-${client} -v 0x000000000000000000000001 krill/lost krill/guard`;
   await onBrick('h1', `lose krill/lost/on-h2; ${blame(1)}`);
   await onBrick('h2', `lose krill/lost/on-h1; ${blame(0)}`);
   await lab.sh('h2', 'systemctl restart krillmanager-agent');
@@ -47,13 +47,18 @@ test('bricks that blame each other are left alone, and the command in status dec
 
 testReturn(context);
 
-test("a former session's directory that two bricks have deleted does not keep the heal open", async () => {
+test("neither a former session's directory that two bricks have deleted nor a stranded mark keeps the heal open", async () => {
   const session = 'krill/former-session';
   await lab.sh('h1', `mkdir -p ${paths.volume}/${session}/1`);
   const awaitHeal = `setfattr -n trusted.afr.krillmanager-client-0 -v 0x000000000000000000000001 ${session}/1
     touch .glusterfs/indices/xattrop/$(gfid ${session}/1)`;
   await onBrick('h1', `lose ${session}/1; lose ${session}`);
-  await onBrick('h3', awaitHeal);
+  await onBrick(
+    'h3',
+    `${awaitHeal}
+    setfattr -n trusted.afr.krillmanager-client-1 -v 0x000000010000000000000000 krill/lost
+    touch .glusterfs/indices/xattrop/$(gfid krill/lost)`,
+  );
   // This is where a heal parks a directory that it deletes.
   await onBrick(
     'h2',

@@ -21,11 +21,12 @@ export type BrickChange =
       readonly isForArbiter: boolean;
     };
 
-interface Bricks {
+export interface Bricks {
   readonly survivors: readonly Survivor[];
   readonly absentIds: readonly string[];
-  readonly change: (node: Ip, change: BrickChange) => Promise<void>;
 }
+
+type ChangeBrick = (node: Ip, change: BrickChange) => Promise<void>;
 
 function markChanges(
   { entries }: Survivor,
@@ -54,13 +55,15 @@ function pathsToHeal({ entries }: Survivor, differences: readonly Difference[]):
 }
 
 export async function repairArea(
-  { survivors, absentIds, change }: Bricks,
+  { survivors, absentIds }: Bricks,
   { source, differences, overruledPaths }: AreaRepair,
+  change: ChangeBrick,
 ): Promise<void> {
   const bySink = Map.groupBy(differences, ({ sink }) => sink);
-  for (const [sink, own] of bySink) {
-    const paths = new Set([...pathsToHeal(source, own), ...overruledPaths]);
-    await change(source.node, markChanges(source, paths, [sink.id, ...absentIds]));
+  for (const sink of survivors.filter((brick) => brick !== source)) {
+    const paths = new Set([...pathsToHeal(source, bySink.get(sink) ?? []), ...overruledPaths]);
+    if (paths.size > 0)
+      await change(source.node, markChanges(source, paths, [sink.id, ...absentIds]));
   }
   for (const sink of overruledPaths.length > 0 ? survivors : []) {
     const blameAt = (path: string) => marksAmong([source], sink, path);
@@ -83,8 +86,9 @@ export async function repairArea(
  * @param survivors as they were before they were found equal
  */
 export async function clearOutdatedMarks(
-  { survivors, absentIds, change }: Bricks,
+  { survivors, absentIds }: Bricks,
   paths: readonly string[],
+  change: ChangeBrick,
 ): Promise<void> {
   for (const brick of survivors) await change(brick.node, markChanges(brick, paths, absentIds));
   for (const brick of survivors) {

@@ -7,7 +7,8 @@
 import { dirname } from 'node:path';
 import { type Clock, type Ip, ownAddress } from '@krillmanager/core';
 import type { JobContext } from '@krillmanager/tasks';
-import type { Entries } from '../brick/brick-tree.ts';
+import type { Entries, Entry } from '../brick/brick-tree.ts';
+import type { MarkChange } from '../brick/change-marks.ts';
 import { settleMs } from '../brick/run-listing.ts';
 import type { SurvivorPorts } from './running-bricks.ts';
 
@@ -31,19 +32,45 @@ export function findMissing(own: Entries, others: readonly Entries[]) {
   });
 }
 
+/** Only the counter of data is left, which on a directory demands a full heal. */
+const strandedMark = /^(?!0{8})\w{8}0{16}$/;
+
+/**
+ * If a brick without the mark for a full heal was the source, its heal leaves that mark on the
+ * others. GlusterFS heals a directory only for pending names, so it would stay for good.
+ * @returns the changes that make such a heal pending again
+ */
+export function findStrandedMarks(
+  directories: ReadonlyMap<string, Pick<Entry, 'gfid' | 'marks'>>,
+  otherIds: readonly string[],
+): readonly MarkChange[] {
+  return [...directories].flatMap(([path, { gfid, marks }]) => {
+    const set = otherIds.filter((id) => strandedMark.test(marks[id] ?? ''));
+    return set.length === 0 ? [] : [{ entry: { path, gfid, isDirectory: true }, set, clear: {} }];
+  });
+}
+
 const maxLookups = 200;
 
-/** Removes the orphans of this server's brick, if all of three or more bricks run. @returns their paths */
+/**
+ * Removes the orphans of this server's brick, and renews its stranded marks, if all of three or more
+ * bricks run.
+ * @returns the paths of the orphans
+ */
 export async function removeOrphans({ machine }: OrphanContext): Promise<readonly string[]> {
   const { survivors, clock } = machine;
   const { running, absentIds } = await survivors.find();
   const self = ownAddress([...running.keys()], machine.addresses());
   if (self === null || absentIds.length > 0 || running.size < 3) return [];
+  const otherBricks = new Map([...running].filter(([node]) => node !== self));
   const survey = async () => {
-    const nodes = [self, ...[...running.keys()].filter((node) => node !== self)];
+    const nodes = [self, ...otherBricks.keys()];
     const trees = await Promise.all(nodes.map((node) => survivors.list(node, true)));
+    const own = trees[0]?.entries ?? new Map();
+    const marks = findStrandedMarks(own, [...otherBricks.values()]);
+    if (marks.length > 0) await survivors.change(self, { marks });
     if (!trees.every((tree) => tree !== null)) return [];
-    const [own = new Map(), ...others] = trees.map(({ entries }) => entries);
+    const others = trees.slice(1).map(({ entries }) => entries);
     return findMissing(own, others);
   };
   const earlier = new Set((await survey()).map((each) => JSON.stringify(each)));

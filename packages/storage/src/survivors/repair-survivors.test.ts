@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, jest } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
 import { type Ip, minuteMs, onVolume, paths } from '@krillmanager/core';
 import { cluster, settings } from '@krillmanager/core/testing/three-nodes';
 import { testWithViews } from '@krillmanager/host/testing/planted-links';
@@ -12,7 +12,7 @@ import { packEntries } from '../brick/replace-entries.ts';
 import { brickOnDisk, gfidOf, type Tree } from '../testing/brick-on-disk.ts';
 import { changeBrick } from './change-brick.ts';
 import type { BrickChange } from './change-survivors.ts';
-import { findMissing } from './remove-orphans.ts';
+import { findMissing, findStrandedMarks } from './remove-orphans.ts';
 import { repairSurvivors, type SurvivorContext } from './repair-survivors.ts';
 
 jest.setTimeout(3 * minuteMs);
@@ -58,7 +58,12 @@ function survivorsOf(treeOfA: Tree, treeOfB: Tree, { arbiter = '', copyCount = 2
       write: async () => undefined,
       directory: async () => undefined,
     },
-    holdKrill: lock('Krill'),
+    holdKrill: async () => {
+      // As the volume does.
+      const marks = async (node: string) => (await treeAt(node)).entries.get('krill/guard')?.marks;
+      if ((await marks('a'))?.['id-b'] && (await marks('b'))?.['id-a']) throw new Error('no locks');
+      return lock('Krill')();
+    },
     survivors: {
       find: async () => ({
         running: new Map(['a', 'b'].map((node) => [node, `id-${node}`])),
@@ -73,7 +78,9 @@ function survivorsOf(treeOfA: Tree, treeOfB: Tree, { arbiter = '', copyCount = 2
       },
     },
   };
-  const context = { machine, say: () => undefined, lockCluster: lock('cluster') };
+  const lockCluster: SurvivorContext['lockCluster'] = ({ isLocal }) =>
+    lock(isLocal ? 'this server' : 'cluster')();
+  const context = { machine, say: () => undefined, lockCluster };
   const repair = (options: { mayRepair?: boolean; from?: Ip } = {}) =>
     repairSurvivors(context as unknown as SurvivorContext, { mayRepair: true, ...options });
   const contentOf = async (node: string) =>
@@ -132,6 +139,15 @@ testOnBrick('both bricks keep the repair pending for the absent one only', async
     }
 });
 
+testOnBrick('its own marks do not outlast a repair that began without any', async () => {
+  const survivors = survivorsOf({ krill: { id: 1 }, 'krill/new': { id: 2 } }, { krill: { id: 1 } });
+  await survivors.repair();
+  for (const node of ['a', 'b'])
+    expect(Object.keys((await survivors.treeAt(node)).entries.get('krill')?.marks ?? {})).toEqual([
+      'id-c',
+    ]);
+});
+
 testOnBrick.each([1, 2, 4])('a run that dies after change %i is finished', async (limit) => {
   const { state, repair, contentOf } = survivorsOf(current, behind);
   const wanted = await contentOf('a');
@@ -167,6 +183,31 @@ testOnBrick("the operator's choice of a brick that is behind orders a reissue", 
   expect(await repair({ from: 'b' as Ip })).toMatchObject({ losesChanges: true, isSettled: true });
   expect(await contentOf('a')).toEqual(wanted);
   expect(log).toContain(`write ${onVolume.reissueOrder}`);
+});
+
+testOnBrick(
+  "the operator's choice holds if the bricks blame each other for Krill's locks",
+  async () => {
+    const guard = (id: number, blames: string): Tree => ({
+      krill: { id: 1 },
+      'krill/guard': { id: 2, blames },
+      'krill/guard/lock.a': { id: 3, content: '' },
+      'krill/guard/publishers.json': { id, content: `state ${id}` },
+    });
+    const { log, repair, contentOf } = survivorsOf(guard(4, 'id-b'), guard(5, 'id-a'));
+    const wanted = await contentOf('b');
+    expect(await repair({ from: 'b' as Ip })).toMatchObject({ isSettled: true });
+    expect(await contentOf('a')).toEqual(wanted);
+    expect(log.indexOf('hold Krill')).toBeLessThan(log.indexOf('replace on a'));
+  },
+);
+
+testOnBrick("a cluster's lock that only the arbiter has up to date is not needed", async () => {
+  const lock = { lock: { id: 1 }, 'lock/init-b': { id: 2, content: 'former holder' } };
+  const ofArbiter = { ...lock, 'lock/init-b': { id: 2, content: '', blames: 'id-a' } };
+  const { log, repair } = survivorsOf(lock, ofArbiter, { arbiter: 'b' });
+  expect(await repair()).toMatchObject({ isSettled: true });
+  expect(log[0]).toBe('hold this server');
 });
 
 /** The same ids in both trees, under random names: as after lost renames, creations and removals. */
@@ -217,4 +258,18 @@ testOnBrick('a directory is an orphan only if no other brick has it, and no mark
   expect(orphans(own, without, without)).toEqual(['krill/session']);
   expect(orphans(own, own, without)).toEqual([]);
   expect(orphans(marked, without, without)).toEqual([]);
+});
+
+test('a mark for a full heal is stranded once no name is pending', () => {
+  const entries = new Map(
+    Object.entries({
+      stranded: { 'id-c': '000000010000000000000000' },
+      pending: { 'id-c': '000000010000000000000001' },
+      seed: { 'id-a': '000000010000000000000000' },
+      changing: { dirty: '000000010000000000000000' },
+    }).map(([path, marks]) => [path, { gfid: path, marks }]),
+  );
+  expect(findStrandedMarks(entries, ['id-b', 'id-c'])).toEqual([
+    { entry: { path: 'stranded', gfid: 'stranded', isDirectory: true }, set: ['id-c'], clear: {} },
+  ]);
 });

@@ -5,7 +5,7 @@
  * It surveys the bricks, plans, changes them, and surveys again, until the plan is empty.
  *
  * Invariant: Krill's area is changed only while this process holds Krill's locks, and by a survey
- * that began under them. The exception is the lock files themselves: if they differ, no Krill runs.
+ * that began under them. The exception is the lock files themselves: if the volume refuses them, no Krill runs.
  */
 import { randomUUID } from 'node:crypto';
 import {
@@ -27,9 +27,16 @@ import { leaveEvent, readPause, recallMembership } from '@krillmanager/host';
 import type { JobContext } from '@krillmanager/tasks';
 import { settleMs } from '../brick/run-listing.ts';
 import { recordComparison } from '../compare/comparison-record.ts';
-import { clearOutdatedMarks, repairArea } from './change-survivors.ts';
-import type { Difference, Survivor } from './find-differences.ts';
-import { type AreaRepair, type Doubt, isScratch, planRepair } from './plan-repair.ts';
+import { type Bricks, clearOutdatedMarks, repairArea } from './change-survivors.ts';
+import type { Survivor } from './find-differences.ts';
+import {
+  type AreaRepair,
+  type Doubt,
+  isScratch,
+  planRepair,
+  type RepairPlan,
+} from './plan-repair.ts';
+import { isClusterLockRefused, repairOfKrillLocks } from './refused-locks.ts';
 import { hasSurvivors, type RunningBricks, type SurvivorPorts } from './running-bricks.ts';
 
 interface Machine {
@@ -66,7 +73,7 @@ interface Options {
   readonly from?: Ip;
 }
 
-/** A repair takes five: to confirm, to stop Krill, to copy, to verify, and to clear the marks. */
+/** A repair takes six: to confirm, to stop Krill, to copy, to verify, to clear the marks, and to see that. */
 const maxRounds = 9;
 
 const nothingToDo: SurvivorResult = {
@@ -88,12 +95,14 @@ export async function repairSurvivors(
   say(`Reading the bricks on ${[...bricks.running.keys()].join(', ')} …`);
   let survivors = await survey(machine, bricks);
   if (survivors === null) return null;
-  const first = planRepair(survivors, survivors, from);
-  if ([first.repairs, first.doubts, first.outdatedPaths].every(({ length }) => length === 0))
-    return nothingToDo;
+  if (isEmpty(planRepair(survivors, survivors, from))) return nothingToDo;
 
+  const { absentIds } = bricks;
   const guard = repairGuard(context);
-  const done: AreaRepair[] = [];
+  const change = guard.whileHeld(machine.survivors.change);
+  // A repair refers to its whole survey, so only its summary is kept.
+  const done: RepairSummary[] = [];
+  let repairedInRound = Number.NaN;
   try {
     for (let round = 1; ; round += 1) {
       await machine.clock.sleep(settleMs);
@@ -103,26 +112,23 @@ export async function repairSurvivors(
       const { repairs, doubts, outdatedPaths, isKrillEqual } = planRepair(earlier, survivors, from);
       const isSettled = repairs.length === 0 && outdatedPaths.length === 0;
       if (isKrillEqual) await guard.releaseKrill();
-      if ((isSettled && !guard.holdsKrill()) || !mayRepair || round === maxRounds) {
-        const losesChanges = [...done, ...repairs].some(dropsChanges);
-        return { repaired: listOf(done), due: listOf(repairs), doubts, losesChanges, isSettled };
-      }
-      const dueRepairs = await guard.prepare(repairs);
+      // A repair's own marks count as outdated only in the second survey after it.
+      const isFinished = isSettled && !guard.holdsKrill() && round !== repairedInRound + 1;
+      if (isFinished || !mayRepair || round === maxRounds)
+        return { ...resultOf(done, repairs.map(summarise)), doubts, isSettled };
+      const dueRepairs = await guard.prepare({ survivors, absentIds }, repairs);
       if (dueRepairs === null) continue;
       await requireSameBricks(machine, bricks);
       if (done.length === 0 && dueRepairs.length > 0) await announce(machine, dueRepairs, from);
-      const change = guard.whileHeld(machine.survivors.change);
       for (const repair of dueRepairs) {
         say(`Repairing ${describe(repair)} …`);
-        await repairArea({ survivors, absentIds: bricks.absentIds, change }, repair);
-        done.push(repair);
+        await repairArea({ survivors, absentIds }, repair, change);
+        done.push(summarise(repair));
+        repairedInRound = round;
         if (repair.area === onVolume.krill && dropsChanges(repair)) await orderReissue(machine);
       }
       if (outdatedPaths.length > 0)
-        await clearOutdatedMarks(
-          { survivors: earlier, absentIds: bricks.absentIds, change },
-          outdatedPaths,
-        );
+        await clearOutdatedMarks({ survivors: earlier, absentIds }, outdatedPaths, change);
     }
   } finally {
     await guard.release();
@@ -149,14 +155,6 @@ async function survey(
   return bricks.every((brick) => brick !== null) ? bricks : null;
 }
 
-const krillLockFiles = ['lock.a', 'lock.b'].map((name) => `${onVolume.krillGuard}/${name}`);
-
-/** The volume refuses these files. */
-const blocks =
-  (files: readonly string[]) =>
-  ({ path, wanted, found }: Difference): boolean =>
-    wanted?.gfid !== found?.gfid && files.some((file) => `${file}/`.startsWith(`${path}/`));
-
 /** The cluster's lock, and Krill's. Each is taken when a repair first needs it. */
 function repairGuard({ machine, lockCluster, say }: SurvivorContext) {
   let clusterLock: Awaited<ReturnType<typeof lockCluster>> | null = null;
@@ -167,16 +165,19 @@ function repairGuard({ machine, lockCluster, say }: SurvivorContext) {
   };
   return {
     /** @returns the repairs that may run now; null if a lock is new, so that the survey is outdated */
-    prepare: async (repairs: readonly AreaRepair[]): Promise<readonly AreaRepair[] | null> => {
+    prepare: async (
+      bricks: Bricks,
+      repairs: readonly AreaRepair[],
+    ): Promise<readonly AreaRepair[] | null> => {
       if (clusterLock === null) {
-        const isLocal = repairs.some((each) => each.differences.some(blocks([onVolume.lock])));
+        const isLocal = isClusterLockRefused(bricks, repairs);
         clusterLock = await lockCluster({ holder: repairOfBricks, isLocal });
         return null;
       }
       const ofKrill = repairs.find(({ area }) => area === onVolume.krill);
       if (ofKrill === undefined || krillLocks !== null) return repairs;
-      const differences = ofKrill.differences.filter(blocks(krillLockFiles));
-      if (differences.length > 0) return [{ ...ofKrill, differences }];
+      const ofLocks = repairOfKrillLocks(bricks, ofKrill);
+      if (ofLocks !== null) return [ofLocks];
       say('Stopping Krill …');
       // The Swarm starts the next Krill, which waits for the locks.
       await machine.survivors.stopKrill();
@@ -231,12 +232,27 @@ const orderReissue = ({ files, clock }: Machine): Promise<void> =>
 const dropsChanges = ({ area, overruledPaths }: AreaRepair): boolean =>
   overruledPaths.length > 0 && !isScratch(area);
 
-const listOf = (repairs: readonly AreaRepair[]) =>
-  repairs.flatMap(({ differences }) =>
-    differences.map(({ sink, path }) => ({ node: sink.node, path })),
-  );
+const isEmpty = ({ repairs, doubts, outdatedPaths }: RepairPlan): boolean =>
+  [repairs, doubts, outdatedPaths].every(({ length }) => length === 0);
 
-function describe({ source, differences }: AreaRepair): string {
+interface RepairSummary {
+  readonly entries: SurvivorResult['repaired'];
+  readonly losesChanges: boolean;
+}
+
+const summarise = (repair: AreaRepair): RepairSummary => ({
+  entries: repair.differences.map(({ sink, path }) => ({ node: sink.node, path })),
+  losesChanges: dropsChanges(repair),
+});
+
+const resultOf = (done: readonly RepairSummary[], due: readonly RepairSummary[]) => ({
+  repaired: done.flatMap(({ entries }) => entries),
+  due: due.flatMap(({ entries }) => entries),
+  losesChanges: [...done, ...due].some(({ losesChanges }) => losesChanges),
+});
+
+function describe({ source, differences, overruledPaths }: AreaRepair): string {
+  if (differences.length === 0) return `the marks of ${overruledPaths[0]} from ${source.node}`;
   const sinks = [...new Set(differences.map(({ sink }) => sink.node))].join(', ');
   return `${count(differences.length, 'name')} on ${sinks} from ${source.node}, such as ${differences[0]?.path}`;
 }

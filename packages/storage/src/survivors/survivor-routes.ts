@@ -11,27 +11,34 @@ import { changeBrickJob } from '../jobs.ts';
 const pathsSchema = schemaOf<readonly string[]>(() => field.texts);
 
 /** On the cluster port, for a repair on another node. */
-export const survivorRoutes = (
+export function survivorRoutes(
   jobs: Jobs,
   stopKrill: () => Promise<void>,
-): Readonly<Record<string, Route>> => ({
-  '/brick-tree': async (query, response, signal) => {
-    response.writeHead(200).flushHeaders();
-    await pipeline(listTree(query.has('directories')), response, { signal });
-  },
-  'POST /brick-entries': async (_query, response, signal) => {
-    const entryPaths = await json(response.req);
-    if (!pathsSchema(entryPaths)) throw new Error('a list of paths is needed');
-    entryPaths.forEach(requireOnVolume);
-    const archive = packEntries(entryPaths, paths.brick);
-    await pipeline(archive, response, { signal }).finally(() => archive.destroy());
-  },
-  'POST /change-brick': async (_query, response) => {
-    await jobs.run(changeBrickJob, await json(response.req));
-    response.end();
-  },
-  'POST /stop-krill': async (_query, response) => {
-    await stopKrill();
-    response.end();
-  },
-});
+): Readonly<Record<string, Route>> {
+  // Without the cluster's lock, two nodes may repair at once. Their changes would share one stage.
+  let lastChange: Promise<unknown> = Promise.resolve();
+  return {
+    '/brick-tree': async (query, response, signal) => {
+      response.writeHead(200).flushHeaders();
+      await pipeline(listTree(query.has('directories')), response, { signal });
+    },
+    'POST /brick-entries': async (_query, response, signal) => {
+      const entryPaths = await json(response.req);
+      if (!pathsSchema(entryPaths)) throw new Error('a list of paths is needed');
+      entryPaths.forEach(requireOnVolume);
+      const archive = packEntries(entryPaths, paths.brick);
+      await pipeline(archive, response, { signal }).finally(() => archive.destroy());
+    },
+    'POST /change-brick': async (_query, response) => {
+      const request = await json(response.req);
+      const change = lastChange.then(() => jobs.run(changeBrickJob, request));
+      lastChange = change.catch(() => undefined);
+      await change;
+      response.end();
+    },
+    'POST /stop-krill': async (_query, response) => {
+      await stopKrill();
+      response.end();
+    },
+  };
+}

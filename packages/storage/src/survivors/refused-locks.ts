@@ -1,0 +1,47 @@
+/** Finds what keeps the volume from opening a lock file. That has to be repaired without the lock. */
+import { dirname } from 'node:path';
+import { onVolume } from '@krillmanager/core';
+import type { Bricks } from './change-survivors.ts';
+import type { Difference } from './find-differences.ts';
+import type { AreaRepair } from './plan-repair.ts';
+
+const clusterLockFiles = [onVolume.lock, `${onVolume.lock}-b`];
+const krillLockFiles = ['lock.a', 'lock.b'].map((name) => `${onVolume.krillGuard}/${name}`);
+
+const leadsTo = (files: readonly string[], path: string): boolean =>
+  files.some((file) => `${file}/`.startsWith(`${path}/`));
+
+/** The volume refuses a name with two GFIDs, and one that less than a quorum of the bricks has. */
+function hasRefusedName({ survivors, absentIds }: Bricks, { path, wanted, found }: Difference) {
+  if (found !== undefined) return found.gfid !== wanted?.gfid;
+  const holders = survivors.filter(({ entries }) => entries.has(path));
+  return 2 * holders.length <= survivors.length + absentIds.length;
+}
+
+/** The volume also refuses an entry for which each brick with content is blamed. */
+const hasNoReadableBrick = ({ survivors }: Bricks, path: string): boolean =>
+  survivors.every(
+    ({ id, isArbiter }) =>
+      isArbiter || survivors.some(({ entries }) => entries.get(path)?.marks[id] !== undefined),
+  );
+
+export function isClusterLockRefused(bricks: Bricks, repairs: readonly AreaRepair[]): boolean {
+  const isBlocking = (each: Difference): boolean =>
+    leadsTo(clusterLockFiles, each.path) && hasRefusedName(bricks, each);
+  return (
+    repairs.some(({ differences }) => differences.some(isBlocking)) ||
+    [dirname(onVolume.lock), ...clusterLockFiles].some((path) => hasNoReadableBrick(bricks, path))
+  );
+}
+
+/** @returns the part of a repair after which Krill's locks can be taken; null if they can already */
+export function repairOfKrillLocks(bricks: Bricks, repair: AreaRepair): AreaRepair | null {
+  const differences = repair.differences.filter(
+    (each) => leadsTo(krillLockFiles, each.path) && hasRefusedName(bricks, each),
+  );
+  const overruledPaths = repair.overruledPaths.filter(
+    (path) => leadsTo(krillLockFiles, path) && hasNoReadableBrick(bricks, path),
+  );
+  if (differences.length === 0 && overruledPaths.length === 0) return null;
+  return { ...repair, differences, overruledPaths };
+}
