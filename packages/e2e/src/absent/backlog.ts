@@ -73,7 +73,7 @@ export function backlogOf(cluster: Cluster, absent: LabHost, survivors: readonly
     await addNames(names);
     await addFiles(filesPerDirectory);
     const marks = `cd ${paths.brick}; getfattr -d -e hex -m trusted.afr ${busyDirectories.join(' ')}`;
-    const areFull = (dump: string) => dump.match(/=0x00000001/g)?.length === busyDirectories.length;
+    const areFull = (dump: string) => dump.match(/=0x(?!0{8})/g)?.length === busyDirectories.length;
     for (const host of survivors)
       await eventually(() => lab.sh(host, marks), areFull, 3 * minuteMs);
     await addFiles(files - filesPerDirectory);

@@ -6,11 +6,11 @@ import { gfidLinkOf, indexOf, uuidOf } from './brick-layout.ts';
 import { orderFullHeals } from './full-heals.ts';
 
 const [ofBoth, ofMetadata] = ['0x000000000000000200000001', '0x000000000000000200000000'];
-/** It keeps both counts, and has a million more names. */
-const ofFullHeal = '0x0000000100000002000f4241';
+/** It keeps both counts, and has two orders and a million more names. */
+const ofFullHeal = '0x0000000200000002000f4241';
 
 testWithViews(
-  'a running brick gets a full heal only where one of many gone names is pending',
+  'a running brick gets a full heal only where one of many gone names is pending, and forgets these',
   async () => {
     const root = temporaryDirectory();
     const sh = (script: string) => execFileSync('sh', ['-ec', script], { cwd: root }).toString();
@@ -28,7 +28,7 @@ testWithViews(
         `${indexOf('brick', 'entry-changes')}/${gfid}`,
       ];
       sh(`mkdir -p ${path} ${index} $(dirname ${link}); ln -s ${root}/${path} ${link}
-      setfattr -n trusted.afr.v-client-2 -v ${mark} ${path}
+      for id in 1 2; do setfattr -n trusted.afr.v-client-$id -v ${mark} ${path}; done
       (cd ${path}; seq ${present} | xargs -r touch); cd ${index}; seq ${changed} | xargs touch`);
     }
     expect(await orderFullHeals(`${root}/brick`, 'v-client-2')).toBe(1);
@@ -36,6 +36,12 @@ testWithViews(
     const dump = sh(
       `getfattr -d -e hex -m trusted.afr ${directories.map(({ path }) => path).join(' ')}`,
     );
-    expect(dump.match(/0x\w+/g)).toEqual(directories.map(({ expected }) => expected));
+    expect(dump.match(/0x\w+/g)).toEqual(
+      directories.flatMap(({ expected }) => [expected, expected]),
+    );
+    const counts = sh(
+      `for index in ${indexOf('brick', 'entry-changes')}/*; do ls $index | wc -l; done`,
+    );
+    expect(counts.trim().split('\n').map(Number)).toEqual([0, 499, 500, 500, 500]);
   },
 );

@@ -7,11 +7,12 @@
  *   which are nearly empty, but use a new name for each write.
  *
  * Invariant: a directory is marked for a full heal only if a heal of its names is already pending,
- * because only that heal removes the mark. The mark goes on a seed, or on the running bricks.
+ * because only that heal removes the mark. The mark goes on a seed, or on the running bricks. A name
+ * leaves the index only while such a mark covers it.
  */
 import { opendir, readdir, realpath } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { field, recordOf } from '@krillmanager/core';
+import { field, minuteMs, recordOf } from '@krillmanager/core';
 import { orWhenMissing, runCommand, withoutLinks } from '@krillmanager/host';
 import { gfidLinkOf, indexOf } from './brick-layout.ts';
 
@@ -48,19 +49,38 @@ export const markFullHeal = (directory: string, brickId: string): Promise<void> 
  */
 const surplusNames = 1_000_000;
 
-/** Marks the directories of a running brick. @returns how many had no such mark yet */
+/**
+ * Marks the directories of a running brick, and empties their indexes. GlusterFS would keep those if
+ * one more change missed the brick during its full heal, and then visit all their names after all.
+ * @returns how many had no such mark yet
+ */
 export async function orderFullHeals(brick: string, brickId: string): Promise<number> {
   let marked = 0;
   for await (const { gfid, mark } of findFullHeals(brick, brickId, minChangedNames.runningBrick)) {
-    if (mark.data > 0) continue;
-    const fullMark = { data: 1, metadata: mark.metadata, names: mark.names + surplusNames };
     // The link of a GFID leads through directories that Krill could replace by links.
     const path = relative(await realpath(brick), await realpath(gfidLinkOf(brick, gfid)));
     if (path.startsWith('..')) continue;
-    await withoutLinks(brick, (view) => writeMark(join(view, path), brickId, fullMark));
-    marked += 1;
+    const order = () => withoutLinks(brick, (view) => addFullHeal(join(view, path)));
+    await order();
+    // The index itself stays: the brick's process remembers that it has made it.
+    const index = join(indexOf(brick, 'entry-changes'), gfid);
+    await runCommand(['find', index, '-ignore_readdir_race', '-type', 'f', '-delete'], {
+      timeoutMs: 10 * minuteMs,
+    });
+    // A heal that has begun meanwhile may have missed the last of these names.
+    await order();
+    if (mark.data === 0) marked += 1;
   }
   return marked;
+}
+
+/** One index serves all bricks that lack names of a directory, so each of them gets a full heal. */
+async function addFullHeal(directory: string): Promise<void> {
+  for (const [brickId, { data, metadata, names }] of await readMarks(directory)) {
+    if (names === 0) continue;
+    const surplus = data === 0 ? surplusNames : 0;
+    await writeMark(directory, brickId, { data: data + 1, metadata, names: names + surplus });
+  }
 }
 
 async function* findFullHeals(brick: string, brickId: string, minNames: number) {
@@ -73,23 +93,27 @@ async function* findFullHeals(brick: string, brickId: string, minNames: number) 
     const directory = gfidLinkOf(brick, entry.name);
     const presentNames = await orWhenMissing(null, countNames(directory));
     if (presentNames === null || !(await hasChanged(2 * presentNames + 1))) continue;
-    const mark = await readMark(directory, brickId);
-    if (mark.names > 0) yield { gfid: entry.name, mark };
+    const mark = (await readMarks(directory)).get(brickId);
+    if (mark !== undefined && mark.names > 0) yield { gfid: entry.name, mark };
   }
 }
 
 /** The changes that a brick lacks. On a directory, `data` means "full". */
 type Mark = Readonly<Record<'data' | 'metadata' | 'names', number>>;
 
-async function readMark(directory: string, brickId: string): Promise<Mark> {
+/** By the ids of the bricks. Empty if the directory was removed meanwhile. */
+async function readMarks(directory: string): Promise<ReadonlyMap<string, Mark>> {
   const { stdout } = await runCommand(
-    ['getfattr', `--name=trusted.afr.${brickId}`, '--encoding=hex', directory],
-    // It has no such mark, or was removed meanwhile.
+    ['getfattr', '--dump', '--match=^trusted\\.afr\\..*-client-', '--encoding=hex', directory],
     { accept: [1] },
   );
-  const counters = /=0x(\w{8})(\w{8})(\w{8})$/m.exec(stdout)?.slice(1) ?? [];
-  const [data = 0, metadata = 0, names = 0] = counters.map((hex) => Number.parseInt(hex, 16));
-  return { data, metadata, names };
+  const lines = stdout.matchAll(/^trusted\.afr\.(.+)=0x(\w{8})(\w{8})(\w{8})$/gm);
+  return new Map(
+    lines.map(([, brickId = '', ...counters]) => {
+      const [data = 0, metadata = 0, names = 0] = counters.map((hex) => Number.parseInt(hex, 16));
+      return [brickId, { data, metadata, names }];
+    }),
+  );
 }
 
 async function writeMark(directory: string, brickId: string, { data, metadata, names }: Mark) {
