@@ -6,7 +6,7 @@ import { eventually } from '@krillmanager/testkit/until';
 import type { Cluster } from '../harness/cluster.ts';
 import { changedRelease } from '../upgrade/changed-release.ts';
 
-const timeoutMs = 10 * minuteMs;
+const timeoutMs = 15 * minuteMs;
 const archive = '/root/next.tar.gz';
 const maxConnections = 123;
 
@@ -73,7 +73,7 @@ export function workBesideAbsent(cluster: Cluster): void {
       'beside a node that is shut out: init applies a setting, and that node gets a new certificate',
       async () => {
         // A frozen disk could not store the certificate.
-        await lab.throttle('h3', 3);
+        await lab.throttle('h3', 5);
         try {
           const write = `dd if=/dev/zero of=${paths.volume}/load bs=4k count=100000 oflag=sync`;
           await lab.sh('h1', `systemd-run --quiet timeout 45 ${write}`);
@@ -84,10 +84,11 @@ export function workBesideAbsent(cluster: Cluster): void {
           expect([await hasSetting('h1'), await hasSetting('h2')]).toEqual([true, true]);
           await command('renew --force');
           const renewed = await presentedCertificate('h1');
+          // Its agent first replaces krillsync, for which Docker needs minutes on that disk.
           await eventually(
             () => presentedCertificate('h3'),
             (pem) => pem === renewed,
-            3 * minuteMs,
+            7 * minuteMs,
           );
         } finally {
           await lab.throttle('h3', 0);
