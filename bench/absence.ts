@@ -9,14 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { backlogOf } from '../packages/e2e/src/absent/backlog.ts';
 import type { LabHost } from '../packages/testkit/src/lab.ts';
 import { secondsOf } from './formed-cluster.ts';
-import {
-  awaitAgentsJobs,
-  awaitWhole,
-  cluster,
-  form,
-  lab,
-  timeOfReplacement,
-} from './timed-cluster.ts';
+import { awaitWhole, cluster, form, lab, timeOfReplacement } from './timed-cluster.ts';
 
 const given = process.argv[2] ?? '9000+700000';
 const [files, names] = given.split('+').map(Number);
@@ -61,7 +54,6 @@ async function costOfSweep(hosts: readonly LabHost[]): Promise<number> {
 
 try {
   await form({ cas: 2, roas: 5, roundTripMs: 0 });
-  await awaitAgentsJobs();
   const dead = (await awaitWhole()).krill.node === cluster.ip('h2') ? 'h3' : 'h2';
   const survivors = survivorsOf(dead);
   await lab.kill(dead);

@@ -109,7 +109,7 @@ async function readMarks(directory: string): Promise<ReadonlyMap<string, Mark>> 
   );
   const lines = stdout.matchAll(/^trusted\.afr\.(.+)=0x(\w{8})(\w{8})(\w{8})$/gm);
   return new Map(
-    lines.map(([, brickId = '', ...counters]) => {
+    [...lines].map(([, brickId = '', ...counters]) => {
       const [data = 0, metadata = 0, names = 0] = counters.map((hex) => Number.parseInt(hex, 16));
       return [brickId, { data, metadata, names }];
     }),
