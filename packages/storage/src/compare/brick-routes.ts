@@ -1,9 +1,10 @@
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { type Ip, type Listing, minuteMs } from '@krillmanager/core';
-import { type AskingMachine, askNode } from '@krillmanager/peers/cluster-port/ask-agent';
+import type { AskingMachine } from '@krillmanager/peers/cluster-port/ask-agent';
 import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
 import type { Jobs } from '@krillmanager/tasks';
+import { askBrickNode } from '../brick/ask-brick-node.ts';
 import {
   type ListingScope,
   listBrick,
@@ -41,11 +42,8 @@ const linkTimeoutMs = 5 * minuteMs;
 /** The bricks of all nodes, each on its own disk. */
 export function clusterBricks(machine: AskingMachine & { readonly jobs: Jobs }) {
   const isHere = (node: Ip): boolean => machine.addresses().includes(node);
-  const ask = async (node: Ip, path: string, answerMs = minuteMs) => {
-    const answer = await askNode(machine, node, path, answerMs);
-    if (answer.statusCode === 200) return answer;
-    throw new Error(`${node}: ${(await text(answer)) || `status ${answer.statusCode}`}`);
-  };
+  const ask = (node: Ip, path: string, answerMs = minuteMs) =>
+    askBrickNode(machine)(node, path, answerMs);
   return {
     /** An agent of 1.1.0 ignores the scope. */
     list: async (node: Ip, scope: ListingScope = {}): Promise<Listing> => {

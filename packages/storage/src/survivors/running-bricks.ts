@@ -1,8 +1,8 @@
 import type { Readable } from 'node:stream';
-import { text } from 'node:stream/consumers';
 import { hourMs, type Ip, ipOfHost, minuteMs, type VolumeMount } from '@krillmanager/core';
 import { orWhenMissing, recallMembership } from '@krillmanager/host';
-import { type AskingMachine, askNode } from '@krillmanager/peers/cluster-port/ask-agent';
+import type { AskingMachine } from '@krillmanager/peers/cluster-port/ask-agent';
+import { askBrickNode } from '../brick/ask-brick-node.ts';
 import { type BrickTree, parseTree } from '../brick/brick-tree.ts';
 import { readBrickIds } from '../brick/own-brick.ts';
 import type { BrickChange } from './change-survivors.ts';
@@ -19,12 +19,7 @@ export const hasSurvivors = ({ running, absentIds }: RunningBricks): boolean =>
 
 /** The running bricks, each through the agent of its node. */
 export function survivorPorts(machine: AskingMachine & { readonly mount: VolumeMount }) {
-  const ask = async (node: Ip, path: string, answerMs: number, body?: unknown) => {
-    const answer = await askNode(machine, node, path, answerMs, JSON.stringify(body));
-    if (answer.statusCode === 200) return answer;
-    const reason = (await text(answer)) || `status ${answer.statusCode}`;
-    throw new Error(`${node}: ${reason}`, { cause: answer.statusCode });
-  };
+  const ask = askBrickNode(machine);
   return {
     find: async (): Promise<RunningBricks> => {
       const connectedNodes = (await machine.mount.copies()).map((brick) =>
