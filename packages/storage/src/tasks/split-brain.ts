@@ -1,5 +1,6 @@
 import { count, fault, membersOnly, minuteMs } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
+import { isHealing } from './is-healing.ts';
 import type { StorageTaskPorts } from './ports.ts';
 
 /** Looks for what failed writes have left on this brick. Its fault starts a comparison, which repairs it. */
@@ -12,7 +13,7 @@ export const watchSplitBrain = ({
   name: 'split-brain',
   roles: membersOnly,
   // Without its quorum, the volume refuses sound files, too.
-  isNeeded: () => storageState().health === 'healing' && storageState().allRun && !isDegraded(),
+  isNeeded: () => isHealing({ storageState, isDegraded }),
   // Most heals are over by then.
   firstAfterMs: minuteMs / 4,
   everyMs: minuteMs / 4,

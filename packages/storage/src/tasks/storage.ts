@@ -2,6 +2,7 @@ import { type Fault, fault, type Ip, membersOnly, minuteMs } from '@krillmanager
 import type { NodeView, Task } from '@krillmanager/tasks';
 import { volumeFault } from '@krillmanager/tasks';
 import { healProgress } from './heal-progress.ts';
+import { isHealing } from './is-healing.ts';
 import type { StoragePorts } from './poll-storage.ts';
 import { pollStorage, storagePollMs } from './poll-storage.ts';
 import type { StorageTaskPorts } from './ports.ts';
@@ -29,7 +30,7 @@ export function storageTasks(
   ports: StoragePorts &
     Pick<StorageTaskPorts, 'isChosen' | 'monotonicMs' | 'storageState' | 'setStorageState' | 'say'>,
 ): readonly Task[] {
-  const { isChosen, storageState, setStorageState, isDegraded, say } = ports;
+  const { isChosen, storageState, setStorageState, say } = ports;
   const healingText = healProgress(ports.monotonicMs);
   let isSettled = false;
   let hadWriteFailure = false;
@@ -54,9 +55,7 @@ export function storageTasks(
         ...(rejected.length > 0 ? [rejectionFault(rejected)] : []),
       ];
       hadWriteFailure = writeFailure !== null;
-      // Nothing heals while a brick is down or shut out.
-      const isHealing = health === 'healing' && allRun && !isDegraded();
-      return { faults, notes: isHealing ? [healingText(result.unhealedEntries)] : [] };
+      return { faults, notes: isHealing(ports) ? [healingText(result.unhealedEntries)] : [] };
     },
     explain: ({ times }) => {
       // If glusterd is busy once, the brick does not count as down. After that, `brick-down` tells it.

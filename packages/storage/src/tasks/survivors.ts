@@ -13,6 +13,7 @@ import { removeOrphansJob, repairSurvivorsJob } from '../jobs.ts';
 import { describeDoubts } from '../survivors/describe-doubt.ts';
 import type { SurvivorResult } from '../survivors/repair-survivors.ts';
 import { hasSurvivors } from '../survivors/running-bricks.ts';
+import { isHealing } from './is-healing.ts';
 import type { StorageTaskPorts } from './ports.ts';
 
 type Ports = Pick<
@@ -115,7 +116,7 @@ export const removeOrphans = ({
 }: Pick<Ports, 'actions' | 'checkReverts' | 'isDegraded' | 'jobs' | 'storageState'>): Task => ({
   name: 'orphans',
   roles: membersOnly,
-  isNeeded: () => storageState().health === 'healing' && storageState().allRun && !isDegraded(),
+  isNeeded: () => isHealing({ storageState, isDegraded }),
   // Most heals are over by then.
   firstAfterMs: 2 * minuteMs,
   everyMs: backOff(minuteMs, hourMs),
