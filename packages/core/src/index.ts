@@ -90,6 +90,7 @@ export { formerDataOnly, restoreOnly } from './plan/plan-restore.ts';
 export { preflightHere } from './plan/preflight.ts';
 export type * from './plan/step.ts';
 export { issueCertificate, publishCertificate, renewAuthority } from './plan/steps/cluster.ts';
+export { orderReissue } from './plan/steps/data.ts';
 export { describe, destructiveSteps, questionsOf } from './plan/steps/handlers.ts';
 export { recruitText, sealedText } from './plan/steps/join.ts';
 export { issueKrillCertificate, listFormerData, readKrillState } from './plan/steps/krill.ts';

@@ -17,8 +17,8 @@ import {
   isPaused,
   type KrillLocks,
   krillGraceSeconds,
-  krillUid,
   onVolume,
+  orderReissue,
   repairOfBricks,
   UserError,
   type VolumeFiles,
@@ -125,7 +125,9 @@ export async function repairSurvivors(
         await repairArea({ survivors, absentIds }, repair, change);
         done.push(summarise(repair));
         repairedInRound = round;
-        if (repair.area === onVolume.krill && dropsChanges(repair)) await orderReissue(machine);
+        // Krill's data has gone back, as after a revert (docs/adr/0035).
+        if (repair.area === onVolume.krill && dropsChanges(repair))
+          await orderReissue({ id: randomUUID(), atMs: machine.clock.now() }, machine.files);
       }
       if (outdatedPaths.length > 0)
         await clearOutdatedMarks({ survivors: earlier, absentIds }, outdatedPaths, change);
@@ -220,14 +222,6 @@ async function announce(
   }
   await recordComparison(local, { atMs: 0, awaitsHeal: true });
 }
-
-/** Krill's data has gone back, as after a revert (docs/adr/0035). */
-const orderReissue = ({ files, clock }: Machine): Promise<void> =>
-  files.write(onVolume.reissueOrder, JSON.stringify({ id: randomUUID(), atMs: clock.now() }), {
-    mode: 0o600,
-    uid: krillUid,
-    gid: krillUid,
-  });
 
 const dropsChanges = ({ area, overruledPaths }: AreaRepair): boolean =>
   overruledPaths.length > 0 && !isScratch(area);

@@ -228,6 +228,12 @@ async function awaitSession({ ports, desired, progress }: StepContext): Promise<
   });
 }
 
+/** Leaves the order on the volume, where the next supervisor of Krill finds it. */
+export const orderReissue = (
+  order: ReissueOrder,
+  files: Pick<VolumeFiles, 'write'>,
+): Promise<void> => files.write(onVolume.reissueOrder, JSON.stringify(order), krillOnly);
+
 /**
  * Orders Krill's supervisor to reissue all manifests, and waits until the nodes serve the result.
  * The supervisor is the process that runs Krill in its container. It gets the job, because the
@@ -236,8 +242,7 @@ async function awaitSession({ ports, desired, progress }: StepContext): Promise<
 async function reissue(id: string, { ports, desired, progress }: StepContext): Promise<void> {
   const { files, clock } = ports;
   const hint = 'see "krillmanager status"';
-  const order: ReissueOrder = { id, atMs: clock.now() };
-  await files.write(onVolume.reissueOrder, JSON.stringify(order), krillOnly);
+  await orderReissue({ id, atMs: clock.now() }, files);
   progress('waiting for Krill …');
   await until(async () => (await readReissued(files)) === id, {
     clock,
