@@ -73,7 +73,7 @@ describe('beside a dead node', () => {
     await lab.kill(dead);
   });
 
-  test('self-heal stops sweeping a large backlog', async () => {
+  test('self-heal stops sweeping a large backlog, and the names that are gone are forgotten', async () => {
     await backlogOf(cluster, dead, survivors).add({ files: 600, names: 150_000 });
     // The change of the interval causes one last sweep.
     const staysUnswept = async (): Promise<boolean> => {
@@ -82,6 +82,8 @@ describe('beside a dead node', () => {
       return !(await isSwept());
     };
     await eventually(staysUnswept, Boolean, 2 * minuteMs);
+    const listGone = `find ${paths.brick}/.glusterfs/indices/entry-changes -name '.gone-*' | head -3`;
+    for (const host of survivors) expect(await lab.sh(host, listGone)).toBe('');
   });
 
   test('a client that has leaked is replaced before its limit, and no call to Krill fails', async () => {
