@@ -57,7 +57,7 @@ export async function awaitRecovery(
         ({ swarm, storage }) => swarm === 'manager' && storage !== 'down',
       );
       const ip = due.ip ?? manager?.ip;
-      await runRemedy(ip ? cluster.hostOf(ip) : host, due.line);
+      await runRemedy(ip ? cluster.hostOf(ip) : host, due.line, problems);
     }
     await sleep(lookEveryMs);
   }

@@ -163,8 +163,9 @@ export class Drill {
       watchShutOuts(cluster, { hosts, id }, this.history),
     ];
     const remedies: string[] = [];
-    const runRemedy: RunRemedy = (host, line) => {
+    const runRemedy: RunRemedy = (host, line, problems) => {
       remedies.push(line);
+      if (problems !== undefined) this.history.record({ kind: 'advised', problems });
       if (isDecision(line)) this.history.record({ kind: 'deciding' });
       return this.#command(host, confirmed(line, absent !== undefined), true);
     };

@@ -22,6 +22,8 @@ export type Happening = Readonly<
   | { kind: 'snapshot'; hosts: readonly LabHost[] }
   /** These hosts have their disks of the last snapshot again. */
   | { kind: 'reverted'; hosts: readonly LabHost[]; isAll: boolean }
+  /** What `status` has reported when its command was run. */
+  | { kind: 'advised'; problems: readonly string[] }
   /** An operator's command. `isRemedy`: `status` has named it. */
   | { kind: 'command'; host: LabHost; line: string; isRemedy: boolean; error?: string }
   /** A change through Krill's API, after which Krill should have this fact, or not have it. */

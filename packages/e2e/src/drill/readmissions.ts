@@ -11,7 +11,11 @@ const longWaitMs = minuteMs;
 export const waitingCode = 'node-shut-out';
 const causeCodes = ['disk-stalls', 'brick-hangs', 'link-fails', 'node-unresponsive', 'node-flaps'];
 
-export type RunRemedy = (host: LabHost, line: string) => Promise<boolean>;
+export type RunRemedy = (
+  host: LabHost,
+  line: string,
+  problems?: readonly string[],
+) => Promise<boolean>;
 type Status = Pick<StatusJson, 'nodes' | 'faults'>;
 
 export const isAnyDegraded = ({ faults = [] }: Status): boolean =>
