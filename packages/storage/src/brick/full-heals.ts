@@ -15,6 +15,7 @@ import { join, relative } from 'node:path';
 import { field, minuteMs, recordOf } from '@krillmanager/core';
 import { orWhenMissing, runCommand, withoutLinks } from '@krillmanager/host';
 import { gfidLinkOf, indexOf } from './brick-layout.ts';
+import { parseGetfattr } from './parse-getfattr.ts';
 
 export interface FullHeals {
   /** The lost brick's name in GlusterFS's marks. The new brick inherits it. */
@@ -107,11 +108,12 @@ async function readMarks(directory: string): Promise<ReadonlyMap<string, Mark>> 
     ['getfattr', '--dump', '--match=^trusted\\.afr\\..*-client-', '--encoding=hex', directory],
     { accept: [1] },
   );
-  const lines = stdout.matchAll(/^trusted\.afr\.(.+)=0x(\w{8})(\w{8})(\w{8})$/gm);
   return new Map(
-    [...lines].map(([, brickId = '', ...counters]) => {
-      const [data = 0, metadata = 0, names = 0] = counters.map((hex) => Number.parseInt(hex, 16));
-      return [brickId, { data, metadata, names }];
+    parseGetfattr(stdout).flatMap(({ name, hex }) => {
+      const counters = /^(\w{8})(\w{8})(\w{8})$/.exec(hex)?.slice(1);
+      if (counters === undefined) return [];
+      const [data = 0, metadata = 0, names = 0] = counters.map((each) => Number.parseInt(each, 16));
+      return [[name.replace('trusted.afr.', ''), { data, metadata, names }]];
     }),
   );
 }

@@ -78,6 +78,12 @@ export function planRepair(
   };
 }
 
+export const isBlamedFor = (
+  survivors: readonly Survivor[],
+  { id }: Survivor,
+  path: string,
+): boolean => survivors.some(({ entries }) => entries.get(path)?.marks[id] !== undefined);
+
 /** The marks of an entry that concern only the survivors. A dirty directory would be merged at a heal. */
 export function marksAmong(survivors: readonly Survivor[], brick: Survivor, path: string) {
   const { marks = {}, isDirectory } = brick.entries.get(path) ?? {};
@@ -124,9 +130,7 @@ function judgeArea(evidence: Evidence, area: string, paths: readonly string[]): 
   const blamedPaths = new Map(
     survivors.map((brick) => [
       brick,
-      [...new Set(['.', ...paths])].filter((path) =>
-        survivors.some(({ entries }) => entries.get(path)?.marks[brick.id] !== undefined),
-      ),
+      [...new Set(['.', ...paths])].filter((path) => isBlamedFor(survivors, brick, path)),
     ]),
   );
   const isBlamed = (brick: Survivor): boolean => blamedPaths.get(brick)?.length !== 0;

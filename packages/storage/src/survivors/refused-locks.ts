@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { onVolume } from '@krillmanager/core';
 import type { Bricks } from './change-survivors.ts';
 import type { Difference } from './find-differences.ts';
-import type { AreaRepair } from './plan-repair.ts';
+import { type AreaRepair, isBlamedFor } from './plan-repair.ts';
 
 const clusterLockFiles = [onVolume.lock, `${onVolume.lock}-b`];
 const krillLockFiles = ['lock.a', 'lock.b'].map((name) => `${onVolume.krillGuard}/${name}`);
@@ -20,10 +20,7 @@ function hasRefusedName({ survivors, absentIds }: Bricks, { path, wanted, found 
 
 /** The volume also refuses an entry for which each brick with content is blamed. */
 const hasNoReadableBrick = ({ survivors }: Bricks, path: string): boolean =>
-  survivors.every(
-    ({ id, isArbiter }) =>
-      isArbiter || survivors.some(({ entries }) => entries.get(path)?.marks[id] !== undefined),
-  );
+  survivors.every((brick) => brick.isArbiter || isBlamedFor(survivors, brick, path));
 
 export function isClusterLockRefused(bricks: Bricks, repairs: readonly AreaRepair[]): boolean {
   const isBlocking = (each: Difference): boolean =>
