@@ -274,6 +274,28 @@ describe('beside a node that is shut out', () => {
     await expectUniform(world, former);
   });
 
+  test('init also goes on if the node is shut out after the plan was made', async () => {
+    const world = await prepare();
+    const [before] = await servingHashes(world);
+    let readmit: (() => Promise<void>) | undefined;
+    const replace: Conditions['replace'] = ({ files }) => ({
+      files: {
+        ...files,
+        write: async (path, ...rest) => {
+          if (path === onVolume.settings) readmit ??= await shutOut(world);
+          return files.write(path, ...rest);
+        },
+      },
+    });
+    await initWith(world, nodes, { ...newSetting, replace });
+    const [after] = await servingHashes(world);
+    expect(after).not.toBe(before);
+    expect(await servingHashes(world)).toEqual([after, after, before]);
+    expect(await world.at(h1).files.read(onVolume.configuration)).toContain('123');
+    await readmit?.();
+    await expectUniform(world, former);
+  });
+
   test('restart does not wait for it', async () => {
     const world = await prepare();
     await shutOut(world);

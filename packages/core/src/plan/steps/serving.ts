@@ -6,7 +6,8 @@
 
 import { until } from '../../execute/until.ts';
 import type { Ip } from '../../model/ip.ts';
-import type { NodeStatus } from '../../model/node-status.ts';
+import { isShutOut, type NodeStatus } from '../../model/node-status.ts';
+import { statusOfAll } from '../../model/status-of-all.ts';
 import { krillsyncUid, onVolume } from '../../paths.ts';
 import { timeoutsMs } from '../../policy.ts';
 import { rootOnly } from '../../ports/files.ts';
@@ -59,15 +60,21 @@ async function assignAndAwait(
   { node, hash, stopped }: ServingTarget,
   context: StepContext,
 ): Promise<void> {
-  const { ports, progress } = context;
+  const { ports, desired, progress } = context;
   const { agents, clock } = ports;
   await assign(node, hash, context);
-  const isReady = async (): Promise<boolean> => {
-    const status = await agents.status(node);
+  const isSettled = async (): Promise<boolean> => {
+    const answers = await statusOfAll([...new Set([node, desired.self])], agents);
+    // It was shut out after the plan was made, and cannot read its assignment before its return.
+    if (node !== desired.self && isShutOut(node, answers)) {
+      progress(`${node} is shut out, and applies the change after its readmission`);
+      return true;
+    }
+    const status = answers.get(node);
     progress(describeProgress(status));
-    return status !== null && serves(status, hash);
+    return status !== undefined && serves(status, hash);
   };
-  await until(isReady, {
+  await until(isSettled, {
     clock,
     timeoutMs: timeoutsMs.servingHealthy,
     what: stopped ? `${node} to stop serving` : `${node} to serve with the new settings`,
@@ -79,7 +86,7 @@ async function assignAndAwait(
  * A mirror serves a copy of another repository, its origin. It cannot serve before it has that
  * copy, so a failure to fetch it is shown instead of the agent's current activity.
  */
-function describeProgress(status: NodeStatus | null) {
+function describeProgress(status: NodeStatus | undefined) {
   const isMirror = Boolean(status?.origins);
   const fetchFault = status?.faults?.find(({ code }) => code === 'nothing-new');
   return isMirror && fetchFault ? fetchFault.what : status?.doing;
