@@ -208,3 +208,12 @@ export const agentReports = {
 export const volumeName = 'krillmanager';
 export const krillUid = 1012;
 export const krillsyncUid = 1013;
+
+/** The two files that together are one lock on the volume (docs/adr/0003). */
+export const volumeLockFiles = (path: string): readonly [string, string] => [path, `${path}-b`];
+
+/** Krill runs only while its supervisor holds both of these, in `onVolume.krillGuard`. */
+export const krillLockFiles = (guardDirectory: string): readonly [string, string] => [
+  `${guardDirectory}/lock.a`,
+  `${guardDirectory}/lock.b`,
+];

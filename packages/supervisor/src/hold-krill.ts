@@ -4,7 +4,7 @@
  * them.
  */
 
-import { onVolume, paths, UserError, waitAWhile } from '@krillmanager/core';
+import { krillLockFiles, onVolume, paths, UserError, waitAWhile } from '@krillmanager/core';
 import { systemClock, viewWithoutLinks } from '@krillmanager/host';
 import { abortAfter } from './abortable.ts';
 import { keepLocks, type LockKeeper } from './lock-keeper.ts';
@@ -20,7 +20,7 @@ export async function holdKrill(timeoutMs = 0, volume: string = paths.volume): P
   const guardDirectory = `${await viewWithoutLinks(volume)}/${onVolume.krillGuard}`;
   const tryAcquire = () => {
     const timeout = abortAfter(unreachableMs, 'the volume does not answer');
-    return TwoLocks.tryAcquire([`${guardDirectory}/lock.a`, `${guardDirectory}/lock.b`], timeout);
+    return TwoLocks.tryAcquire(krillLockFiles(guardDirectory), timeout);
   };
   let locks = await tryAcquire();
   const retry = async (): Promise<boolean> => {

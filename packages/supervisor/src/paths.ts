@@ -1,5 +1,11 @@
 import { join } from 'node:path';
-import { agentReports, krillWaiting, paths, supervisorReports } from '@krillmanager/core';
+import {
+  agentReports,
+  krillLockFiles,
+  krillWaiting,
+  paths,
+  supervisorReports,
+} from '@krillmanager/core';
 
 /** The paths inside Krill's container. Tests put another root before them. */
 export function placesBelow(root: string) {
@@ -8,7 +14,7 @@ export function placesBelow(root: string) {
   return {
     krill,
     data: join(krill, 'data'),
-    locks: [join(guard, 'lock.a'), join(guard, 'lock.b')] as const,
+    locks: krillLockFiles(guard),
     sentinel: join(guard, 'cluster.json'),
     settings: join(guard, 'settings.json'),
     state: join(guard, 'state.json'),

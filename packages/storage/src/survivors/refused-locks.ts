@@ -1,12 +1,12 @@
 /** Finds what keeps the volume from opening a lock file. That has to be repaired without the lock. */
 import { dirname } from 'node:path';
-import { onVolume } from '@krillmanager/core';
+import { krillLockFiles, onVolume, volumeLockFiles } from '@krillmanager/core';
 import type { Bricks } from './change-survivors.ts';
 import type { Difference } from './find-differences.ts';
 import { type AreaRepair, isBlamedFor } from './plan-repair.ts';
 
-const clusterLockFiles = [onVolume.lock, `${onVolume.lock}-b`];
-const krillLockFiles = ['lock.a', 'lock.b'].map((name) => `${onVolume.krillGuard}/${name}`);
+const clusterLocks = volumeLockFiles(onVolume.lock);
+const krillLocks = krillLockFiles(onVolume.krillGuard);
 
 const leadsTo = (files: readonly string[], path: string): boolean =>
   files.some((file) => `${file}/`.startsWith(`${path}/`));
@@ -24,20 +24,20 @@ const hasNoReadableBrick = ({ survivors }: Bricks, path: string): boolean =>
 
 export function isClusterLockRefused(bricks: Bricks, repairs: readonly AreaRepair[]): boolean {
   const isBlocking = (each: Difference): boolean =>
-    leadsTo(clusterLockFiles, each.path) && hasRefusedName(bricks, each);
+    leadsTo(clusterLocks, each.path) && hasRefusedName(bricks, each);
   return (
     repairs.some(({ differences }) => differences.some(isBlocking)) ||
-    [dirname(onVolume.lock), ...clusterLockFiles].some((path) => hasNoReadableBrick(bricks, path))
+    [dirname(onVolume.lock), ...clusterLocks].some((path) => hasNoReadableBrick(bricks, path))
   );
 }
 
 /** @returns the part of a repair after which Krill's locks can be taken; null if they can already */
 export function repairOfKrillLocks(bricks: Bricks, repair: AreaRepair): AreaRepair | null {
   const differences = repair.differences.filter(
-    (each) => leadsTo(krillLockFiles, each.path) && hasRefusedName(bricks, each),
+    (each) => leadsTo(krillLocks, each.path) && hasRefusedName(bricks, each),
   );
   const overruledPaths = repair.overruledPaths.filter(
-    (path) => leadsTo(krillLockFiles, path) && hasNoReadableBrick(bricks, path),
+    (path) => leadsTo(krillLocks, path) && hasNoReadableBrick(bricks, path),
   );
   if (differences.length === 0 && overruledPaths.length === 0) return null;
   return { ...repair, differences, overruledPaths };

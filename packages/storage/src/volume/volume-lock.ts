@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { UserError } from '@krillmanager/core';
+import { UserError, volumeLockFiles } from '@krillmanager/core';
 import type { HeldLock, LockHolder, RefusedLock } from '@krillmanager/host';
 import { startVolumeChild, type VolumeChild, volumeError } from './volume-child.ts';
 import type { VolumeFilesOptions } from './volume-files.ts';
@@ -33,7 +33,7 @@ export const volumeLock = (
 ): VolumeLock => ({
   tryLock: async () => {
     const child = startVolumeChild(options.child);
-    const files = [path, `${path}-b`];
+    const files = volumeLockFiles(path);
     const takeLock = lockTaker(child, options, holder);
     try {
       for (const file of files) {
