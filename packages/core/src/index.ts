@@ -54,6 +54,7 @@ export * from './model/next-steps.ts';
 export type * from './model/node-facts.ts';
 export * from './model/node-status.ts';
 export * from './model/notification.ts';
+export * from './model/one-at-a-time.ts';
 export * from './model/prefixes.ts';
 export * from './model/publishers.ts';
 export * from './model/release-change.ts';

@@ -3,6 +3,7 @@ import {
   type HostFiles,
   type Ip,
   isIp,
+  oneAtATime,
   type SealText,
   type StorageTrust,
   trustText,
@@ -55,7 +56,7 @@ export async function mayRecruit(
 }
 
 /** One at a time, because glusterd may restart. */
-let queue: Promise<unknown> = Promise.resolve();
+const enqueue = oneAtATime();
 
 /**
  * A server that is in no cluster learns whom its GlusterFS shall trust. With a join secret it takes a
@@ -64,9 +65,7 @@ let queue: Promise<unknown> = Promise.resolve();
 export function takeTrust(query: URLSearchParams, caller: Ip | null, ports: TrustPorts) {
   const trust = parseTrust(query.get('trust') ?? '');
   if (trust === null) return Promise.resolve();
-  const adoption = queue.then(() => adoptIfAllowed(trust, query.get('seal'), caller, ports));
-  queue = adoption.catch(() => undefined);
-  return adoption;
+  return enqueue(() => adoptIfAllowed(trust, query.get('seal'), caller, ports));
 }
 
 async function adoptIfAllowed(

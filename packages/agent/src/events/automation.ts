@@ -23,6 +23,7 @@ import {
   isPauseOn,
   type Metric,
   type NewEvent,
+  oneAtATime,
   type Pause,
   parseOrNull,
   paths,
@@ -71,7 +72,7 @@ export async function openAutomation({ local, clock, isDiskStalled, say }: Autom
   let currentSave: Promise<void> | null = null;
   let awaitsPeersSinceMs = Number.NEGATIVE_INFINITY;
   let hasUnsavedChanges = false;
-  let pauseWrites = Promise.resolve();
+  const enqueuePauseWrite = oneAtATime();
   const counts = new Map<string, number>();
   const overBudgetActions = new Set<ActionName>();
 
@@ -115,12 +116,10 @@ export async function openAutomation({ local, clock, isDiskStalled, say }: Autom
   };
 
   /** The copy is in memory, so it does not wait behind the disk. */
-  const sharePause = (): Promise<void> => {
-    pauseWrites = pauseWrites
-      .then(() => local.write(paths.pause, JSON.stringify(state.pause), readableToAll))
-      .catch((error: unknown) => say(`Krill's supervisor does not learn of the pause: ${error}`));
-    return pauseWrites;
-  };
+  const sharePause = (): Promise<void> =>
+    enqueuePauseWrite(() =>
+      local.write(paths.pause, JSON.stringify(state.pause), readableToAll),
+    ).catch((error: unknown) => say(`Krill's supervisor does not learn of the pause: ${error}`));
 
   // It is the newer one if the disk took no writes before this agent's start.
   const sharedPause = await readPause(local).catch(() => null);

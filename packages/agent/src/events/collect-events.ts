@@ -4,6 +4,7 @@ import {
   type HostFiles,
   mebibyte,
   messageOf,
+  oneAtATime,
   parseSupervisorActions,
   paths,
   rootOnly,
@@ -40,7 +41,7 @@ interface CollectorPorts {
 /** @returns a function that takes each event of this node's other processes once. It never rejects */
 export function eventCollector(ports: CollectorPorts): () => Promise<void> {
   const { local, clock, actions, warn } = ports;
-  let queue = Promise.resolve();
+  const enqueue = oneAtATime();
   const collect = async (): Promise<void> => {
     await takeEvents(local, actions.add);
     const supervisorActions = await ports.readSupervisorActions();
@@ -55,10 +56,8 @@ export function eventCollector(ports: CollectorPorts): () => Promise<void> {
     ))
       actions.add({ atMs: Math.min(atMs, clock.now()), kind: 'action', code, text });
   };
-  return () => {
-    queue = queue
-      .then(collect)
-      .catch((error: unknown) => warn(`events are not collected: ${messageOf(error)}`));
-    return queue;
-  };
+  return () =>
+    enqueue(collect).catch((error: unknown) =>
+      warn(`events are not collected: ${messageOf(error)}`),
+    );
 }

@@ -4,6 +4,7 @@ import type { Clock, Ip } from '@krillmanager/core';
 import {
   field,
   minuteMs,
+  oneAtATime,
   onVolume,
   ownAddress,
   parseIp,
@@ -62,12 +63,10 @@ export function revertWatch(
   onRevert: () => void = () => undefined,
 ) {
   const { local, brick, clock } = machine;
-  let queue: Promise<unknown> = Promise.resolve();
+  const enqueue = oneAtATime();
   /** One at a time. So no stamp is told before it is durable, where a power cut would look like a revert. */
-  const updateStamps = (
-    change: (oldStamps: StampsByNode) => StampsByNode,
-  ): Promise<StampsByNode> => {
-    const update = queue.then(async () => {
+  const updateStamps = (change: (oldStamps: StampsByNode) => StampsByNode): Promise<StampsByNode> =>
+    enqueue(async () => {
       const oldStamps =
         (await recallRecord(local, stampsFile, stampsSchema).catch(() => null)) ?? {};
       const newStamps = { ...oldStamps, ...change(oldStamps) };
@@ -75,9 +74,6 @@ export function revertWatch(
       if (text !== JSON.stringify(oldStamps)) await local.write(stampsFile, text, rootOnly);
       return newStamps;
     });
-    queue = update.catch(() => undefined);
-    return update;
-  };
 
   const swapStamps = async (self: Ip, ip: Ip, ours: Stamps): Promise<Peer> => {
     const query = new URLSearchParams({ for: self, own: String(ours.own) });

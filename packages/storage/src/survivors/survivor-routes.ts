@@ -1,6 +1,6 @@
 import { json } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
-import { field, paths, schemaOf } from '@krillmanager/core';
+import { field, oneAtATime, paths, schemaOf } from '@krillmanager/core';
 import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
 import type { Jobs } from '@krillmanager/tasks';
 import { requireOnVolume } from '../brick/brick-files.ts';
@@ -16,7 +16,7 @@ export function survivorRoutes(
   stopKrill: () => Promise<void>,
 ): Readonly<Record<string, Route>> {
   // Without the cluster's lock, two nodes may repair at once. Their changes would share one stage.
-  let lastChange: Promise<unknown> = Promise.resolve();
+  const enqueueChange = oneAtATime();
   return {
     '/brick-tree': async (query, response, signal) => {
       response.writeHead(200).flushHeaders();
@@ -31,9 +31,7 @@ export function survivorRoutes(
     },
     'POST /change-brick': async (_query, response) => {
       const request = await json(response.req);
-      const change = lastChange.then(() => jobs.run(changeBrickJob, request));
-      lastChange = change.catch(() => undefined);
-      await change;
+      await enqueueChange(() => jobs.run(changeBrickJob, request));
       response.end();
     },
     'POST /stop-krill': async (_query, response) => {
