@@ -67,6 +67,7 @@ export async function removeOrphans({ machine }: OrphanContext): Promise<readonl
     const nodes = [self, ...otherBricks.keys()];
     const trees = await Promise.all(nodes.map((node) => survivors.list(node, true)));
     const own = trees[0]?.entries ?? new Map();
+    // Also beside an earlier release, which lists nothing: its upgrade waits for the end of the heal.
     const marks = findStrandedMarks(own, [...otherBricks.values()]);
     if (marks.length > 0) await survivors.change(self, { marks });
     if (!trees.every((tree) => tree !== null)) return [];
