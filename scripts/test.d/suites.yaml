@@ -17,6 +17,8 @@ unit:
   needs: [pebble]
   minutes: 11
   proves: Each package by itself, and the commands on [a simulated cluster](#unit)
+  paths:
+    - packages/cli/src/render/{risks,examples,group-help}
 cluster:
   needs: [hosts]
   minutes: 7
