@@ -138,6 +138,8 @@ export const onVolume = {
   krillPublishers: 'krill/data/pubd/0',
   krillRepository: 'krill/data/pubd_objects/0',
   krillObjects: 'krill/data/ca_objects',
+  /** The key that encrypts the tokens of logins. If it is missing, Krill makes one at its start. */
+  krillLogins: 'krill/data/login_sessions',
   /** Restored data, while it is copied to the volume. */
   krillRestored: 'krill/data-restored',
   /** The files that it shares with Krill's data, while the bricks link them. */

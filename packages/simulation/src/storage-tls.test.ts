@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { type Ip, onVolume, paths, volumeName } from '@krillmanager/core';
+import { type Ip, krillUid, onVolume, paths, volumeName } from '@krillmanager/core';
 import { addresses, crashAnywhere, formedWorld, freshWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { type Init, initWith, krillmanager } from './run-command.ts';
@@ -171,16 +171,24 @@ describe('a cluster without TLS', () => {
 });
 
 test('replace-keys leaves no old key in use, wherever it dies', async () => {
+  const loginKey = `${onVolume.krillLogins}/main_key_v2`;
   let before: readonly unknown[] = [];
   const secretsOf = async (world: FakeWorld) => [
     ...(await certificatesOf(world)),
-    ...[onVolume.authorityKey, onVolume.certificateKey, onVolume.krillKey, onVolume.krillToken].map(
-      (path) => world.at(h1).mount.tree?.files.get(path)?.content,
-    ),
+    ...[
+      onVolume.authorityKey,
+      onVolume.certificateKey,
+      onVolume.krillKey,
+      onVolume.krillToken,
+      loginKey,
+    ].map((path) => world.at(h1).mount.tree?.files.get(path)?.content),
   ];
   await crashAnywhere({
     prepare: async () => {
       const world = await formedWorld(3);
+      const { files } = world.at(h1);
+      await files.directory(onVolume.krillLogins, { mode: 0o700, uid: krillUid, gid: krillUid });
+      await files.write(loginKey, 'stolen', { mode: 0o600, uid: krillUid, gid: krillUid });
       before = await secretsOf(world);
       return world;
     },

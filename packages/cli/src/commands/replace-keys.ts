@@ -5,6 +5,7 @@ import type { Context } from '../run/context.ts';
 import { presentCluster } from '../run/present-cluster.ts';
 
 const done = `Replaced: the nodes' keys, the cluster's TLS CA, and the token of Krill's administrator.
+Users of Krill have to log in again.
 The keys of Swarm, of a public certificate and of your CAs are next: see docs/after-a-theft.md.
 `;
 

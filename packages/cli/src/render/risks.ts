@@ -23,8 +23,8 @@ fetch the snapshot again.`,
 may be missing, including keys. The lost servers must stay off or be wiped,
 or they may run a second Krill. If they can still be started, do that
 instead.`,
-  'replace-keys': `Krill restarts, and its former token stops working. With tls.mode: private,
-clients refuse HTTPS until they have the new authority.pem.`,
+  'replace-keys': `Krill restarts, its former token stops working, and all logins end. With
+tls.mode: private, clients refuse HTTPS until they have the new authority.pem.`,
   upgrade: `Krill is down for a moment. If the release has a later Krill, that converts
 the data. A rollback then needs a restore, which loses the changes since
 then.`,

@@ -1,12 +1,11 @@
 /**
  * The plan and the preflight check of `replace-keys`, which is run after a theft. It replaces the
- * GlusterFS TLS keys, the cluster's TLS CA with its certificates, and Krill's admin token. It does
- * not touch RPKI keys.
+ * GlusterFS TLS keys, the cluster's TLS CA with its certificates, Krill's admin token, and the key of
+ * its logins. It does not touch RPKI keys.
  *
- * The command raises a restart counter in the desired settings, because Krill reads its token and
- * certificate only at its start. Those settings are stored after the keys are replaced. So stored
- * settings that equal the desired ones prove that the keys are new, and an interrupted run starts
- * over.
+ * The command raises a restart counter in the desired settings, because Krill reads these secrets
+ * only at its start. Those settings are stored after the keys are replaced. So stored settings that
+ * equal the desired ones prove that the keys are new, and an interrupted run starts over.
  */
 
 import type { Desired, Observed } from '../model/cluster.ts';
@@ -60,5 +59,6 @@ function planKeyReplacement(observed: Observed, desired: Desired): readonly Step
     ...(settings.tls.mode === 'private' ? [{ kind: 'certificate.issue', names } as const] : []),
     { kind: 'krill.certify' },
     { kind: 'krill.token' },
+    { kind: 'krill.endLogins' },
   ];
 }

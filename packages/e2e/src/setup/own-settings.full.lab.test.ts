@@ -218,6 +218,20 @@ describe('as the manual says', () => {
     await stranger.page.locator('.notification.error').waitFor();
   });
 
+  test('replace-keys ends a login, and its user can log in again', async () => {
+    const before = await logIn('joe@example.net', 'password of joe');
+    await before.openCa(ca);
+    await before.shows('10.0.0.0/24');
+    await lab.sh('h1', 'krillmanager replace-keys --yes', slow);
+    await cluster.trust('h1');
+    await cluster.awaitHealthy();
+    expect(await before.addRoa(ca, '10.0.0.0/24', nextOrigin())).toBe(401);
+    const after = await logIn('joe@example.net', 'password of joe');
+    await after.openCa(ca);
+    await after.shows('10.0.0.0/24');
+    expect(await after.addRoa(ca, '10.0.0.0/24', nextOrigin())).toBe(200);
+  });
+
   test('a provider of OpenID Connect gives names and roles', async () => {
     const provider = await startLoginProvider(outside, 'the secret from your provider');
     ends.push(provider.stop);

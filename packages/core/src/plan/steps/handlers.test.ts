@@ -45,6 +45,10 @@ const lines: { readonly [K in Step['kind']]: readonly [Extract<Step, { kind: K }
     { kind: 'authority.replace', destructive: true },
     "replace the cluster's TLS CA: clients that trust it need the new one, and the agents make new keys",
   ],
+  'krill.endLogins': [
+    { kind: 'krill.endLogins' },
+    "remove the key of Krill's logins: users have to log in again",
+  ],
   'krill.certify': [
     { kind: 'krill.certify' },
     'issue another certificate for the connections between NGINX and Krill',

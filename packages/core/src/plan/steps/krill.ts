@@ -34,6 +34,7 @@ export type KrillStep = Readonly<
   | { kind: 'krill.prepare'; cluster: ClusterRecord }
   | { kind: 'krill.startOver'; destructive: true }
   | { kind: 'krill.token' }
+  | { kind: 'krill.endLogins' }
   | { kind: 'krill.certify' }
   | { kind: 'krill.permit' }
   | { kind: 'service.apply'; spec: SingletonSpec }
@@ -73,6 +74,10 @@ export const krillHandlers: Handlers<KrillStep> = {
   'krill.token': {
     describe: () => "give Krill's administrator another token",
     apply: (_step, { ports, desired }) => writeToken(ports, desired),
+  },
+  'krill.endLogins': {
+    describe: () => "remove the key of Krill's logins: users have to log in again",
+    apply: (_step, { ports }) => ports.files.remove(onVolume.krillLogins),
   },
   'krill.certify': {
     describe: () => 'issue another certificate for the connections between NGINX and Krill',
