@@ -44,12 +44,13 @@ describe('Krill under its supervisor, on two of three hosts', () => {
       }
       const { attempts, had } = await contending;
       tell(`${rounds * 3} bricks restarted: ${attempts} attempts of another host, ${had} had them`);
-      expect(had).toBe(0);
-      expect(attempts).toBeGreaterThan(rounds * 20);
+      // This comes first: if the supervisor gave up its locks, its lines say why.
       expect(await lines('h1')).toEqual([
         expect.stringMatching(/starting Krill$/),
         expect.stringMatching(/Krill answers after/),
       ]);
+      expect(had).toBe(0);
+      expect(attempts).toBeGreaterThan(rounds * 20);
       expect(await lines('h2')).toHaveLength(1);
     },
     rounds * minuteMs,
