@@ -222,10 +222,11 @@ describe('as the manual says', () => {
     const before = await logIn('joe@example.net', 'password of joe');
     await before.openCa(ca);
     await before.shows('10.0.0.0/24');
+    expect(await before.addRoa(ca, '10.0.0.0/24', nextOrigin())).toBe(200);
     await lab.sh('h1', 'krillmanager replace-keys --yes', slow);
     await cluster.trust('h1');
     await cluster.awaitHealthy();
-    expect(await before.addRoa(ca, '10.0.0.0/24', nextOrigin())).toBe(401);
+    expect(await before.addRoa(ca, '10.0.0.0/24', nextOrigin())).toBe(403);
     const after = await logIn('joe@example.net', 'password of joe');
     await after.openCa(ca);
     await after.shows('10.0.0.0/24');
