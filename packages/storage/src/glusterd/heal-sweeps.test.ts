@@ -39,8 +39,10 @@ test.each([
   ['the daemon', '/usr/sbin/glusterfs', 'SIGHUP'],
   ['no other process that has its number by now', 'sleep', 'SIGTERM'],
 ])('it signals %s', async (_what, argv0, signal) => {
-  const child = spawn('bash', ['-c', 'read -r _'], { argv0 });
+  const child = spawn('bash', ['-c', 'echo; read -r _'], { argv0 });
   const exit = once(child, 'exit');
+  // spawn returns in the middle of the exec, while the child's command line is still empty.
+  await once(child.stdout, 'data');
   await server({ volfile: volfileWith(10), pidFile: `${child.pid}\n` })('hourly');
   child.kill();
   expect(await exit).toEqual([null, signal]);
