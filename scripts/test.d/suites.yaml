@@ -17,8 +17,6 @@ unit:
   needs: [pebble]
   minutes: 11
   proves: Each package by itself, and the commands on [a simulated cluster](#unit)
-  paths:
-    - packages/cli/src/render/{risks,examples,group-help}
 cluster:
   needs: [hosts]
   minutes: 7
@@ -334,6 +332,7 @@ package:
   proves: "The Debian packages are reproducible and pass lintian. They install, upgrade and purge on new Debian 12 and 13"
   paths:
     - scripts/{package,release,build.d/release,lab-base}
+    - packages/cli/src/render/{risks,examples,group-help}
     - templates/units
     - "{pnpm-lock.yaml,package.json}"
 repository:
