@@ -92,6 +92,17 @@ test.each([1, 3])('status and commands name the remedy for a locked Swarm of %i'
     expect(await outputOf(world, line)).toContain('"docker swarm unlock"');
 });
 
+test('status reports a node that is outside the Swarm', async () => {
+  const world = await formedWorld(3);
+  const { swarm } = world.at(h2).machine;
+  swarm.join = async () => undefined;
+  await swarm.leave();
+  expect(await statusAfter(world, 10_000)).toMatchObject({
+    ok: false,
+    faults: [{ code: 'swarm-fails', nodes: [h2] }],
+  });
+});
+
 test('status advises init if the Swarm is gone, and init brings Krill back', async () => {
   const world = await formedWorld(1);
   await world.at(h1).machine.swarm.leave();

@@ -15,6 +15,7 @@ export const clusterFaults = (
   [
     lostQuorum(own, answers, silent),
     lostLeader(own, answers),
+    outsideSwarm(answers),
     damagedData(answers),
     unfinishedChange(own, answers),
     lostCertificateFiles(own, answers),
@@ -85,6 +86,18 @@ function lostLeader({ nodes }: NodeStatus, answers: Answers): Fault | null {
   const all = nodes.map((ip) => answers.get(ip));
   const hasSwarm = all.some((each) => each?.swarm === 'manager');
   return hasSwarm && all.every((each) => each?.leadsSwarm === false) ? noSwarmLeader : null;
+}
+
+/** A node that serves has been in the Swarm. If no manager is left, `missingKrill` says so. */
+function outsideSwarm(answers: Answers): Fault | null {
+  const all = [...exceptShutOut(answers)];
+  const about = all
+    .filter(([, { swarm, serving }]) => swarm === 'absent' && serving.hash !== null)
+    .map(([ip]) => ip);
+  if (about.length === 0 || !all.some(([, { swarm }]) => swarm === 'manager')) return null;
+  const what = 'this node is not in the Swarm, so Krill cannot run here';
+  const todo = 'its agent rejoins by itself. If it stays so, see "krillmanager logs agent"';
+  return { ...fault('swarm-fails', what, todo), about };
 }
 
 function wayOut({ arbiter }: NodeStatus, answers: Answers): string {
