@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Observed } from '../model/cluster.ts';
+import { noSwarmLeader } from '../model/cluster-faults.ts';
 import { desired, except, formed, h1, h2, h3, peer, statusOf } from '../testing/three-nodes.ts';
 import { checkRecoveryNeeded, recovery } from './plan-recovery.ts';
 
@@ -63,6 +64,15 @@ test.each<[string, Observed, string]>([
     'a lost server answers again',
     { ...alone, facts: except(formed.facts, h3, null) },
     '10.55.0.2 answers again',
+  ],
+  [
+    'the leader accepts no change',
+    {
+      ...readable,
+      swarm: formed.swarm,
+      status: new Map([[h1, statusOf(h1, { faults: [noSwarmLeader] })]]),
+    },
+    '',
   ],
   ['nothing is lost', { ...readable, swarm: formed.swarm }, 'the cluster has its quorum'],
   [

@@ -227,11 +227,13 @@ function isVolumeLost(observed: Observed, { nodes }: Pick<Desired, 'nodes'>): bo
 }
 
 /**
- * On a manager, Docker reports a missing leader. On any other node it does not, so there the Swarm
- * counts as lost if no manager's agent answers.
+ * On a manager, Docker reports a missing leader, and the agent a leader that accepts no change. On
+ * any other node, the Swarm counts as lost if no manager's agent answers.
  */
-function isSwarmLost({ swarm, status }: Observed): boolean {
-  if (swarm.state === 'active' && swarm.manager) return swarm.problem !== null;
+function isSwarmLost({ self, swarm, status }: Observed): boolean {
+  const isLeaderless = status.get(self)?.faults?.some(({ code }) => code === 'swarm-no-leader');
+  if (swarm.state === 'active' && swarm.manager)
+    return swarm.problem !== null || isLeaderless === true;
   return ![...status.values()].some((nodeStatus) => nodeStatus.swarm === 'manager');
 }
 
