@@ -63,6 +63,7 @@ fault-sequences:
   minutes: 7
   proves: In 500 simulated sequences of a fault, its relapse, an agent's restart and a command, changes go on, content is fresh, and no healthy node is shut out. `--full` has 2,000
   paths:
+    - packages/simulation/src/{simulated-machine,simulated-tasks}
     - packages/core/src/degraded
 hundred-backups:
   needs: [root, krill, optimised]
@@ -438,7 +439,7 @@ degraded:
   proves: The healthy nodes shut out a starved node, and keep out a stalled one whose agent has died. `drain`, `undrain` and a replacement work meanwhile
   paths:
     - packages/agent/src/cluster/degraded
-    - packages/core/src/{degraded,plan/check-drain-safety}
+    - packages/core/src/{degraded,plan/check-drain-safety,events/automatic-actions}
 drain:
   needs: [hosts, routinator]
   minutes: 5
@@ -454,7 +455,7 @@ drill:
   proves: Three minutes of [the drill](drill.md). Then an agent whose volume hangs, `drain`, and `recover` without two servers. With `--full` also a restore of damaged data
   paths:
     - packages/krillsync/src/objects/der
-    - packages/agent/src/{cluster,reconcile,run-agent,wire-parts,api/agent-parts,api/all-routes,tasks/all-tasks,tasks/docker,tasks/swarm-state}
+    - packages/agent/src/{cluster,reconcile,run-agent,wire-parts,api/agent-parts,api/all-routes,tasks/all-tasks,tasks/task-ports,tasks/docker,tasks/swarm-state}
     - packages/storage/src/{brick,compare,glusterd/storage-tls,jobs,reverts,tasks,volume}
     - packages/{core/src/policy,host/src/files/confined-files,supervisor,tasks}
     - "{docker/krill,scripts/lab.d/power}"
@@ -555,6 +556,13 @@ recover:
   paths:
     - packages/{cli/src/recover,cli/src/commands/recover,core/src/plan/plan-recovery}
     - packages/agent/src/reconcile/{next-membership,next-swarm-join,membership-watch,membership-answers}
+swarm-revert:
+  needs: [hosts]
+  minutes: 7
+  proves: Two managers lose entries of Raft that the third has committed. That one is reported and rejoins, and Krill still fails over. If another manager is lost first, `recover` helps
+  paths:
+    - packages/agent/src/tasks/{swarm-replication,may-leave-swarm}
+    - packages/{docker/src/swarm-replication,core/src/plan/plan-recovery,core/src/events/automatic-actions}
 survivors:
   needs: [hosts, routinator]
   minutes: 12

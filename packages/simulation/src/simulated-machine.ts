@@ -219,6 +219,7 @@ const notSimulated = {
   readLog: refuse,
   readRunbooks: refuse,
   memoryOf: refuse,
+  tryReplication: refuse,
   jobs: { run: refuse },
   roaSources: refuse,
   presentData: refuse,

@@ -54,6 +54,7 @@ import { checkRsyncModules } from './rsync-modules.ts';
 import { checkDocker, checkGluster, checkMemoryAndClock, checkSwarmLock } from './server-checks.ts';
 import { checkServingPorts } from './serving-ports.ts';
 import { checkSettings } from './settings.ts';
+import { checkSwarmReplication } from './swarm-replication.ts';
 import { repairSwarmState } from './swarm-state.ts';
 import type { TaskPorts } from './task-ports.ts';
 import { limitUnsentData } from './unsent-data.ts';
@@ -70,6 +71,7 @@ const allTasks: readonly ((ports: TaskPorts) => Task<View> | readonly Task<View>
   checkServingPorts,
   limitUnsentData,
   repairSwarmState,
+  checkSwarmReplication,
   recordKrillSeen,
   askWitnesses,
   checkKrillService,

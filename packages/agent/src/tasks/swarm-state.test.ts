@@ -43,7 +43,7 @@ function withoutLeader(
       },
     },
     link: {
-      seen: () => ({ majority: true, nodes: { manager, other } }),
+      seen: () => ({ majority: true, nodes: { b: manager, c: other } }),
       health: () => ({ faults: () => degraded.map((about) => ({ about })) }) as never,
     },
   });

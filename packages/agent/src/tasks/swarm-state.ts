@@ -1,6 +1,7 @@
-import { fault, managerCountFor, membersOnly, minuteMs, statusOfAll } from '@krillmanager/core';
+import { fault, membersOnly, minuteMs } from '@krillmanager/core';
 import type { NodeView, Task } from '@krillmanager/tasks';
-import { backOff, failsAs, hasSettings, heartbeatTimeoutMs, settingsOf } from '@krillmanager/tasks';
+import { backOff, failsAs, hasSettings } from '@krillmanager/tasks';
+import { isQuorum, mayLeaveSwarm, otherManagers } from './may-leave-swarm.ts';
 import type { TaskPorts } from './task-ports.ts';
 
 const outdatedStateFault = fault(
@@ -21,15 +22,7 @@ const leaderlessMs = 90_000;
 
 /** After a revert, this node's Swarm state may not fit the others'. Without it, the loop rejoins the Swarm. */
 export function repairSwarmState(ports: SwarmPorts): readonly Task[] {
-  const { raftState, containers, swarm, link, agents, actions } = ports;
-  const othersHaveQuorum = (view: NodeView): boolean => {
-    // A manager says so only while it has a leader. One alone may not have noticed a change yet.
-    const managers = Object.values(link.seen().nodes).filter(
-      (node) => node?.manager && node.seenMs < heartbeatTimeoutMs,
-    );
-    const settings = settingsOf(view);
-    return managers.length > managerCountFor(settings, settings.nodes.length) / 2;
-  };
+  const { raftState, containers, swarm, link, actions } = ports;
 
   const rememberRoot: Task = {
     name: 'docker-root',
@@ -51,7 +44,7 @@ export function repairSwarmState(ports: SwarmPorts): readonly Task[] {
     retryMs: backOff(5000, minuteMs),
     run: async (view) => {
       if (!(await raftState.hasCrashed())) return;
-      const hasQuorum = othersHaveQuorum(view);
+      const hasQuorum = isQuorum(otherManagers(link), view);
       const action = hasQuorum ? 'swarm-reset' : 'docker-restart';
       if (!actions.permits(action))
         return { faults: [{ ...outdatedStateFault, todo: waitingAdvice }] };
@@ -69,32 +62,13 @@ export function repairSwarmState(ports: SwarmPorts): readonly Task[] {
     ),
   };
 
-  // Rejoining does not help then, and the shut-out of a link would end without this manager's vote.
-  const isDegradedHere = ({ addresses }: NodeView): boolean =>
-    (link.health()?.faults() ?? []).some(({ about }) =>
-      about?.some((ip) => addresses.includes(ip)),
-    );
-
-  // An agent that has started during its node's shut-out may not know of it.
-  const isAdmitted = async (view: NodeView): Promise<boolean> => {
-    const others = settingsOf(view).nodes.filter((ip) => !view.addresses.includes(ip));
-    const answers = [...(await statusOfAll(others, agents)).values()];
-    const shutOut = answers.flatMap((status) => status.shutOut?.nodes ?? []);
-    return answers.length > 0 && !shutOut.some((ip) => view.addresses.includes(ip));
-  };
-
   // The others know this manager by an earlier or a later id.
   const rejoinIfLeaderless: Task = {
     name: 'swarm-left-out',
     roles: membersOnly,
     everyMs: leaderlessMs,
     timeoutMs: 10 * minuteMs,
-    isNeeded: (view) =>
-      hasSettings(view) &&
-      lacksLeader(view) &&
-      othersHaveQuorum(view) &&
-      !isDegradedHere(view) &&
-      isAdmitted(view),
+    isNeeded: (view) => hasSettings(view) && lacksLeader(view) && mayLeaveSwarm(view, ports),
     firstAfterMs: leaderlessMs,
     run: async () => {
       if (!actions.permits('swarm-reset')) return;

@@ -228,7 +228,8 @@ const table = {
   },
   'swarm-reset': {
     does: "Deletes the node's Swarm state",
-    trigger: 'dockerd has crashed on its Raft log, or only this node has no leader',
+    trigger:
+      'dockerd has crashed on its Raft log, or only this node has no leader or does not replicate',
     limit: 'only while the others have a quorum',
     budget: { count: 3, perMs: hourMs },
     isPausable: true,

@@ -47,6 +47,7 @@ const ofShutOut = [
   'volume-copies-missing',
   'volume-holds-process',
   'swarm-no-leader',
+  'swarm-not-replicated',
   'swarm-fails',
   'port-closed',
   'action-fails',
@@ -289,13 +290,17 @@ const table = {
     manual: 'runbooks/agent-fails.md',
   },
   'swarm-no-leader': {
-    means: 'The managers have no leader',
+    means: 'The managers have no leader, or one that accepts no change',
     manual: 'runbooks/swarm-fails.md',
     explains: ['krill-not-running'],
     ofCluster: true,
   },
+  'swarm-not-replicated': {
+    means: "A manager does not replicate the Swarm's state, although Docker calls it reachable",
+    manual: 'runbooks/swarm-fails.md',
+  },
   'swarm-fails': {
-    means: 'Docker reports another error of the Swarm',
+    means: 'A node is not in the Swarm, or Docker reports another error of it',
     manual: 'runbooks/swarm-fails.md',
   },
   'swarm-locked': {

@@ -23,6 +23,10 @@ interface QuorumImpact {
 export const isAvailable = (ip: Ip, { status, drained }: DrainView): boolean =>
   status.has(ip) && !drained.includes(ip);
 
+/** Such a manager votes in elections, but helps to commit no change. */
+export const isNotReplicating = (ip: Ip, { status }: DrainView): boolean =>
+  status.get(ip)?.faults?.some(({ code }) => code === 'swarm-not-replicated') === true;
+
 export function checkBricks(
   node: Ip,
   view: DrainView,
@@ -99,12 +103,13 @@ export function checkManagers(node: Ip, view: DrainView): QuorumImpact {
   if (!isManager(node)) return { missingNodes: [], isIndispensable: false };
   const managerCount = estimateManagerCount(view);
   const otherNodes = nodes.filter((ip) => ip !== node);
-  const availableManagers = otherNodes.filter((ip) => isManager(ip) && isAvailable(ip, view));
+  const isDown = (ip: Ip): boolean =>
+    !isAvailable(ip, view) || status.get(ip)?.swarm === 'down' || isNotReplicating(ip, view);
+  const availableManagers = otherNodes.filter((ip) => isManager(ip) && !isDown(ip));
   const quorum = Math.floor(managerCount / 2) + 1;
   const isIndispensable = managerCount - 1 < quorum;
   if (isIndispensable || availableManagers.length >= quorum)
     return { missingNodes: [], isIndispensable };
-  const isDown = (ip: Ip): boolean => !isAvailable(ip, view) || status.get(ip)?.swarm === 'down';
   return { missingNodes: otherNodes.filter(isDown), isIndispensable };
 }
 

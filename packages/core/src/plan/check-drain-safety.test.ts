@@ -84,6 +84,12 @@ test.each<readonly [string, number, Scene, readonly string[]]>([
     ['Docker Swarm does not run on 10.55.0.2'],
   ],
   [
+    'while another manager does not replicate',
+    1,
+    { changes: { 2: { faults: [{ code: 'swarm-not-replicated', what: '', todo: '' }] } } },
+    ["10.55.0.2 does not replicate the Swarm's state"],
+  ],
+  [
     'if no other serves',
     1,
     { changes: { 2: notReady, 3: notReady } },

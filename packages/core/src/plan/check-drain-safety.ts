@@ -13,7 +13,12 @@ import { type Ip, ipOfHost } from '../model/ip.ts';
 import { hasPart, isShutOut, type NodeStatus, shutOutIn } from '../model/node-status.ts';
 import { UserError } from '../model/user-error.ts';
 import type { Brick, VolumeState } from '../ports/storage-pool.ts';
-import { checkBricks, checkManagers, isAvailable } from './check-drain-safety-quorum.ts';
+import {
+  checkBricks,
+  checkManagers,
+  isAvailable,
+  isNotReplicating,
+} from './check-drain-safety-quorum.ts';
 
 export interface DrainView {
   readonly nodes: readonly Ip[];
@@ -102,7 +107,8 @@ const checkSwarmDrained = (node: Ip, { status }: DrainView): readonly UserError[
         new UserError(`Docker Swarm starts no Krill on ${ip}`, { hint: 'run "krillmanager init"' }),
     );
 
-function explainAbsence(ip: Ip, { status, drained }: DrainView): UserError {
+function explainAbsence(ip: Ip, view: DrainView): UserError {
+  const { status, drained } = view;
   const nodeStatus = status.get(ip);
   if (drained.includes(ip)) {
     return new UserError(`${ip} is drained`, {
@@ -111,6 +117,8 @@ function explainAbsence(ip: Ip, { status, drained }: DrainView): UserError {
   }
   const hint = 'see "krillmanager status"';
   if (nodeStatus === undefined) return new UserError(`${ip} does not answer`, { hint });
+  if (isNotReplicating(ip, view))
+    return new UserError(`${ip} does not replicate the Swarm's state`, { hint });
   const component = nodeStatus.swarm === 'down' ? 'Docker Swarm' : 'the brick';
   return new UserError(`${component} does not run on ${ip}`, { hint });
 }
