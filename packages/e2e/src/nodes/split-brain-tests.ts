@@ -29,8 +29,10 @@ export function testSplitBrain(cluster: Cluster): void {
       'for name in two three; do echo accepted >new; mv new $name; done; echo failed >new',
     );
     await onBrick('h2', 'chattr +i .');
-    // It reaches h3 alone. Then the files have two and three versions.
-    await expect(onCachedMount('mv new three')).rejects.toThrow();
+    // It reaches h3 alone. Some kernels look up a rename's target despite the cache, which fails for
+    // "three". So the file gets that name on the brick. Then the files have two and three versions.
+    await expect(onCachedMount('mv new unused')).rejects.toThrow();
+    await onBrick('h3', 'find ../.glusterfs -samefile three -delete; mv unused three');
     await lab.sh('h1', 'umount /run/cached');
     expect(await onBrick('h3', 'cat three')).toBe('failed\n');
     await onBrick('h3', 'touch file-without-gfid; mkdir directory-without-gfid');
