@@ -275,7 +275,8 @@ test.each<[string, (report: PeerReport) => object]>([
   // 1.4.0 cannot tell whether it was reverted with memory.
   ['has an earlier release', ({ hasSeenKrill }) => ({ hasSeenKrill })],
   ['has an earlier release', () => ({})],
-  ['is not authenticated', (report) => ({ unverified: report })],
+  // After a boot, an agent answers on its plain port some seconds before its TLS port is open.
+  ['does not answer', (report) => ({ unverified: report })],
 ])('a node that %s is no witness', async (fact, answer) => {
   const { server, reboot, doubtOn } = await three();
   server('b').answer = answer;

@@ -81,8 +81,8 @@ async function findObjection(
   ip: Ip,
 ): Promise<string | null> {
   const report = await askPeer(ip);
-  if (report === null) return 'does not answer';
-  if (isUnverified(report)) return 'is not authenticated';
+  // A starting agent answers only on its plain port. If that lasts, `node-unverified` reports it.
+  if (report === null || isUnverified(report)) return 'does not answer';
   if (report.hasLostKrill) return hasLostVolume;
   if (report.hasSeenKrill === false) return hasBooted;
   if (report.hasFoundRevert) return hasFoundRevert;

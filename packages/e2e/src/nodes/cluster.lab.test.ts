@@ -151,8 +151,10 @@ test('pause and resume reach all nodes, and events tells of them and of the outa
   expect(events).toContain(`${cluster.ip('h3')}  command  alice: krillmanager resume`);
   // This one has outlasted the power cut, and the next one comes from Krill's supervisor.
   expect(events).toMatch(/command .* init/);
-  // Krill may start before the last agent answers.
-  expect(events).toMatch(/session-reset: .* (all nodes were down|has booted.* does not answer)/);
+  // The doubt depends on how far the other agents have started when Krill does.
+  expect(events.match(/session-reset: .*/g)?.join('\n')).toMatch(
+    /because (all nodes were down|a revert cannot be ruled out)/,
+  );
   expect(events).toContain('krill-start: Krill starts here');
   const report = `krillmanager report --yes /root/report.tgz >&2
     tar -xOf /root/report.tgz --wildcards '*events.txt'`;
