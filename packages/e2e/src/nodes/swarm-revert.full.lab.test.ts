@@ -60,8 +60,11 @@ test('a manager that a reverted majority has left behind is reported, and rejoin
 });
 
 test('with its vote, Krill fails over from a reverted manager', async () => {
-  const { krill } = await cluster.status('h1');
-  const lost = krill.node === cluster.ip('h3') ? 'h3' : 'h2';
+  const krillHost = async () => cluster.hostOf((await cluster.awaitHealthy()).krill.node ?? '');
+  if ((await krillHost()) === 'h1')
+    await lab.sh('h1', 'krillmanager drain --yes && krillmanager undrain --yes', { timeoutMs });
+  const lost = await krillHost();
+  expect(reverted).toContain(lost);
   await lab.kill(lost);
   await changeSwarm('h1', 1);
   await awaitStatus('h1', ({ krill: { node } }) => node !== null && node !== cluster.ip(lost));
