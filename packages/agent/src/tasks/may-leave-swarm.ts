@@ -3,17 +3,17 @@
  *
  * Invariant: it does so only while the other managers have a quorum without it.
  */
-import { type Ip, managerCountFor, statusOfAll } from '@krillmanager/core';
+import { hasFault, type Ip, managerCountFor, statusOfAll } from '@krillmanager/core';
 import { heartbeatTimeoutMs, type NodeView, settingsOf } from '@krillmanager/tasks';
 import type { TaskPorts } from './task-ports.ts';
 
 type LeavePorts = Pick<TaskPorts, 'link' | 'agents'>;
 
 /** The other nodes that are managers with a leader. One alone may not have noticed a change yet. */
-export const otherManagers = (link: LeavePorts['link']): readonly string[] =>
+export const otherManagers = (link: LeavePorts['link']): readonly Ip[] =>
   Object.entries(link.seen().nodes)
     .filter(([, node]) => node?.manager && node.seenMs < heartbeatTimeoutMs)
-    .map(([ip]) => ip);
+    .map(([ip]) => ip as Ip);
 
 export function isQuorum(managers: readonly string[], view: NodeView): boolean {
   const settings = settingsOf(view);
@@ -32,11 +32,7 @@ export async function mayLeaveSwarm(view: NodeView, ports: LeavePorts): Promise<
   // An agent that has started during its node's shut-out may not know of it.
   if ([...answers.values()].some(({ shutOut }) => shutOut?.nodes.some(isOwn))) return false;
   // If the test of the replication were wrong on all managers, they would all leave at once.
-  const isReplicating = (ip: string): boolean => {
-    const status = answers.get(ip as Ip);
-    return (
-      status !== undefined && !status.faults?.some(({ code }) => code === 'swarm-not-replicated')
-    );
-  };
+  const isReplicating = (ip: Ip): boolean =>
+    answers.has(ip) && !hasFault(answers.get(ip), 'swarm-not-replicated');
   return isQuorum(otherManagers(link).filter(isReplicating), view);
 }

@@ -26,7 +26,10 @@ function manager(outcome: Replication, more = {}) {
       return world.outcome;
     },
     swarm: { leave: async () => void world.leaves++ },
-    agents: { status: async (ip) => (world.statuses[ip] ?? null) as never },
+    agents: {
+      status: async (ip) =>
+        (ip in world.statuses ? { problems: [], ...world.statuses[ip] } : null) as never,
+    },
     link: {
       seen: () => ({ majority: true, nodes: world.peers }),
       health: () => ({ faults: () => world.degraded }) as never,
@@ -78,6 +81,16 @@ test('a manager that was only slow stays', async () => {
   expect(await look()).toEqual([]);
   world.outcome = 'missed';
   world.peers = { c: peer, b: peer };
+  await look(3);
+  expect(world.leaves).toBe(0);
+});
+
+test('misses before an election do not count after it', async () => {
+  const { world, look } = manager('missed');
+  await look(3);
+  world.swarm = { ...led, problem: 'no leader' as never };
+  await look();
+  world.swarm = led;
   await look(3);
   expect(world.leaves).toBe(0);
 });

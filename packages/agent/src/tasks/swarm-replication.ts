@@ -29,12 +29,27 @@ const refusalsBeforeFault = 3;
 /** About a minute, in which a slow manager catches up and the others make their own test. */
 const missesBeforeRejoin = 4;
 
+/** The last tests, as far as they had the same outcome. */
+interface Streak {
+  readonly outcome: Replication;
+  readonly times: number;
+  readonly faults: readonly Fault[];
+}
+
+const healthy: Streak = { outcome: 'replicated', times: 0, faults: [] };
+
+function extendStreak(former: Streak, outcome: Replication): Streak {
+  if (outcome === 'replicated') return healthy;
+  const times = outcome === former.outcome ? former.times + 1 : 1;
+  if (outcome === 'missed') return { outcome, times, faults: [notReplicated] };
+  // A refusal says nothing about this manager's replica, so it clears no fault.
+  return { outcome, times, faults: times < refusalsBeforeFault ? former.faults : [leaderRefuses] };
+}
+
 /** Each test is a write to Raft's log, so it is rare while nothing happens to a manager. */
 export function checkSwarmReplication(ports: ReplicationPorts): Task {
   const { tryReplication, swarm, link, actions } = ports;
-  const healthy = { outcome: 'replicated', times: 0 } as const;
-  let streak: { readonly outcome: Replication; readonly times: number } = healthy;
-  let faults: readonly Fault[] = [];
+  let streak = healthy;
 
   const rejoin = async (view: NodeView): Promise<void> => {
     if (!(await mayLeaveSwarm(view, ports)) || !actions.permits('swarm-reset')) return;
@@ -53,18 +68,16 @@ export function checkSwarmReplication(ports: ReplicationPorts): Task {
     timeoutMs: 5 * minuteMs,
     isNeeded: (view) => {
       const isNeeded = isOneOfSeveralManagers(view) && view.swarm?.problem === null;
-      if (!isNeeded) [streak, faults] = [healthy, []];
+      // Misses under an earlier leader must not count towards a rejoin.
+      if (!isNeeded) streak = healthy;
       return isNeeded;
     },
     // The others may have been reverted so quickly that this node never saw itself without a leader.
     dependsOn: () => otherManagers(link).join(),
     run: async (view) => {
-      const outcome = await tryReplication(view.swarm?.nodeId ?? '');
-      streak = { outcome, times: outcome === streak.outcome ? streak.times + 1 : 1 };
-      if (outcome === 'replicated') faults = [];
-      if (outcome === 'missed') faults = [notReplicated];
-      if (outcome === 'refused' && streak.times >= refusalsBeforeFault) faults = [leaderRefuses];
-      if (outcome === 'missed' && streak.times >= missesBeforeRejoin) await rejoin(view);
+      streak = extendStreak(streak, await tryReplication(view.swarm?.nodeId ?? ''));
+      const { outcome, times, faults } = streak;
+      if (outcome === 'missed' && times >= missesBeforeRejoin) await rejoin(view);
       return { faults };
     },
   };

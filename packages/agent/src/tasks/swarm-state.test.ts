@@ -36,7 +36,7 @@ function withoutLeader(
 ) {
   let hasLeft = false;
   const { after } = tryTasks(repairSwarmState, {
-    agents: { status: async () => status as never },
+    agents: { status: async () => (status && { problems: [], ...status }) as never },
     swarm: {
       leave: async () => {
         hasLeft = true;

@@ -3,7 +3,7 @@ import { type Fault, fault } from './fault.ts';
 import type { FaultCode } from './fault-codes.ts';
 import type { FaultAt } from './fold-faults.ts';
 import type { Ip } from './ip.ts';
-import { exceptShutOut, faultsOf, hasPart, type NodeStatus } from './node-status.ts';
+import { exceptShutOut, hasFault, hasPart, type NodeStatus } from './node-status.ts';
 import type { Answers } from './status-of-all.ts';
 
 /** The faults that show only in the answers of all nodes together. */
@@ -27,9 +27,6 @@ const volumeLost: readonly FaultCode[] = [
   'volume-copies-missing',
 ];
 
-const reports = (status: NodeStatus, codes: readonly FaultCode[]): boolean =>
-  faultsOf(status).some((found) => codes.some((code) => code === found.code));
-
 /**
  * One node cannot tell a lost quorum from a fault of its own connection. The number of copies that
  * are up does not tell either, because a copy that is still being filled has no vote on a file.
@@ -38,8 +35,8 @@ function lostQuorum(own: NodeStatus, answers: Answers, silent: readonly Ip[]): F
   const all = [...answers.values()].filter(({ cluster }) => cluster !== null);
   const newServers = own.nodes.filter((ip) => answers.get(ip)?.cluster === null);
   const missing = silent.length + newServers.length;
-  const sound = all.filter((status) => !reports(status, volumeLost)).length;
-  const isRefused = all.some((status) => reports(status, ['volume-copies-missing']));
+  const sound = all.filter((status) => !hasFault(status, ...volumeLost)).length;
+  const isRefused = all.some((status) => hasFault(status, 'volume-copies-missing'));
   const runsKrill = all.some((status) => hasPart(status, 'krill'));
   const isLost =
     sound === 0

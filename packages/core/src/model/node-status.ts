@@ -146,6 +146,11 @@ export function faultsOf({ faults, problems, krillRefusal }: NodeStatus): readon
   return faults?.length ? faults : problems.map(fromText);
 }
 
+/** Whether a node has answered, and reports one of these faults. */
+export const hasFault = (status: NodeStatus | undefined, ...codes: readonly FaultCode[]): boolean =>
+  status !== undefined &&
+  faultsOf(status).some((found) => codes.some((code) => code === found.code));
+
 /** What a CA needs before relying parties can use its first ROA, in this order. */
 export const caNeeds = ['repository', 'parent', 'resources', 'roas'] as const;
 

@@ -7,7 +7,7 @@
 
 import { copyState } from '../model/copy-state.ts';
 import { type Ip, ipOfHost } from '../model/ip.ts';
-import { shutOutIn } from '../model/node-status.ts';
+import { hasFault, shutOutIn } from '../model/node-status.ts';
 import { UserError } from '../model/user-error.ts';
 import type { Brick } from '../ports/storage-pool.ts';
 import { hasQuorum, includesBrick } from './bricks.ts';
@@ -25,7 +25,7 @@ export const isAvailable = (ip: Ip, { status, drained }: DrainView): boolean =>
 
 /** Such a manager votes in elections, but helps to commit no change. */
 export const isNotReplicating = (ip: Ip, { status }: DrainView): boolean =>
-  status.get(ip)?.faults?.some(({ code }) => code === 'swarm-not-replicated') === true;
+  hasFault(status.get(ip), 'swarm-not-replicated');
 
 export function checkBricks(
   node: Ip,

@@ -23,6 +23,7 @@
 import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluster.ts';
 import { copyState } from '../model/copy-state.ts';
 import { hostName, type Ip, ipOfHost } from '../model/ip.ts';
+import { hasFault } from '../model/node-status.ts';
 import { finding, type UserError } from '../model/user-error.ts';
 import type { Brick } from '../ports/storage-pool.ts';
 import { inNoSwarm } from '../ports/swarm.ts';
@@ -231,9 +232,8 @@ function isVolumeLost(observed: Observed, { nodes }: Pick<Desired, 'nodes'>): bo
  * any other node, the Swarm counts as lost if no manager's agent answers.
  */
 function isSwarmLost({ self, swarm, status }: Observed): boolean {
-  const isLeaderless = status.get(self)?.faults?.some(({ code }) => code === 'swarm-no-leader');
   if (swarm.state === 'active' && swarm.manager)
-    return swarm.problem !== null || isLeaderless === true;
+    return swarm.problem !== null || hasFault(status.get(self), 'swarm-no-leader');
   return ![...status.values()].some((nodeStatus) => nodeStatus.swarm === 'manager');
 }
 
