@@ -125,6 +125,8 @@ export const onVolume = {
   acmeLock: 'lock/acme',
   /** Where the nodes' krillsync processes wait for each other. Only they write here. */
   barrier: 'barrier',
+  /** What one agent has found, for all others. */
+  status: 'status',
   storage: 'status/storage.json',
   audit: 'status/audit.json',
   hold: 'status/hold.json',

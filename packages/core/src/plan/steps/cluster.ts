@@ -15,7 +15,7 @@ import { Secret } from '../../model/secret.ts';
 import { UserError } from '../../model/user-error.ts';
 import { onVolume, paths } from '../../paths.ts';
 import { agentUnit, certificateDays, timeoutsMs } from '../../policy.ts';
-import { readableToAll, rootOnly } from '../../ports/files.ts';
+import { openDirectory, readableToAll, rootOnly } from '../../ports/files.ts';
 import type { KeyPair, Ports } from '../../ports/ports.ts';
 import { keepAppliedText, recordReplaced } from '../../records/applied-configuration.ts';
 import { readRecord } from '../../records/read-record.ts';
@@ -41,6 +41,12 @@ export type ClusterStep = Readonly<
 
 const tlsCaName = 'Krill Manager';
 
+/**
+ * All agents write below these. If two hosts create one directory at the same moment, GlusterFS can
+ * give it different GFIDs on the bricks, which is a split-brain. So the master creates them first.
+ */
+const sharedDirectories = [onVolume.nodes, onVolume.requests, onVolume.status];
+
 export const clusterHandlers: Handlers<ClusterStep> = {
   'cluster.found': {
     describe: ({ cluster }) => `record the new id ${cluster.id}`,
@@ -51,6 +57,7 @@ export const clusterHandlers: Handlers<ClusterStep> = {
           hint: 'run the same command again',
         });
       }
+      for (const directory of sharedDirectories) await files.directory(directory, openDirectory);
       await files.write(onVolume.cluster, JSON.stringify(cluster), readableToAll);
     },
   },
