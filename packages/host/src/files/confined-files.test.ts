@@ -36,19 +36,6 @@ test('every call succeeds although a directory is stale at its first attempt', a
   expect(stderr.match(/INJECTED/g)).toHaveLength(7);
 });
 
-test.each([
-  ['a file', `await files.write('first/record', 'text', access)`, 'first'],
-  ['a directory', `await files.directory('second/record', access)`, 'second'],
-])('%s is made although GlusterFS wrongly says that its parent exists', async (_, call, parent) => {
-  const { stdout, stderr } = await runInjured(
-    ['-e', 'trace=mkdir,mkdirat', '-e', 'inject=mkdir,mkdirat:error=EEXIST:when=1'],
-    `${call};
-    console.log(...await files.list('${parent}'));`,
-  );
-  expect(stderr).toMatch(new RegExp(`${parent}".*INJECTED`));
-  expect(stdout).toBe('record\n');
-});
-
 test('files are removed although one copy says that their directory is missing', async () => {
   const { stdout } = await runInjured(
     ['-e', 'trace=rmdir', '-e', 'inject=rmdir:error=ENOENT'],

@@ -11,7 +11,6 @@ import {
   rmdir,
   unlink,
 } from 'node:fs/promises';
-import { constants as system } from 'node:os';
 import { allEnded, type FileAccess, type VolumeFiles } from '@krillmanager/core';
 import { syncNames, writeAtomically } from './host-files.ts';
 import { errorCode, orWhenMissing, readOnce, repeatWhileStale } from './read-text.ts';
@@ -135,22 +134,15 @@ async function enter(root: string, parts: readonly string[], missing: 'fail' | '
 
 async function openBelow(parent: FileHandle, name: string, missing: 'fail' | 'make') {
   const path = below(parent, name);
-  return await (missing === 'make' ? makeAndOpen(path) : open(path, directoryItself));
+  if (missing === 'make') await makeDirectory(path);
+  return await open(path, directoryItself);
 }
 
-/**
- * If a brick connects while another host looks the name up, GlusterFS can answer EEXIST for a
- * directory that is missing. That counts as a stale name, so the whole call is repeated.
- */
-async function makeAndOpen(path: string): Promise<FileHandle> {
+async function makeDirectory(path: string): Promise<void> {
   try {
-    await mkdir(path, 0o755).catch((error: unknown) => {
-      if (errorCode(error) !== 'EEXIST') throw error;
-    });
-    return await open(path, directoryItself);
+    await mkdir(path, 0o755);
   } catch (error) {
-    if (errorCode(error) !== 'ENOENT') throw error;
-    throw Object.assign(error as Error, { errno: -system.errno.ESTALE });
+    if (errorCode(error) !== 'EEXIST') throw error;
   }
 }
 
