@@ -501,7 +501,7 @@ killed-init:
     - packages/cli/src/{commands/init,init,run}
     - packages/core/src/{execute,plan/plan-init,plan/plan-krill,plan/plan-cluster,plan/plan-pool,plan/plan-storage}
     - packages/agent/src/machine/machine
-    - packages/core/src/plan/steps/{cluster,join,krill,volume}
+    - packages/core/src/plan/steps/{cluster,join,krill,prepare-volume,volume}
     - packages/supervisor/src/{guard,initialise}
 monitoring:
   needs: [hosts, routinator]

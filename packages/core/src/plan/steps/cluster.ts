@@ -15,12 +15,13 @@ import { Secret } from '../../model/secret.ts';
 import { UserError } from '../../model/user-error.ts';
 import { onVolume, paths } from '../../paths.ts';
 import { agentUnit, certificateDays, timeoutsMs } from '../../policy.ts';
-import { openDirectory, readableToAll, rootOnly } from '../../ports/files.ts';
+import { readableToAll, rootOnly } from '../../ports/files.ts';
 import type { KeyPair, Ports } from '../../ports/ports.ts';
 import { keepAppliedText, recordReplaced } from '../../records/applied-configuration.ts';
 import { readRecord } from '../../records/read-record.ts';
 import { acmeAccountSchema, clusterSchema } from '../../records/stored-records.ts';
 import type { Handlers } from '../step.ts';
+import { prepareVolume } from './prepare-volume.ts';
 
 export type ClusterStep = Readonly<
   /** Founds a new cluster. */
@@ -41,23 +42,19 @@ export type ClusterStep = Readonly<
 
 const tlsCaName = 'Krill Manager';
 
-/**
- * All agents write below these. If two hosts create one directory at the same moment, GlusterFS can
- * give it different GFIDs on the bricks, which is a split-brain. So the master creates them first.
- */
-const sharedDirectories = [onVolume.nodes, onVolume.requests, onVolume.status];
-
 export const clusterHandlers: Handlers<ClusterStep> = {
   'cluster.found': {
     describe: ({ cluster }) => `record the new id ${cluster.id}`,
-    apply: async ({ cluster }, { ports: { files } }) => {
+    apply: async ({ cluster }, context) => {
+      const { files } = context.ports;
       const existingCluster = await readRecord(files, onVolume.cluster, clusterSchema);
       if (existingCluster !== null && existingCluster.id !== cluster.id) {
         throw new UserError(`the volume belongs to cluster ${existingCluster.id} already`, {
           hint: 'run the same command again',
         });
       }
-      for (const directory of sharedDirectories) await files.directory(directory, openDirectory);
+      const isMirror = context.desired.settings.publication !== undefined;
+      if (!isMirror) await prepareVolume(context);
       await files.write(onVolume.cluster, JSON.stringify(cluster), readableToAll);
     },
   },
