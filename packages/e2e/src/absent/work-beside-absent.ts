@@ -49,7 +49,14 @@ export function workBesideAbsent(cluster: Cluster): void {
     await lab.kill('h3');
     const hasKrill = ({ krill }: { krill: { node: string | null } }) => krill.node !== null;
     await eventually(() => cluster.status('h1'), hasKrill, 3 * minuteMs);
-    await command(`upgrade --without ${cluster.ip('h3')} ${words}`);
+    // The loss stalls the survivors' mounts. They count as unhealthy until their next storage poll.
+    const upgrade = ['sh', '-c', `krillmanager upgrade --without ${cluster.ip('h3')} ${words}`];
+    const { code, stderr } = await eventually(
+      () => lab.tryExec('h1', upgrade, { timeoutMs }),
+      (result) => !/nothing was changed\n.* is unhealthy/.test(result.stderr),
+      2 * minuteMs,
+    );
+    expect({ code, stderr }).toMatchObject({ code: 0 });
     await lab.boot('h3');
     await awaitFaults(advice);
     await expectCurrentRoasOnReturned(asn);
