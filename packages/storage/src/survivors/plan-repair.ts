@@ -46,7 +46,7 @@ export interface RepairPlan {
 }
 
 /** Their writers renew these files, so any state will do. */
-const scratchAreas = [onVolume.barrier, dirname(onVolume.storage), dirname(onVolume.lock)];
+const scratchAreas = [onVolume.barrier, onVolume.status, dirname(onVolume.lock)];
 
 export const isScratch = (area: string): boolean => scratchAreas.includes(area);
 

@@ -11,6 +11,7 @@ import { servicesOf } from '../../config/service-settings.ts';
 import { until } from '../../execute/until.ts';
 import type { AcmeFiles, ClusterRecord, ClusterSettings } from '../../model/cluster.ts';
 import { count } from '../../model/count.ts';
+import { roleOf } from '../../model/role.ts';
 import { Secret } from '../../model/secret.ts';
 import { UserError } from '../../model/user-error.ts';
 import { onVolume, paths } from '../../paths.ts';
@@ -53,8 +54,7 @@ export const clusterHandlers: Handlers<ClusterStep> = {
           hint: 'run the same command again',
         });
       }
-      const isMirror = context.desired.settings.publication !== undefined;
-      if (!isMirror) await prepareVolume(context);
+      if (roleOf(context.desired.settings) === 'member') await prepareVolume(context);
       await files.write(onVolume.cluster, JSON.stringify(cluster), readableToAll);
     },
   },
