@@ -1,0 +1,30 @@
+/**
+ * `compare-copies --from` may give up changes that an absent brick has. GlusterFS would merge the two
+ * states at its return. So that choice begins a generation, which bars the bricks that were absent.
+ *
+ * Invariant: only a minority of the bricks is barred. So a bar loses no change that is accepted later.
+ */
+import { join } from 'node:path';
+import { field, type Ip, recordOf } from '@krillmanager/core';
+import { metaDirOf } from './brick-layout.ts';
+
+export interface Generation {
+  readonly number: number;
+  /** The nodes whose bricks were absent when it began. */
+  readonly barredNodes: readonly Ip[];
+}
+
+/** Of a brick without the file. */
+export const firstGeneration: Generation = { number: 0, barredNodes: [] };
+
+export const generationSchema = recordOf<Generation>(() => ({
+  number: field.number,
+  barredNodes: field.texts,
+}));
+
+export const generationFileOf = (brick: string): string =>
+  join(metaDirOf(brick), 'krillmanager-generation.json');
+
+/** A new brick on a barred node gets the present generation, which ends the bar. */
+export const isBarred = (node: Ip, ofNode: Generation, known: Generation): boolean =>
+  known.barredNodes.includes(node) && ofNode.number < known.number;
