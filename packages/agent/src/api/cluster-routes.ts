@@ -5,7 +5,7 @@ import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
 import { brickRoutes } from '@krillmanager/storage/compare/brick-routes';
 import { survivorRoutes } from '@krillmanager/storage/survivors/survivor-routes';
 import { trialPath, trialRoute } from '@krillmanager/trial/trial-route';
-import { stopKrill } from '../cluster/stop-krill.ts';
+import { stopKrillHere } from '../cluster/stop-krill.ts';
 import type { Machine } from '../machine/machine.ts';
 import { type Routes, send } from './serve.ts';
 import { readServerPair } from './server-pair.ts';
@@ -28,10 +28,5 @@ export const clusterRoutes = (
   [exportPath]: exportRoute(),
   [trialPath]: trialRoute(machine, release),
   ...brickRoutes(machine.jobs),
-  ...survivorRoutes(machine.jobs, () => stopKrillHere(machine)),
+  ...survivorRoutes(machine.jobs, () => stopKrillHere(machine.containers)),
 });
-
-async function stopKrillHere({ containers }: Machine): Promise<void> {
-  for (const { name, running, id } of await containers.singletons())
-    if (name === 'krill' && running) await stopKrill(id);
-}

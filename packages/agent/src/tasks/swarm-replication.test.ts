@@ -18,6 +18,8 @@ function manager(outcome: Replication, more = {}) {
     degraded: [],
     tests: 0,
     leaves: 0,
+    containers: [] as object[],
+    stop: async (_id: string): Promise<unknown> => undefined,
     ...more,
   };
   const tried = tryTasks(checkSwarmReplication, {
@@ -26,6 +28,8 @@ function manager(outcome: Replication, more = {}) {
       return world.outcome;
     },
     swarm: { leave: async () => void world.leaves++ },
+    containers: { singletons: async () => world.containers as never },
+    stopKrill: async (id: string) => void (await world.stop(id)),
     agents: {
       status: async (ip) =>
         (ip in world.statuses ? { problems: [], ...world.statuses[ip] } : null) as never,
@@ -72,6 +76,34 @@ test('a manager that misses changes says so at once, and leaves after the fourth
   expect(world.leaves).toBe(0);
   await look();
   expect(world.leaves).toBe(1);
+});
+
+const withKrill = {
+  containers: [
+    { name: 'krill', id: 'exited', running: false },
+    { name: 'krill', id: 'running', running: true },
+  ],
+};
+
+test('its Krill gets a planned stop before it leaves', async () => {
+  const { world, look } = manager('missed', withKrill);
+  const stops: object[] = [];
+  world.stop = async (id) => stops.push({ id, leaves: world.leaves });
+  await look(4);
+  expect([stops, world.leaves]).toEqual([[{ id: 'running', leaves: 0 }], 1]);
+});
+
+test('a Krill that cannot be stopped does not keep it in the Swarm', async () => {
+  const { world, look } = manager('missed', withKrill);
+  world.stop = () => Promise.reject(new Error('docker stop has timed out'));
+  await look(4);
+  expect(world.leaves).toBe(1);
+});
+
+test('it stays if another manager is lost while Krill stops', async () => {
+  const { world, look } = manager('missed', withKrill);
+  world.stop = async () => (world.peers = { b: peer, c: { ...peer, seenMs: 60_000 } });
+  expect([await look(4), world.leaves]).toEqual([['swarm-not-replicated'], 0]);
 });
 
 test('a manager that was only slow stays', async () => {

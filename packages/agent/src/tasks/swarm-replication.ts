@@ -8,9 +8,10 @@ import { type Fault, fault, managerCountFor, membersOnly, minuteMs } from '@kril
 import type { Replication } from '@krillmanager/docker';
 import { hasSettings, type NodeView, settingsOf, type Task } from '@krillmanager/tasks';
 import { mayLeaveSwarm, otherManagers } from './may-leave-swarm.ts';
+import { type ResetPorts, resetSwarm } from './reset-swarm.ts';
 import type { TaskPorts } from './task-ports.ts';
 
-type ReplicationPorts = Pick<TaskPorts, 'tryReplication' | 'swarm' | 'link' | 'agents' | 'actions'>;
+type ReplicationPorts = ResetPorts & Pick<TaskPorts, 'tryReplication' | 'actions'>;
 
 const notReplicated = fault(
   'swarm-not-replicated',
@@ -48,7 +49,7 @@ function extendStreak(former: Streak, outcome: Replication): Streak {
 
 /** Each test is a write to Raft's log, so it is rare while nothing happens to a manager. */
 export function checkSwarmReplication(ports: ReplicationPorts): Task {
-  const { tryReplication, swarm, link, actions } = ports;
+  const { tryReplication, link, actions } = ports;
   let streak = healthy;
 
   const rejoin = async (view: NodeView): Promise<void> => {
@@ -58,7 +59,7 @@ export function checkSwarmReplication(ports: ReplicationPorts): Task {
       "this manager does not replicate the Swarm's state: leaving the Swarm, to rejoin it",
     );
     streak = healthy;
-    await swarm.leave();
+    await resetSwarm(view, ports);
   };
 
   return {

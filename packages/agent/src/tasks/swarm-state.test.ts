@@ -35,8 +35,13 @@ function withoutLeader(
   status: object | null = {},
 ) {
   let hasLeft = false;
+  let runsKrill = true;
   const { after } = tryTasks(repairSwarmState, {
     agents: { status: async () => (status && { problems: [], ...status }) as never },
+    containers: { singletons: async () => [{ name: 'krill', running: runsKrill }] as never },
+    stopKrill: async () => {
+      runsKrill = false;
+    },
     swarm: {
       leave: async () => {
         hasLeft = true;
@@ -50,6 +55,8 @@ function withoutLeader(
   const swarm = { state: 'active', manager: true, problem: 'no leader' };
   return async (...steps: readonly number[]) => {
     for (const ms of steps) await after(ms, { memory, addresses: ['a'], swarm });
+    // Leaving would kill a Krill that runs, and staying is no reason to stop it.
+    expect(runsKrill).toBe(!hasLeft);
     return hasLeft;
   };
 }

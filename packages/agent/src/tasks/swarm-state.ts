@@ -2,6 +2,7 @@ import { fault, membersOnly, minuteMs } from '@krillmanager/core';
 import type { NodeView, Task } from '@krillmanager/tasks';
 import { backOff, failsAs, hasSettings } from '@krillmanager/tasks';
 import { isQuorum, mayLeaveSwarm, otherManagers } from './may-leave-swarm.ts';
+import { type ResetPorts, resetSwarm } from './reset-swarm.ts';
 import type { TaskPorts } from './task-ports.ts';
 
 const outdatedStateFault = fault(
@@ -12,17 +13,14 @@ const outdatedStateFault = fault(
 
 const waitingAdvice = 'its repair waits for the end of a pause, or for its budget';
 
-type SwarmPorts = Pick<
-  TaskPorts,
-  'raftState' | 'containers' | 'swarm' | 'link' | 'agents' | 'actions'
->;
+type SwarmPorts = ResetPorts & Pick<TaskPorts, 'raftState' | 'actions'>;
 
 /** Longer than an election. */
 const leaderlessMs = 90_000;
 
 /** After a revert, this node's Swarm state may not fit the others'. Without it, the loop rejoins the Swarm. */
 export function repairSwarmState(ports: SwarmPorts): readonly Task[] {
-  const { raftState, containers, swarm, link, actions } = ports;
+  const { raftState, containers, link, actions } = ports;
 
   const rememberRoot: Task = {
     name: 'docker-root',
@@ -70,13 +68,13 @@ export function repairSwarmState(ports: SwarmPorts): readonly Task[] {
     timeoutMs: 10 * minuteMs,
     isNeeded: (view) => hasSettings(view) && lacksLeader(view) && mayLeaveSwarm(view, ports),
     firstAfterMs: leaderlessMs,
-    run: async () => {
+    run: async (view) => {
       if (!actions.permits('swarm-reset')) return;
       actions.record(
         'swarm-reset',
         'only this node has no Swarm leader: leaving the Swarm, to rejoin it',
       );
-      await swarm.leave();
+      await resetSwarm(view, ports);
     },
   };
   return [rememberRoot, restartAfterCrash, rejoinIfLeaderless];

@@ -227,7 +227,7 @@ const table = {
     isPausable: true,
   },
   'swarm-reset': {
-    does: "Deletes the node's Swarm state",
+    does: "Deletes the node's Swarm state. If dockerd runs, a Krill there gets a planned stop first",
     trigger:
       'dockerd has crashed on its Raft log, or only this node has no leader or does not replicate',
     limit: 'only while the others have a quorum',
