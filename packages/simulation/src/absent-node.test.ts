@@ -58,6 +58,33 @@ async function expectUniform(world: FakeWorld, wanted: string): Promise<void> {
   expect((await krillmanager(world, h2, 'upgrade --json')).json.steps).toBe(0);
 }
 
+/** The node's serving stack fails once it has changed with release `next`. @returns the repair */
+async function breakNextServices(world: FakeWorld, ip: Ip): Promise<() => void> {
+  const node = world.at(ip);
+  const statusOf = node.status.bind(node);
+  const formerHash = (await statusOf())?.serving.hash;
+  node.status = async () => {
+    const status = await statusOf();
+    if (status?.release !== 'next' || status.serving.hash === formerHash) return status;
+    return { ...status, serving: { ...status.serving, healthy: false } };
+  };
+  return () => {
+    node.status = statusOf;
+  };
+}
+
+/** Runs an upgrade whose services fail, and that is interrupted before its rollback. */
+async function interruptUpgrade(world: FakeWorld, line: string): Promise<void> {
+  const replace: Conditions['replace'] = (machine) => ({
+    installed: {
+      ...machine.installed,
+      run: (argv) => machine.installed.run(argv).then(() => null),
+    },
+  });
+  await expect(krillmanager(world, h1, line, { replace })).rejects.toThrow('not followed');
+  expect(world.at(h1).mount.tree?.json(onVolume.settings)).toMatchObject({ release: 'next' });
+}
+
 const refusal = (message: string, hint = '') => ({
   findings: [{ message: expect.stringContaining(message), hint: expect.stringContaining(hint) }],
 });
@@ -103,6 +130,19 @@ describe('upgrade beside a dead node', () => {
     world.releases.set('next', { ...release, release: 'next', problem: 'its disk is too small' });
     await expect(krillmanager(world, h1, 'upgrade next')).rejects.toThrow('disk is too small');
     expect(installed(world)).toEqual(['next', 'next', former]);
+  });
+
+  test('if its services then fail, the others keep the release, also in a second run', async () => {
+    const world = await upgradedWithout();
+    await switchOn(world);
+    const repair = await breakNextServices(world, h3);
+    for (const _run of [1, 2]) {
+      await expect(krillmanager(world, h1, 'upgrade next')).rejects.toThrow('services do not work');
+      expect(installed(world)).toEqual(['next', 'next', 'next']);
+    }
+    repair();
+    await krillmanager(world, h1, 'upgrade next');
+    await expectUniform(world, 'next');
   });
 
   test('if only init can repair that node, the refusal says how to get there', async () => {
@@ -164,6 +204,14 @@ describe('upgrade beside a dead node', () => {
       },
     });
   }, 600_000);
+});
+
+test.each([h1, h3])('an interrupted upgrade still rolls back if %s fails with it', async (ip) => {
+  const world = await prepare();
+  await breakNextServices(world, ip);
+  await interruptUpgrade(world, 'upgrade next');
+  await expect(krillmanager(world, h1, 'upgrade next')).rejects.toThrow('does not work here');
+  await expectUniform(world, former);
 });
 
 test('undrain lets Krill run on a node while others already have the next package', async () => {
@@ -312,6 +360,19 @@ describe('beside a node that is shut out', () => {
     await readmit();
     await krillmanager(world, h1, 'upgrade next');
     await expectUniform(world, 'next');
+  });
+
+  test('an interrupted upgrade that leaves it out still rolls back', async () => {
+    const world = await prepare();
+    const present = '1.5.0';
+    world.releases.set(present, { ...release, release: present });
+    await krillmanager(world, h1, `upgrade ${present}`);
+    await shutOut(world);
+    await breakNextServices(world, h2);
+    const line = `upgrade next --without ${h3}`;
+    await interruptUpgrade(world, line);
+    await expect(krillmanager(world, h1, line)).rejects.toThrow('does not work here');
+    expect(installed(world)).toEqual([present, present, present]);
   });
 
   test('a rollback to a release that would wait for it is refused', async () => {

@@ -5,11 +5,9 @@ import {
   type ClusterSettings,
   everything,
   exitCodes,
-  hasRelease,
   membersOnly,
   messageOf,
   mirrorOnly,
-  type NodeStatus,
   paths,
   type ReleaseOrder,
   releaseOnly,
@@ -28,6 +26,7 @@ import { presentCluster } from '../run/present-cluster.ts';
 import { requireRole } from '../run/require-role.ts';
 import { ownStatus } from '../status/cluster-status.ts';
 import { applyRelease } from '../upgrade/apply-release.ts';
+import { fallbackFor } from '../upgrade/fallback-release.ts';
 import {
   explainReturn,
   finishedText,
@@ -64,7 +63,8 @@ export async function upgradeCommand(context: Context, given?: string): Promise<
     rollback ? 'upgrade --rollback' : 'upgrade FILE',
     'install that release here, then run "krillmanager upgrade"',
   );
-  const { settings, nodes, self } = await presentCluster(machine);
+  const cluster = await presentCluster(machine);
+  const { settings, nodes, self } = cluster;
   const without = parseLeftOut(context.options.without, { nodes, self });
   const own = await ownStatus(machine.agents);
   if (given === undefined) {
@@ -95,7 +95,7 @@ export async function upgradeCommand(context: Context, given?: string): Promise<
     say(`Checking ${given} …`);
     const { file, sha256, release } = await machine.openRelease(resolve(given), work);
     const { release: to, krillVersion } = release;
-    const before = await fallbackFor(to, settings, own, context);
+    const before = await fallbackFor({ to, without }, cluster, own, machine);
     const schema = await machine.schemaOf(release.directory);
     const written = await dataVersion(context, release);
     refuseConversion(without, written, krillVersion);
@@ -107,20 +107,6 @@ export async function upgradeCommand(context: Context, given?: string): Promise<
       before,
     });
   });
-}
-
-/** The release to which all nodes roll back if `to` does not work; null if they keep `to`. */
-async function fallbackFor(
-  to: string,
-  { release: applied, nodes }: ClusterSettings,
-  own: NodeStatus,
-  { machine }: Context,
-): Promise<string | null> {
-  if (applied !== to) return applied;
-  // A node that was left out catches up. Its failure says nothing about the others.
-  const answers = await statusOfAll(nodes, machine.agents);
-  const isCatchUp = [...answers.values()].some((status) => !hasRelease(status, to));
-  return isCatchUp ? null : releaseBefore(own, [to], to);
 }
 
 /** The services of all nodes take the installed release, also after a package was installed. */

@@ -1,0 +1,40 @@
+/**
+ * Decides whether a failure of `upgrade FILE` rolls back all nodes.
+ *
+ * Invariant: it does until the upgrade has ended, however often that was interrupted. Afterwards a
+ * node only catches up, and its failure says nothing about the others.
+ */
+import {
+  type Desired,
+  hasPart,
+  hasRelease,
+  krillSpec,
+  type NodeStatus,
+  servingHash,
+  specHash,
+  statusOfAll,
+  type WantedRelease,
+} from '@krillmanager/core';
+import type { CommandMachine } from '../run/machine.ts';
+import { releaseBefore } from './release-before.ts';
+
+/** The release to which all nodes roll back if `to` does not work; null if they keep `to`. */
+export async function fallbackFor(
+  { to, without }: Pick<WantedRelease, 'to' | 'without'>,
+  { nodes, settings, release, serving }: Desired,
+  own: NodeStatus,
+  { agents, swarm }: CommandMachine,
+): Promise<string | null> {
+  if (settings.release !== to) return settings.release;
+  const upgradedNodes = nodes.filter((ip) => !without.includes(ip));
+  const answers = [...(await statusOfAll(upgradedNodes, agents)).values()];
+  // The settings name a release only after all nodes have installed it, so this one was left out.
+  if (answers.some((status) => !hasRelease(status, to))) return null;
+  // Krill changes last. If it works with the release, and so does a serving stack, the upgrade has ended.
+  const krillHash = specHash(krillSpec(release, own.cluster?.id ?? '', settings));
+  const hasEnded =
+    answers.some(({ serving: { hash, healthy } }) => healthy && hash === servingHash(serving)) &&
+    answers.some((status) => hasPart(status, 'krill')) &&
+    (await swarm.services()).some((service) => service.specHash === krillHash);
+  return hasEnded ? null : releaseBefore(own, [to], to);
+}
