@@ -52,14 +52,18 @@ export function checkDrainSafety(node: Ip, view: DrainView): DrainSafety {
   return { problems, losses: view.drained.includes(node) ? [] : losses };
 }
 
+/** While something is shut out, the cluster can spare no node outside it. */
+export function checkReliance(node: Ip, status: DrainView['status']): readonly UserError[] {
+  const shutOut = shutOutIn(status);
+  if (shutOut === undefined || shutOut.nodes.includes(node)) return [];
+  const message = `the cluster relies on ${node}, because ${subjectOf(shutOut)} is shut out`;
+  return [new UserError(message, { hint: 'repair that first: see "krillmanager status"' })];
+}
+
 function assessOutage(node: Ip, view: DrainView): DrainSafety {
   if (view.nodes.length < 2) return { problems: [], losses: ['clients get no answers'] };
-  const shutOut = shutOutIn(view.status);
-  if (shutOut !== undefined && !shutOut.nodes.includes(node)) {
-    const message = `the cluster relies on ${node}, because ${subjectOf(shutOut)} is shut out`;
-    const hint = 'repair that first: see "krillmanager status"';
-    return { problems: [new UserError(message, { hint })], losses: [] };
-  }
+  const reliance = checkReliance(node, view.status);
+  if (reliance.length > 0) return { problems: reliance, losses: [] };
   const bricks = checkBricks(node, view);
   const managers = checkManagers(node, view);
   const missingNodes = new Set([...bricks.missingNodes, ...managers.missingNodes]);

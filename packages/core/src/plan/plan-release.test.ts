@@ -116,3 +116,35 @@ describe('before the first change, an upgrade refuses', () => {
     ).toEqual([`${h2} does not have release 0.9.0-x any more`]);
   });
 });
+
+describe('beside a shut-out, an upgrade', () => {
+  const brick = { kind: 'brick', nodes: [h2] } as const;
+  const upgraded = { release: upgradeOrder.to };
+
+  test.each<readonly [string, Partial<NodeStatus>]>([
+    [`the brick on ${h2}`, { shutOut: brick }],
+    [`the link between ${h2} and ${h3}`, { shutOut: { kind: 'link', nodes: [h2, h3] } }],
+    [h2, { ...upgraded, shutOut: { kind: 'node', nodes: [h2] } }],
+  ])('refuses at once if the others would wait for %s', (subject, change) => {
+    expect(findings(withH2(change), upgradeOrder)).toEqual([
+      `the cluster relies on ${h1}, because ${subject} is shut out`,
+    ]);
+  });
+
+  test('still lets the node catch up whose brick is shut out', () => {
+    const status = new Map(
+      nodes.map((ip) => [ip, nodeStatus(ip, ip === h2 ? { shutOut: brick } : upgraded)]),
+    );
+    expect(findings({ ...cluster, status }, upgradeOrder)).toEqual([]);
+  });
+
+  test('still rolls back', () => {
+    const rollbackOrder = { id: 'o2', to: '0.9.0-x', sha256: null };
+    expect(findings(withH2({ shutOut: brick }), rollbackOrder)).toEqual([]);
+  });
+
+  test('still goes on without a node, because it then waits for no spare one', () => {
+    const observed = withH2({ ...upgraded, shutOut: { kind: 'node', nodes: [h2] } });
+    expect(releaseOnly({ ...upgradeOrder, without: [h2] }).check(observed, desired)).toEqual([]);
+  });
+});

@@ -21,6 +21,7 @@ import { mebibyte } from '../model/units.ts';
 import { finding, type UserError, usageError } from '../model/user-error.ts';
 import { paths } from '../paths.ts';
 import { canonicalJson } from '../services/container-spec.ts';
+import { checkReliance } from './check-drain-safety.ts';
 import type { CommandScope } from './command-scope.ts';
 import type { Plan, Step } from './step.ts';
 import { hasRelease } from './steps/release.ts';
@@ -39,10 +40,10 @@ export interface WantedRelease extends Omit<ReleaseOrder, 'from'> {
 
 export const releaseOnly = (target: WantedRelease): CommandScope => ({
   plan: (observed, desired) => planRelease(observed, desired, target),
-  check: (observed, desired) => [
-    ...checkSettings(desired, target),
-    ...checkServers(observed, desired, target),
-  ],
+  check: (observed, desired) => {
+    const errors = [...checkSettings(desired, target), ...checkServers(observed, desired, target)];
+    return errors.length > 0 ? errors : checkShutOut(observed, desired, target);
+  },
   asks: [],
   needsAgentsExcept: target.without,
 });
@@ -148,6 +149,18 @@ function checkServers(observed: Observed, { nodes, settings }: Desired, target: 
     const errors = checkServer(ip, status, target, isCatchUp);
     return errors.length > 0 ? errors : checkFreeSpace(ip, observed);
   });
+}
+
+/** A node outside the shut-out would wait for its end. A rollback and `--without` do not wait for that. */
+function checkShutOut(observed: Observed, desired: Desired, target: WantedRelease) {
+  if (target.sha256 === null || target.without.length > 0) return [];
+  return desired.nodes
+    .filter((ip) => {
+      const status = observed.status.get(ip);
+      return status !== undefined && !hasRelease(status, target.to);
+    })
+    .flatMap((ip) => checkReliance(ip, observed.status))
+    .slice(0, 1);
 }
 
 /** The first release whose commands do not wait for a node that is shut out. */
