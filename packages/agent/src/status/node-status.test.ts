@@ -49,6 +49,19 @@ test.each([
   expect(statusOf(seen, {}).serving.healthy).toBe(healthy);
 });
 
+test.each([
+  ['healing', 'down', false],
+  ['client', 'client', false],
+  ['down', 'down', true],
+  ['absent', 'absent', false],
+] as const)('a stalled mount makes the storage "%s" count as "%s"', (storage, shown, isBlamed) => {
+  const mount = { mounted: true, answering: false, sinceMs: 1 };
+  const status = statusOf({ mount }, { storage });
+  const codes = status.faults?.map(({ code }) => code);
+  expect(codes).toContain('volume-silent');
+  expect([status.storage, codes?.includes('copy-down')]).toEqual([shown, isBlamed]);
+});
+
 test('a volume that holds a process is a problem', () => {
   const mount = { mounted: true, answering: true, sinceMs: 1, holds: 'cat (7)' };
   expect(problems({ mount }, 'mounting the volume')).toEqual([

@@ -51,7 +51,8 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
     ...(stopped && { stopped }),
     ...(isDrained(view) && { drained: true }),
     ...(drained.length > 0 && { drainedNodes: drained }),
-    storage,
+    // The poll judges only the brick. Without the mount, nobody knows whether it is cut off.
+    storage: !view.mount.answering && ['ok', 'healing'].includes(storage) ? 'down' : storage,
     ...(copies !== undefined && { copies }),
     ...(brick !== undefined && { brick }),
     ...(copyCount !== undefined && { copyCount }),

@@ -116,7 +116,7 @@ export function checkGluster({
     run: async (view) => {
       isAnswering = (await pool.peers().catch(() => null)) !== null;
       if (!isAnswering) return checkFacts(view, { gluster: null });
-      // Without the mount, even a node that has no brick counts as down.
+      // After failed polls, even a node that has no brick counts as down.
       if (!isBrickDown() || !view.mount.answering) return {};
       return checkFacts(view, { brick: await brickState() }, { brickUse: 'idle' });
     },

@@ -49,11 +49,13 @@ export function workBesideAbsent(cluster: Cluster): void {
     await lab.kill('h3');
     const hasKrill = ({ krill }: { krill: { node: string | null } }) => krill.node !== null;
     await eventually(() => cluster.status('h1'), hasKrill, 3 * minuteMs);
-    // The loss stalls the survivors' mounts. They count as unhealthy until their next storage poll.
+    // The loss stalls the survivors' mounts, and may cause an election. Their bricks keep running.
     const upgrade = ['sh', '-c', `krillmanager upgrade --without ${cluster.ip('h3')} ${words}`];
     const { code, stderr } = await eventually(
       () => lab.tryExec('h1', upgrade, { timeoutMs }),
-      (result) => !/nothing was changed\n.* is unhealthy/.test(result.stderr),
+      (result) =>
+        !/nothing was changed\n.* is unhealthy/.test(result.stderr) ||
+        result.stderr.includes('brick is down'),
       2 * minuteMs,
     );
     expect({ code, stderr }).toMatchObject({ code: 0 });

@@ -166,10 +166,10 @@ const isOwnBrick = (view: NodeView) => {
 const hasBrick = ({ volume }: StorageReport, view: NodeView): boolean =>
   volume.bricks.some(isOwnBrick(view));
 
+/** Of the brick alone. A mount's stall may be over long before the next poll. */
 function healthOf(report: StorageReport, view: NodeView, isComplete: boolean): StorageHealth {
   // A node that does not know its own address in the list cannot tell whether it has a brick.
   if (selfOf(view) === null) return 'absent';
-  if (!view.mount.mounted || !view.mount.answering) return 'down';
   if (!hasBrick(report, view)) return 'client';
   if (!report.online.some(isOwnBrick(view))) return 'down';
   return isComplete && report.healPending === 0 ? 'ok' : 'healing';

@@ -35,3 +35,11 @@ test('the budget is not asked while there is nothing to delete', async () => {
   expect((await watch.after(15_000)).faults).toHaveLength(1);
   expect(permits).not.toHaveBeenCalled();
 });
+
+test('a file that is refused while the mount does not answer is no split-brain', async () => {
+  const brick = { removeWithoutGfid: async () => [], findSplitBrains: async () => ['a'] };
+  const watch = tryTasks(watchSplitBrain, { brick });
+  watch.changeStorage({ health: 'healing', allRun: true });
+  for (const ms of [0, 15_000]) await watch.after(ms, { mount: { answering: false } });
+  expect(watch.faults).toEqual([]);
+});

@@ -13,7 +13,7 @@ export const watchSplitBrain = ({
   name: 'split-brain',
   roles: membersOnly,
   // Without its quorum, the volume refuses sound files, too.
-  isNeeded: () => isHealing({ storageState, isDegraded }),
+  isNeeded: (view) => isHealing({ storageState, isDegraded }, view),
   // Most heals are over by then.
   firstAfterMs: minuteMs / 4,
   everyMs: minuteMs / 4,

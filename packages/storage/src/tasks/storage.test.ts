@@ -277,6 +277,29 @@ test('a copy that does not run is noticed while the volume lacks its quorum', as
   expect(watch.ports.storageState()).toMatchObject({ health: 'down', isIdle: true });
 });
 
+test.each([
+  ['stalls beside a brick that runs', true, 'h1', true, 'healing'],
+  ['is missing beside a brick that runs', false, 'h1', true, 'healing'],
+  ['stalls beside a brick that is down', true, 'h1', false, 'down'],
+  ['stalls on a node without a brick', true, 'h2', true, 'client'],
+])('the brick is judged by glusterd if the mount %s', async (_, mounted, at, runs, health) => {
+  const [h1, h2] = [parseIp('10.55.0.1'), parseIp('10.55.0.2')];
+  const bricks = [{ host: hostName(at === 'h1' ? h1 : h2), path: '/brick' }];
+  const watch = storageWatch({
+    brick,
+    pool: {
+      volume: async () => ({ status: 'started', bricks, options: {} }),
+      onlineBricks: async () => (runs ? bricks : []),
+      peers: async () => [],
+    },
+  } as unknown as StorageTaskPorts);
+  const mount = { mounted, answering: false };
+  const memory = { settings: { nodes: [h1, h2] } };
+  await watch.lookAs({ mount, memory, addresses: [h1] } as never, false);
+  // No heal was counted, so none is announced.
+  expect([watch.ports.storageState().health, watch.notes]).toEqual([health, []]);
+});
+
 test('while a brick is down, its growing backlog is written once a minute, and news at once', async () => {
   const nodes = ['10.55.0.1', '10.55.0.2', '10.55.0.3'].map(parseIp);
   const bricks = nodes.map((ip) => ({ host: hostName(ip), path: '/brick' }));

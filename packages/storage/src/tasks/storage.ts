@@ -55,7 +55,7 @@ export function storageTasks(
         ...(rejected.length > 0 ? [rejectionFault(rejected)] : []),
       ];
       hadWriteFailure = writeFailure !== null;
-      return { faults, notes: isHealing(ports) ? [healingText(result.unhealedEntries)] : [] };
+      return { faults, notes: isHealing(ports, view) ? [healingText(result.unhealedEntries)] : [] };
     },
     explain: ({ times }) => {
       // If glusterd is busy once, the brick does not count as down. After that, `brick-down` tells it.

@@ -116,7 +116,7 @@ export const removeOrphans = ({
 }: Pick<Ports, 'actions' | 'checkReverts' | 'isDegraded' | 'jobs' | 'storageState'>): Task => ({
   name: 'orphans',
   roles: membersOnly,
-  isNeeded: () => isHealing({ storageState, isDegraded }),
+  isNeeded: (view) => isHealing({ storageState, isDegraded }, view),
   // Most heals are over by then.
   firstAfterMs: 2 * minuteMs,
   everyMs: backOff(minuteMs, hourMs),
