@@ -58,7 +58,10 @@ export function spoolBytes(settings: Pick<Settings, 'krill'>) {
   };
 }
 
-/** The spools count as NGINX's memory. If they exceed a third of it, the limit grows by the excess. */
+/**
+ * The spools count as NGINX's memory. If they exceed a third of it, the limit grows by the excess.
+ * Open requests and relays get no share of their own, so all limits at once can exceed it.
+ */
 export function nginxMemoryBytes(settings: Settings): number {
   const { publication, provisioning, api } = spoolBytes(settings);
   const { nginxMiB } = settings.limits;
