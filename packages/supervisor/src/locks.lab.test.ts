@@ -5,6 +5,7 @@ import { minuteMs, volumeOptions } from '@krillmanager/core';
 import { counts } from '@krillmanager/testkit/counts';
 import { inLabHost, Lab, type LabHost } from '@krillmanager/testkit/lab';
 import { waitUntil } from '@krillmanager/testkit/until';
+import { renewEveryMs } from './policy.ts';
 
 const lab = new Lab({ dir: '/var/tmp/krillmanager-lab-locks', net: '10.61.0', net6: 'fd61::' });
 const hosts = ['h1', 'h2', 'h3'] as const;
@@ -38,7 +39,7 @@ describe('Krill under its supervisor, on two of three hosts', () => {
       await said('h1', 'starting Krill');
       await start('h2');
       await said('h2', 'another Krill holds the locks');
-      const contending = contend('h3', rounds * 25_000);
+      const contending = contend('h3', rounds * 30_000);
       for (let round = 0; round < rounds; round++) {
         for (const host of hosts) await restartBrick(host);
       }
@@ -237,13 +238,20 @@ async function lastBeatMs(host: LabHost): Promise<number> {
   return Number(await lab.sh(host, `tail -n 1 ${stage}/beats`)) * 1000;
 }
 
-/** Kills the brick's server and starts it again. Resolves when it serves again. */
+/** Kills the brick's server and starts it again. Resolves when it has both locks again. */
 async function restartBrick(host: LabHost): Promise<void> {
   await lab.sh(host, 'kill -KILL $(pgrep --exact glusterfsd)');
   await pause(1000);
   await gluster('volume', 'start', 'krillmanager', 'force');
-  await until(async () => (await lab.tryExec(host, ['pgrep', '--exact', 'glusterfsd'])).code === 0);
-  await pause(4000);
+  // A client tries to connect only every 3 s. Until then, the next kill would take its quorum.
+  for (const each of hosts) await until(() => reachesAllBricks(each));
+  await pause(3 * renewEveryMs);
+}
+
+async function reachesAllBricks(host: LabHost): Promise<boolean> {
+  const states = `${volume}/.meta/graphs/active/*-client-*/private`;
+  const connections = await lab.sh(host, `grep -shx 'connected = 1' ${states} | wc -l`);
+  return Number(connections) === hosts.length;
 }
 
 const client = "$(pgrep --full '[p]rocess-name fuse')";
