@@ -137,6 +137,7 @@ export const onVolume = {
   krill: 'krill',
   krillData: 'krill/data',
   krillCas: 'krill/data/cas',
+  krillKeys: 'krill/data/keys',
   krillPublishers: 'krill/data/pubd/0',
   krillRepository: 'krill/data/pubd_objects/0',
   krillObjects: 'krill/data/ca_objects',

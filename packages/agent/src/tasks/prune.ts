@@ -2,6 +2,7 @@ import { allRoles, dayMs, defaultOf, hourMs, paths } from '@krillmanager/core';
 import { timeInName } from '@krillmanager/host';
 import { keepEventsMs } from '@krillmanager/logs/events/event-log';
 import { damagedDirOf } from '@krillmanager/storage/brick/brick-layout';
+import { holdsMissingKey } from '@krillmanager/storage/brick/saved-keys';
 import type { Task } from '@krillmanager/tasks';
 import type { TaskPorts } from './task-ports.ts';
 
@@ -12,10 +13,11 @@ const corruptFiles = [damagedDirOf(paths.brick), /\.(\d{8}-\d{6})$/] as const;
 /** Removes old events, and with them the logs of plans and the corrupt files that they name. */
 export const pruneRecords = ({
   local,
+  files,
   clock,
   link,
   actions,
-}: Pick<TaskPorts, 'local' | 'clock' | 'link' | 'actions'>): Task => ({
+}: Pick<TaskPorts, 'local' | 'files' | 'clock' | 'link' | 'actions'>): Task => ({
   name: 'prune',
   roles: allRoles,
   everyMs: dayMs,
@@ -30,9 +32,11 @@ export const pruneRecords = ({
       ? [logs, corruptFiles]
       : [logs];
     for (const [directory, pattern] of kinds) {
-      for (const name of await local.list(directory))
-        if ((pattern.exec(name)?.[1] ?? oldestTime) < oldestTime)
-          await local.remove(`${directory}/${name}`);
+      for (const name of await local.list(directory)) {
+        const path = `${directory}/${name}`;
+        const isExpired = (pattern.exec(name)?.[1] ?? oldestTime) < oldestTime;
+        if (isExpired && !(await holdsMissingKey(path, { local, files }))) await local.remove(path);
+      }
     }
   },
 });
