@@ -151,7 +151,7 @@ export function simulatedMachine(
       replaceFile: async (other, path) => void world.at(other).ownBrick.corruptFiles.delete(path),
     },
     survivors: {
-      find: async () => ({ running: new Map(), absentIds: [] }),
+      find: async () => ({ running: new Map(), absent: new Map() }),
       list: refuse,
       pack: refuse,
       change: refuse,

@@ -43,6 +43,9 @@ export const counts = {
   randomCrashes: isForRelease ? 100 : 30,
   /** Random histories of a repository. */
   histories: isFull ? 2000 : 12,
+  /** The model of bricks goes through each history of this many events, and random ones for this long. */
+  brickEvents: isFull ? 3 : 2,
+  brickHistoriesMs: isFull ? 20 * 60_000 : 0,
   /** How long each of five properties is fuzzed in a long run. Others have a count of documents. */
   fuzzMs: 12 * 60_000,
 } as const;

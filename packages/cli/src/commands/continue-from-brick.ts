@@ -11,8 +11,8 @@ import { withSteps } from '../run/run-steps.ts';
 
 const listedCount = 20;
 
-const mustReplaceAbsent =
-  'the absent server must not boot with its brick, or GlusterFS merges both states: replace it, or rebuild its brick';
+const absentIsBarred =
+  'the brick of the absent server is barred from the volume: replace that server, or rebuild its brick';
 
 /** `compare-copies --from`: the operator decides between running bricks that differ. */
 export async function continueFromBrick(context: Context, address: string): Promise<number> {
@@ -36,17 +36,17 @@ export async function continueFromBrick(context: Context, address: string): Prom
     });
   };
   const plan = await run(false);
-  if (options.dryRun || plan.due.length === 0) return report(context, plan);
+  if (options.dryRun) return report(context, plan);
+  // An interrupted run may have left only its reissue.
+  if (plan.due.length === 0) return report(context, await run(true));
   say(listDue(plan).trimEnd());
   await context.confirm({
     what: `Continuing from the brick on ${from}`,
     lost: [
       `${count(plan.due.length, 'name')} on the other bricks will be replaced or removed. Copies stay in ${damagedDirOf(paths.brick)}`,
+      "if Krill's data changes, all manifests are reissued",
       ...(plan.losesChanges
-        ? [
-            `the changes that ${from} has missed are lost, such as recent ROAs, and all manifests are reissued`,
-            mustReplaceAbsent,
-          ]
+        ? [`the changes that ${from} has missed are lost, such as recent ROAs`, absentIsBarred]
         : []),
     ],
     word: 'continue',
@@ -63,11 +63,11 @@ const listDue = ({ due }: SurvivorResult): string =>
 function report({ print }: Context, result: SurvivorResult): number {
   const { repaired, due, doubts, losesChanges } = result;
   const ok = due.length === 0 && doubts.length === 0;
-  const doubt = describeDoubts(doubts);
+  const doubt = describeDoubts(result);
   const lines = [
     ...(doubt === null ? [] : [`✗ ${doubt.what}; ${doubt.todo}`]),
     ...(ok ? [`The running bricks agree. ${count(repaired.length, 'name')} repaired.`] : []),
-    ...(losesChanges ? [`! This drops changes. Afterwards, ${mustReplaceAbsent}.`] : []),
+    ...(losesChanges ? [`! This drops changes. Afterwards, ${absentIsBarred}.`] : []),
   ];
   const differing = [...due, ...doubts.map(({ path }) => ({ path, node: null }))];
   print(

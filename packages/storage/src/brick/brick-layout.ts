@@ -29,3 +29,7 @@ export const uuidOf = (hex: string): string =>
 /** Keeps the files that a repair has replaced. */
 export const damagedDirOf = (brick: string): string =>
   join(metaDirOf(brick), 'krillmanager-damaged');
+
+/** On the brick's own disk, which may be reverted without the rest of the server. */
+export const stampsFileOf = (brick: string): string =>
+  join(metaDirOf(brick), 'krillmanager-stamps.json');

@@ -1,9 +1,23 @@
 /** All entries of one brick, with GlusterFS's ids and marks, read from the brick's own disk. */
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
-import { paths } from '@krillmanager/core';
-import { uuidOf } from './brick-layout.ts';
+import { paths, type RecordSchema } from '@krillmanager/core';
+import { type StampsByNode, stampsSchema } from '../reverts/judge-stamps.ts';
+import { parseLine } from '../volume/volume-child.ts';
+import { stampsFileOf, uuidOf } from './brick-layout.ts';
+import {
+  firstGeneration,
+  type Generation,
+  generationFileOf,
+  generationSchema,
+} from './generation.ts';
 import { getfattrParser, isGfid } from './parse-getfattr.ts';
+import {
+  noRepairRecord,
+  type RepairRecord,
+  repairRecordFileOf,
+  repairRecordSchema,
+} from './repair-record.ts';
 import { runListing } from './run-listing.ts';
 
 export interface Entry {
@@ -30,6 +44,10 @@ export interface BrickTree {
   readonly uptimeMs: number;
   /** By that server's clock, as are the times of its entries. */
   readonly bootMs: number;
+  /** These three are the brick's own records. An agent of 1.5.0 sends none. */
+  readonly stamps: StampsByNode;
+  readonly record: RepairRecord;
+  readonly generation: Generation;
 }
 
 /**
@@ -42,6 +60,9 @@ const listScript = `export LC_ALL=C
 ]*' ')' -prune -o $only "$@"; }
   only=$1
   echo "server $(date +%s) $(cut -d' ' -f1 /proc/uptime) $(sed 's/.*) //' /proc/1/stat | cut -d' ' -f20)"
+  for file in ${[stampsFileOf, repairRecordFileOf, generationFileOf].map((of) => of('.')).join(' ')}; do
+    echo "stored $file $(tr -d '\\n' <$file)"
+  done
   { {
     each -print0 | xargs -0r getfattr -h -d -e hex -m '^trusted\\.(gfid$|afr\\.)' --
     each -printf 'entry %y %m:%U:%G %s %T@ %p\\n'
@@ -63,6 +84,7 @@ export async function parseTree(text: Readable): Promise<BrickTree> {
   const gfids = new Map<string, string>();
   const marks = new Map<string, Entry['marks']>();
   const entries = new Map<string, Entry>();
+  const storedValues = new Map<string, unknown>();
   const parseAttribute = getfattrParser();
   let [line, uptimeMs, bootMs] = ['', Number.NaN, Number.NaN];
   for await (line of createInterface({ input: text })) {
@@ -71,6 +93,8 @@ export async function parseTree(text: Readable): Promise<BrickTree> {
       uptimeMs = 1000 * (Number(uptime) - Number(startTicks) / ticksPerSecond);
       bootMs = 1000 * Number(now) - uptimeMs;
     }
+    const [, storedFile, json = ''] = /^stored (\S+) (.+)$/.exec(line) ?? [];
+    if (storedFile !== undefined) storedValues.set(storedFile, parseLine(json));
     const attribute = parseAttribute(line);
     if (attribute && isGfid(attribute)) gfids.set(attribute.path, uuidOf(attribute.hex));
     else if (attribute && /[^0]/.test(attribute.hex)) {
@@ -95,5 +119,16 @@ export async function parseTree(text: Readable): Promise<BrickTree> {
   }
   if (line !== 'end' || Number.isNaN(bootMs) || !entries.has('.'))
     throw new Error('the list of its files is not complete');
-  return { entries, uptimeMs, bootMs };
+  const stored = <T>(file: string, schema: RecordSchema<T>, otherwise: T): T => {
+    const value = storedValues.get(file);
+    return schema(value) ? value : otherwise;
+  };
+  return {
+    entries,
+    uptimeMs,
+    bootMs,
+    stamps: stored(stampsFileOf('.'), stampsSchema, {}),
+    record: stored(repairRecordFileOf('.'), repairRecordSchema, noRepairRecord),
+    generation: stored(generationFileOf('.'), generationSchema, firstGeneration),
+  };
 }

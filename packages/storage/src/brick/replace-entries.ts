@@ -20,7 +20,7 @@ import {
 import { dirname, join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { hourMs } from '@krillmanager/core';
+import { hourMs, onVolume } from '@krillmanager/core';
 import {
   orWhenMissing,
   runCommand,
@@ -37,6 +37,7 @@ import {
   tarAttributes,
 } from './brick-layout.ts';
 import { listGfids } from './read-gfids.ts';
+import { synchronousDirectories } from './synchronous-directories.ts';
 
 export interface Replacement {
   readonly path: string;
@@ -82,6 +83,9 @@ export async function replaceEntries(
   const stage = join(metaDirOf(brick), 'krillmanager-repair');
   await rm(stage, { recursive: true, force: true });
   await mkdir(stage, { mode: 0o700 });
+  // An unpatched Krill needs this attribute. A rename does not give it, so the copies inherit it here.
+  if (await synchronousDirectories(join(brick, onVolume.krill)).isSet())
+    await runCommand(['chattr', '+S', stage]);
   const copiedPaths = replacements.filter(needsCopy).map(({ path }) => path);
   // With --ignore-zeros, tar reads its input to the end, which shows that the source has succeeded.
   const extract = ['--extract', '--file=-', '--ignore-zeros'];

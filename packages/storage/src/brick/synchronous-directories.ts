@@ -18,12 +18,17 @@ export function synchronousDirectories(root: string) {
         },
       ),
     );
+  const isSet = async (): Promise<boolean> => {
+    const { stdout } = await runCommand(['lsattr', '-d', root], { accept: [1] });
+    return stdout.split(' ')[0]?.includes('S') === true;
+  };
   return {
     /** Changes if the directory is replaced; null if there is none. */
     identity: async (): Promise<string | null> => {
       const stats = await orWhenMissing(null, stat(root));
       return stats && `${stats.ino} ${stats.birthtimeMs}`;
     },
+    isSet,
     /** Parents come first, so a directory that is made meanwhile inherits it. */
     set: async (): Promise<void> => {
       await runCommand(['chattr', '+S', root]);
@@ -31,8 +36,7 @@ export function synchronousDirectories(root: string) {
     },
     /** The top one comes last, so an interrupted run is repeated. */
     clear: async (): Promise<void> => {
-      const { stdout } = await runCommand(['lsattr', '-d', root], { accept: [1] });
-      if (stdout.split(' ')[0]?.includes('S')) await changeAll('-S', ['-depth']);
+      if (await isSet()) await changeAll('-S', ['-depth']);
     },
   };
 }

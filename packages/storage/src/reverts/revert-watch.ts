@@ -12,7 +12,6 @@ import {
   recallRecord,
   recordOf,
   rootOnly,
-  schemaOf,
 } from '@krillmanager/core';
 import {
   localStore,
@@ -24,22 +23,17 @@ import {
 import type { AskingMachine } from '@krillmanager/peers/cluster-port/ask-agent';
 import { askNode } from '@krillmanager/peers/cluster-port/ask-agent';
 import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
-import { metaDirOf } from '../brick/brick-layout.ts';
+import { stampsFileOf } from '../brick/brick-layout.ts';
 import { markForHeal } from '../brick/mark-for-heal.ts';
 import type { OwnBrick } from '../brick/own-brick.ts';
 import { readBrickIds } from '../brick/own-brick.ts';
 import { recordComparison } from '../compare/comparison-record.ts';
-import type { Peer, StampAnswer, Stamps } from './judge-stamps.ts';
-import { judgeStamps, noStamps, showsRevert } from './judge-stamps.ts';
+import type { Peer, StampAnswer, Stamps, StampsByNode } from './judge-stamps.ts';
+import { judgeStamps, noStamps, showsRevert, stampFields, stampsSchema } from './judge-stamps.ts';
 
 const stampsPath = '/brick-stamps';
-/** On the brick's own disk, which may be reverted without the rest of the server. */
-const stampsFile = `${metaDirOf(paths.brick)}/krillmanager-stamps.json`;
+const stampsFile = stampsFileOf(paths.brick);
 
-type StampsByNode = Readonly<Record<string, Stamps>>;
-
-const stampFields = { own: field.number, seen: field.number };
-const stampsSchema = schemaOf<StampsByNode>(() => field.map(field.object(stampFields)));
 const answerSchema = recordOf<StampAnswer>(() => ({
   ...stampFields,
   isBooting: field.flag,

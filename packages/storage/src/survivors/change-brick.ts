@@ -1,7 +1,9 @@
-import { field, paths, recordOf } from '@krillmanager/core';
-import { withoutLinks } from '@krillmanager/host';
+import { field, paths, recordOf, rootOnly } from '@krillmanager/core';
+import { hostFiles, withoutLinks } from '@krillmanager/host';
 import { requireOnVolume } from '../brick/brick-files.ts';
 import { changeMarks } from '../brick/change-marks.ts';
+import { generationFileOf, generationSchema } from '../brick/generation.ts';
+import { repairRecordFileOf, repairRecordSchema } from '../brick/repair-record.ts';
 import { replaceEntries } from '../brick/replace-entries.ts';
 import type { BrickChange } from './change-survivors.ts';
 import type { SurvivorPorts } from './running-bricks.ts';
@@ -16,6 +18,8 @@ const marksSchema = recordOf<Extract<BrickChange, { marks: unknown }>>(() => ({
     set: brickId.array(),
     clear: field.map(field.text),
   }),
+  record: field.record(repairRecordSchema).optional(),
+  generation: field.record(generationSchema).optional(),
 }));
 
 const replacementsSchema = recordOf<Exclude<BrickChange, { marks: unknown }>>(() => ({
@@ -36,9 +40,13 @@ export function changeBrick(
   { pack }: Pick<SurvivorPorts, 'pack'>,
   brick: string = paths.brick,
 ): Promise<void> {
-  return withoutLinks(brick, (view) => {
+  return withoutLinks(brick, async (view) => {
     if (marksSchema(change)) {
       for (const { entry } of change.marks) if (entry.path !== '.') requireOnVolume(entry.path);
+      const store = (file: string, value: unknown) =>
+        value && hostFiles().write(file, JSON.stringify(value), rootOnly);
+      await store(generationFileOf(brick), change.generation);
+      await store(repairRecordFileOf(brick), change.record);
       return changeMarks(view, change.marks);
     }
     if (!replacementsSchema(change)) throw new Error('this is no change of a brick');

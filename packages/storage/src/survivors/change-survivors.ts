@@ -3,45 +3,63 @@
  *
  * Invariant: a source blames its sinks before any of them is changed, and until they are found equal.
  * So after an interruption, the next repair and GlusterFS's own heal take the same source. Each entry
- * that a repair concerns stays marked for the absent bricks.
+ * that a repair concerns stays marked for the absent bricks, except the keys: only an absent brick
+ * may still have one, and a full heal would delete it there.
  */
 import { dirname } from 'node:path';
 import type { Ip } from '@krillmanager/core';
 import type { MarkChange } from '../brick/change-marks.ts';
+import type { Generation } from '../brick/generation.ts';
+import type { RepairRecord } from '../brick/repair-record.ts';
 import type { Replacement } from '../brick/replace-entries.ts';
-import type { Difference, Survivor } from './find-differences.ts';
+import type { Bricks, Difference, Survivor } from './find-differences.ts';
+import { isKey } from './name-kinds.ts';
 import { type AreaRepair, marksAmong } from './plan-repair.ts';
+import type { StaleMarks } from './stale-marks.ts';
 
 /** What one brick is asked to do. */
 export type BrickChange =
-  | { readonly marks: readonly MarkChange[] }
+  | {
+      readonly marks: readonly MarkChange[];
+      /** An agent of 1.5.0 ignores these two. */
+      readonly record?: RepairRecord;
+      readonly generation?: Generation;
+    }
   | {
       readonly replacements: readonly Replacement[];
       readonly source: Ip;
       readonly isForArbiter: boolean;
     };
 
-export interface Bricks {
-  readonly survivors: readonly Survivor[];
-  readonly absentIds: readonly string[];
-}
-
-type ChangeBrick = (node: Ip, change: BrickChange) => Promise<void>;
+export type ChangeBrick = (node: Ip, change: BrickChange) => Promise<void>;
 
 function markChanges(
   { entries }: Survivor,
   paths: Iterable<string>,
-  set: readonly string[],
+  setAt: (path: string) => MarkChange['set'],
   clearAt: (path: string) => MarkChange['clear'] = () => ({}),
 ): BrickChange {
   const marks = [...paths].flatMap((path) => {
     const { gfid, isDirectory = false } = entries.get(path) ?? {};
     return gfid === undefined
       ? []
-      : [{ entry: { path, gfid, isDirectory }, set, clear: clearAt(path) }];
+      : [{ entry: { path, gfid, isDirectory }, set: setAt(path), clear: clearAt(path) }];
   });
   return { marks };
 }
+
+const absentAt =
+  ({ absent }: Bricks) =>
+  (path: string): readonly string[] =>
+    isKey(path) ? [] : [...absent.values()];
+
+const replacementOf = ({ path, found, wanted }: Omit<Difference, 'sink'>): Replacement => ({
+  path,
+  found: found?.gfid ?? null,
+  wanted: wanted
+    ? { gfid: wanted.gfid, isDirectory: wanted.isDirectory, rights: wanted.rights }
+    : null,
+});
 
 /** The parents of the differences, and all that the source has at and below them. */
 function pathsToHeal({ entries }: Survivor, differences: readonly Difference[]): readonly string[] {
@@ -54,45 +72,68 @@ function pathsToHeal({ entries }: Survivor, differences: readonly Difference[]):
   return [...changedPaths, ...[...entries.keys()].filter(isCopied)];
 }
 
+/** A source that has lost something only gets that back. It marks nobody until a survey shows it whole. */
 export async function repairArea(
-  { survivors, absentIds }: Bricks,
-  { source, differences, overruledPaths }: AreaRepair,
+  bricks: Bricks,
+  { source, restorations, differences, overruledPaths }: AreaRepair,
   change: ChangeBrick,
 ): Promise<void> {
-  const bySink = Map.groupBy(differences, ({ sink }) => sink);
-  for (const sink of survivors.filter((brick) => brick !== source)) {
-    const paths = new Set([...pathsToHeal(source, bySink.get(sink) ?? []), ...overruledPaths]);
-    if (paths.size > 0)
-      await change(source.node, markChanges(source, paths, [sink.id, ...absentIds]));
+  for (const [holder, own] of Map.groupBy(restorations, ({ sink }) => sink)) {
+    const replacements = own.map(({ path, wanted, found }) =>
+      replacementOf({ path, wanted: found, found: wanted }),
+    );
+    await change(source.node, { replacements, source: holder.node, isForArbiter: false });
   }
-  for (const sink of overruledPaths.length > 0 ? survivors : []) {
+  if (restorations.length > 0) return;
+  const sinks = bricks.survivors.filter((brick) => brick !== source);
+  const bySink = Map.groupBy(differences, ({ sink }) => sink);
+  for (const sink of sinks) {
+    const paths = new Set([...pathsToHeal(source, bySink.get(sink) ?? []), ...overruledPaths]);
+    const setAt = (path: string) => [sink.id, ...absentAt(bricks)(path)];
+    if (paths.size > 0) await change(source.node, markChanges(source, paths, setAt));
+  }
+  for (const sink of overruledPaths.length > 0 ? bricks.survivors : []) {
     const blameAt = (path: string) => marksAmong([source], sink, path);
-    await change(sink.node, markChanges(sink, overruledPaths, absentIds, blameAt));
+    await change(sink.node, markChanges(sink, overruledPaths, absentAt(bricks), blameAt));
   }
   for (const [{ node, isArbiter }, own] of bySink) {
-    const replacements = own.map(({ path, found, wanted }) => ({
-      path,
-      found: found?.gfid ?? null,
-      wanted: wanted
-        ? { gfid: wanted.gfid, isDirectory: wanted.isDirectory, rights: wanted.rights }
-        : null,
-    }));
+    const replacements = own.map(replacementOf);
     await change(node, { replacements, source: source.node, isForArbiter: isArbiter });
   }
 }
 
 /**
  * Clears the marks between bricks that are equal, so that each of them can be a source again.
- * @param survivors as they were before they were found equal
+ * @param bricks as they were before they were found equal
  */
 export async function clearOutdatedMarks(
-  { survivors, absentIds }: Bricks,
+  bricks: Bricks,
   paths: readonly string[],
   change: ChangeBrick,
 ): Promise<void> {
-  for (const brick of survivors) await change(brick.node, markChanges(brick, paths, absentIds));
+  const { survivors } = bricks;
+  for (const brick of survivors)
+    await change(brick.node, markChanges(brick, paths, absentAt(bricks)));
   for (const brick of survivors) {
     const clearAt = (path: string) => marksAmong(survivors, brick, path);
-    await change(brick.node, markChanges(brick, paths, [], clearAt));
+    await change(
+      brick.node,
+      markChanges(brick, paths, () => [], clearAt),
+    );
+  }
+}
+
+export async function clearStaleMarks(
+  staleMarks: readonly StaleMarks[],
+  change: ChangeBrick,
+): Promise<void> {
+  for (const { holder, against, paths } of staleMarks) {
+    const clearAt = (path: string) => ({
+      [against.id]: holder.entries.get(path)?.marks[against.id] ?? '',
+    });
+    await change(
+      holder.node,
+      markChanges(holder, paths, () => [], clearAt),
+    );
   }
 }

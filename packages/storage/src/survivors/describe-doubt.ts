@@ -1,23 +1,32 @@
 import { count } from '@krillmanager/core';
-import type { Doubt } from './plan-repair.ts';
+import type { Doubt, Holding, RepairPlan } from './plan-repair.ts';
 
 const causes: Readonly<Record<Doubt['cause'], string>> = {
   'each-lacks-changes': 'each of them has missed changes that another has',
   'only-absent-has-data': 'only the absent brick has the content of all changes',
-  'no-known-cause': 'no missed write and no power cut explains it, so either may be damaged',
+  'no-known-cause': 'nothing shows that it was deleted, so a disk may have lost it',
   corrupt: 'one of them has corrupted it',
 };
 
-/** What `status` says. A doubt that stops Krill comes before a corrupt file. */
-export function describeDoubts(doubts: readonly Doubt[]) {
+/**
+ * What `status` says. A doubt that stops Krill comes before a corrupt file. It names no brick: one
+ * that is known to have all changes would have been taken.
+ */
+export function describeDoubts({ doubts, holdings }: Pick<RepairPlan, 'doubts' | 'holdings'>) {
   const doubt = doubts.find(({ cause }) => cause !== 'corrupt') ?? doubts[0];
   if (doubt === undefined) return null;
   const lastResort =
-    doubt.best === null
+    holdings.length === 0
       ? 'If it is lost, see "krillmanager explain survivors-differ"'
-      : `If you cannot, run "krillmanager compare-copies --from ${doubt.best}", which says what is lost and asks`;
+      : 'If you cannot, choose a brick as "krillmanager explain survivors-differ" describes, and run "krillmanager compare-copies --from ADDRESS", which says what is lost and asks';
+  const problem = `a brick is absent, and the running ones differ in ${count(doubts.length, 'name')}, such as ${doubt.path}: ${causes[doubt.cause]}`;
   return {
-    what: `a brick is absent, and the running ones differ in ${count(doubts.length, 'name')}, such as ${doubt.path}: ${causes[doubt.cause]}`,
+    what: [problem, ...holdings.map(describeHolding)].join('. '),
     todo: `start the absent node. ${lastResort}`,
   };
 }
+
+const describeHolding = ({ node, fileCount, newest }: Holding): string =>
+  newest === null
+    ? `${node} has no file that another brick lacks`
+    : `${node} has ${count(fileCount, 'file')} that another brick lacks, most recently ${newest.path} of ${new Date(newest.modifiedMs).toISOString()}`;

@@ -3,7 +3,9 @@ import { hourMs, type Ip, minuteMs } from '@krillmanager/core';
 import type { BrickTree, Entry } from '../brick/brick-tree.ts';
 
 /** A brick that runs while another one is absent. */
-export interface Survivor extends BrickTree {
+export type Survivor = ReturnType<typeof survivorOf>;
+
+interface Identity {
   readonly node: Ip;
   /** Its name in the marks of the others. */
   readonly id: string;
@@ -11,6 +13,38 @@ export interface Survivor extends BrickTree {
   /** It was filled to the end once. */
   readonly isComplete: boolean;
 }
+
+export function survivorOf(tree: BrickTree, identity: Identity) {
+  // Only a difference needs these, and most surveys find none.
+  let pathsByGfid: Map<string | undefined, string[]> | undefined;
+  let parents: Set<string> | undefined;
+  const { entries } = tree;
+  return {
+    ...tree,
+    ...identity,
+    powerCut: lastPowerCut(tree),
+    pathsOf: (gfid: string): readonly string[] => {
+      pathsByGfid ??= Map.groupBy(entries.keys(), (path) => entries.get(path)?.gfid);
+      return pathsByGfid.get(gfid) ?? [];
+    },
+    hasChildren: (directory: string): boolean => {
+      parents ??= new Set([...entries.keys()].map(dirname));
+      return parents.has(directory);
+    },
+  };
+}
+
+export interface Bricks {
+  readonly survivors: readonly Survivor[];
+  /** By their nodes, the ids of the absent bricks. */
+  readonly absent: ReadonlyMap<Ip, string>;
+}
+
+export const isBlamedFor = (
+  survivors: readonly Survivor[],
+  { id }: Survivor,
+  path: string,
+): boolean => survivors.some(({ entries }) => entries.get(path)?.marks[id] !== undefined);
 
 /** An entry in which a sink differs from a source. All below it differs, too, if the GFIDs do. */
 export interface Difference {
@@ -60,7 +94,7 @@ export function differsInContent(source: Survivor, { sink, wanted, found }: Diff
 const unsyncedMs = 2 * minuteMs;
 
 /** What the last power cut of a brick's server can explain. A clean reboot looks the same. */
-export function lastPowerCut({ entries, bootMs, uptimeMs }: BrickTree) {
+function lastPowerCut({ entries, bootMs, uptimeMs }: BrickTree) {
   let lastWriteMs = Number.NEGATIVE_INFINITY;
   for (const { modifiedMs } of entries.values())
     if (modifiedMs < bootMs) lastWriteMs = Math.max(lastWriteMs, modifiedMs);
@@ -68,10 +102,7 @@ export function lastPowerCut({ entries, bootMs, uptimeMs }: BrickTree) {
   return {
     /** A lost removal leaves no time behind, so only this speaks for one. */
     isRecent: hasHappened && uptimeMs < hourMs,
-    mayHaveHit: (entry: Entry | undefined): boolean =>
-      hasHappened &&
-      entry !== undefined &&
-      entry.modifiedMs > lastWriteMs - unsyncedMs &&
-      entry.modifiedMs < bootMs,
+    mayHaveHit: ({ modifiedMs }: Entry): boolean =>
+      hasHappened && modifiedMs > lastWriteMs - unsyncedMs && modifiedMs < bootMs,
   };
 }

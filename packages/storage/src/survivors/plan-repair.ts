@@ -8,21 +8,24 @@
  *
  * Invariant: a source has all accepted changes of its area, unless the operator names it. An
  * accepted change is on a majority of the bricks, which have marked the others. The survivors are a
- * majority, too. So a complete brick that no survivor blames has missed none.
+ * majority, too. So a complete brick that no survivor blames has missed none. It may still be
+ * damaged, so `judge-difference.ts` rules on each name.
  */
-import { dirname } from 'node:path';
 import { type Ip, onVolume } from '@krillmanager/core';
 import {
   type Difference,
-  differsInContent,
   findDifferences,
-  lastPowerCut,
+  isBlamedFor,
   type Survivor,
 } from './find-differences.ts';
+import { type Comparison, judgeDifference, type Ruling } from './judge-difference.ts';
+import { areaOf, isExpendable, isScratch } from './name-kinds.ts';
 
 export interface AreaRepair {
   readonly area: string;
   readonly source: Survivor;
+  /** What the source has lost, and gets back from a sink. That comes first. */
+  readonly restorations: readonly Difference[];
   readonly differences: readonly Difference[];
   /** Entries in which a sink blames the source. If there are any, the source lacks changes. */
   readonly overruledPaths: readonly string[];
@@ -32,23 +35,27 @@ export interface AreaRepair {
 export interface Doubt {
   readonly path: string;
   readonly cause: 'each-lacks-changes' | 'only-absent-has-data' | 'no-known-cause' | 'corrupt';
-  /** The best brick to continue from; null if no survivor was ever complete, and has content. */
-  readonly best: Ip | null;
+}
+
+/** The files that a complete brick with content has in the doubtful areas, and another brick lacks. */
+export interface Holding {
+  readonly node: Ip;
+  readonly fileCount: number;
+  readonly newest: { readonly path: string; readonly modifiedMs: number } | null;
 }
 
 export interface RepairPlan {
   readonly repairs: readonly AreaRepair[];
   readonly doubts: readonly Doubt[];
+  /** For the operator's choice. Empty without a doubt. */
+  readonly holdings: readonly Holding[];
   /** Entries with marks between the survivors, in areas that are equal. These marks are outdated. */
   readonly outdatedPaths: readonly string[];
+  /** No area needs a repair or a decision. So each survivor has all accepted changes. */
+  readonly isAgreed: boolean;
   /** Krill's area has no difference left that a repair would remove, not even a new one. */
   readonly isKrillEqual: boolean;
 }
-
-/** Their writers renew these files, so any state will do. */
-const scratchAreas = [onVolume.barrier, onVolume.status, dirname(onVolume.lock)];
-
-export const isScratch = (area: string): boolean => scratchAreas.includes(area);
 
 /**
  * A change reaches the bricks at different moments. So only what two surveys show alike counts.
@@ -61,28 +68,30 @@ export function planRepair(
 ): RepairPlan {
   const evidence = weigh(earlier, survivors, from);
   const paths = new Set(survivors.flatMap(({ entries }) => [...entries.keys()]));
-  const areas = [...Map.groupBy(paths, (path) => path.replace(/\/.*/s, ''))].map(
-    ([area, areaPaths]) => ({ area, areaPaths, ...judgeArea(evidence, area, areaPaths) }),
-  );
+  const areas = [...Map.groupBy(paths, areaOf)].map(([area, areaPaths]) => ({
+    area,
+    areaPaths,
+    ...judgeArea(evidence, area, areaPaths),
+  }));
   const isEqual = ({ repair, doubts }: (typeof areas)[number]): boolean =>
     repair === null && doubts.every(({ cause }) => cause === 'corrupt');
+  const isAgreed = areas.every(isEqual);
   // The marks of the root count for every area.
-  const equalAreas = areas.filter((each) =>
-    each.area === '.' ? areas.every(isEqual) : isEqual(each),
+  const equalAreas = areas.filter((each) => (each.area === '.' ? isAgreed : isEqual(each)));
+  const doubtfulPaths = areas.flatMap(({ doubts, areaPaths }) =>
+    doubts.length > 0 ? areaPaths : [],
   );
   return {
     repairs: areas.flatMap(({ repair }) => repair ?? []),
     doubts: areas.flatMap(({ doubts }) => doubts),
+    holdings: (doubtfulPaths.length > 0 ? evidence.dataBricks : []).map((brick) =>
+      holdingOf(brick, survivors, doubtfulPaths),
+    ),
     outdatedPaths: equalAreas.flatMap(({ areaPaths }) => areaPaths.filter(evidence.isMarked)),
+    isAgreed,
     isKrillEqual: !areas.some(({ area, isChanging }) => area === onVolume.krill && isChanging),
   };
 }
-
-export const isBlamedFor = (
-  survivors: readonly Survivor[],
-  { id }: Survivor,
-  path: string,
-): boolean => survivors.some(({ entries }) => entries.get(path)?.marks[id] !== undefined);
 
 /** The marks of an entry that concern only the survivors. A dirty directory would be merged at a heal. */
 export function marksAmong(survivors: readonly Survivor[], brick: Survivor, path: string) {
@@ -102,13 +111,7 @@ function weigh(earlier: readonly Survivor[], survivors: readonly Survivor[], fro
   return {
     survivors,
     from,
-    /** A brick that stayed up has the later state. */
-    dataBricks: survivors
-      .filter(({ isComplete, isArbiter }) => isComplete && !isArbiter)
-      .toSorted(
-        (a, b) => Number(b.node === from) - Number(a.node === from) || b.uptimeMs - a.uptimeMs,
-      ),
-    powerCuts: new Map(survivors.map((brick) => [brick, lastPowerCut(brick)])),
+    dataBricks: survivors.filter(({ isComplete, isArbiter }) => isComplete && !isArbiter),
     isLasting: (source: Survivor, { path, sink }: Difference): boolean =>
       [source, sink].every((brick) => versionOf(brick, path) === versionOf(earlierOf(brick), path)),
     isMarked: (path: string): boolean =>
@@ -127,83 +130,87 @@ interface Verdict {
 
 function judgeArea(evidence: Evidence, area: string, paths: readonly string[]): Verdict {
   const { survivors, dataBricks, from } = evidence;
-  const blamedPaths = new Map(
-    survivors.map((brick) => [
-      brick,
-      [...new Set(['.', ...paths])].filter((path) => isBlamedFor(survivors, brick, path)),
-    ]),
-  );
-  const isBlamed = (brick: Survivor): boolean => blamedPaths.get(brick)?.length !== 0;
-  const compare = (source: Survivor) => {
-    const all = survivors.flatMap((sink) =>
-      sink === source ? [] : findDifferences(source, sink, paths),
-    );
-    const isFree = isScratch(area) || source.node === from;
-    const unexplained = new Set(
-      all.filter((each) => !isFree && !isExplained(evidence, source, each, isBlamed(each.sink))),
-    );
-    const isCorrupt = (each: Difference) => unexplained.has(each) && differsInContent(source, each);
-    const lasting = all.filter((each) => evidence.isLasting(source, each));
-    return {
-      source,
-      corrupt: lasting.filter(isCorrupt),
-      differences: lasting.filter((each) => !isCorrupt(each)),
-      isSafe: lasting.every((each) => isCorrupt(each) || !unexplained.has(each)),
-      isChanging: !all.every(isCorrupt),
-    };
-  };
-  // A brick with a corrupt file differs in it from all others, and each of them only from that one.
-  const comparisons = dataBricks
-    .map(compare)
-    .toSorted((a, b) => a.corrupt.length - b.corrupt.length);
+  const blamedPathsOf = (brick: Survivor): readonly string[] =>
+    [...new Set(['.', ...paths])].filter((path) => isBlamedFor(survivors, brick, path));
+  const blamedBricks = survivors.filter((brick) => blamedPathsOf(brick).length > 0);
+  const candidates = dataBricks
+    .map((source) => {
+      const comparison = { survivors, source, blamedBricks, isChosen: source.node === from };
+      return tryAsSource(evidence, comparison, paths);
+    })
+    .toSorted((a, b) => a.costs.map((cost, at) => cost - (b.costs[at] ?? 0)).find(Boolean) ?? 0);
+  const unblamed = candidates.filter(({ source }) => !blamedBricks.includes(source));
   const chosen =
-    comparisons.find(({ source, isSafe }) => !isBlamed(source) && isSafe) ??
-    comparisons.find(({ source }) => isScratch(area) || source.node === from);
+    unblamed.find(({ doubtful }) => doubtful.length === 0) ??
+    candidates.find(({ source }) => isScratch(area) || source.node === from);
   if (chosen !== undefined) {
-    const { source, corrupt, differences, isChanging } = chosen;
-    const overruledPaths = blamedPaths.get(source) ?? [];
+    const { source, corrupt, restorations, differences, isChanging } = chosen;
+    const overruledPaths = blamedPathsOf(source);
+    const isDue = differences.length + restorations.length > 0;
     return {
-      repair: differences.length > 0 ? { area, source, differences, overruledPaths } : null,
-      doubts: corrupt.map(({ path }) => ({ path, cause: 'corrupt', best: source.node })),
+      repair: isDue ? { area, source, restorations, differences, overruledPaths } : null,
+      doubts: corrupt.map(({ path }) => ({ path, cause: 'corrupt' })),
       isChanging,
     };
   }
-  const best = comparisons.find(({ source }) => !isBlamed(source)) ?? comparisons[0];
-  if (best === undefined) {
-    const doubt = { path: area, cause: 'only-absent-has-data', best: null } as const;
-    return { repair: null, doubts: [doubt], isChanging: false };
-  }
-  const lackCause = dataBricks.length === 1 ? 'only-absent-has-data' : 'each-lacks-changes';
-  const cause = isBlamed(best.source) ? lackCause : 'no-known-cause';
+  const lackCause = dataBricks.length > 1 ? 'each-lacks-changes' : 'only-absent-has-data';
+  const cause = unblamed.length > 0 ? 'no-known-cause' : lackCause;
   // Bricks that blame each other, and yet are equal, have all changes.
-  const doubts = [...best.differences, ...best.corrupt].map(
-    ({ path }): Doubt => ({ path, cause, best: best.source.node }),
-  );
+  const differences = unblamed[0]?.doubtful ?? candidates[0]?.lasting ?? [{ path: area }];
+  const doubts = differences.map(({ path }): Doubt => ({ path, cause }));
   return { repair: null, doubts, isChanging: false };
 }
 
-/**
- * Whether a missed write, a failed one or a power cut can have caused a difference. Otherwise the
- * source itself may be damaged, so it may only add to a sink.
- */
-function isExplained(
-  { powerCuts }: Evidence,
-  source: Survivor,
-  difference: Difference,
-  isSinkBlamed: boolean,
-): boolean {
-  const { path, sink, wanted, found } = difference;
-  const cuts = [source, sink].flatMap((brick) => powerCuts.get(brick) ?? []);
-  const isDirty = (entryPath: string): boolean =>
-    [source, sink].some(({ entries }) => entries.get(entryPath)?.marks['dirty'] !== undefined);
-  if (cuts.some(({ mayHaveHit }) => mayHaveHit(wanted) || mayHaveHit(found))) return true;
-  if (differsInContent(source, difference))
-    return wanted?.marks[sink.id] !== undefined || isDirty(path);
-  const destroysNothing = found === undefined || found.gfid === wanted?.gfid;
-  return (
-    destroysNothing ||
-    isSinkBlamed ||
-    isDirty(dirname(path)) ||
-    cuts.some(({ isRecent }) => isRecent)
+/** What it would mean to repair an area from this brick. */
+function tryAsSource(evidence: Evidence, comparison: Comparison, paths: readonly string[]) {
+  const { survivors, source, isChosen } = comparison;
+  const all = survivors.flatMap((sink) =>
+    sink === source ? [] : findDifferences(source, sink, paths),
   );
+  const rulings = new Map(
+    all.map((each) => [each, isScratch(each.path) ? 'follow' : judgeDifference(comparison, each)]),
+  );
+  const lasting = all.filter((each) => evidence.isLasting(source, each));
+  // One sink is enough to restore a name. The others are judged again afterwards.
+  const restorations = new Map(
+    lasting.filter((each) => rulings.get(each) === 'restore').map((each) => [each.path, each]),
+  );
+  const ruled = (ruling: Ruling) =>
+    lasting.filter((each) => rulings.get(each) === ruling && !restorations.has(each.path));
+  const isSinkLater = ({ wanted, found }: Difference): boolean =>
+    found !== undefined &&
+    (wanted === undefined
+      ? source.powerCut.mayHaveHit(found)
+      : wanted.gfid !== found.gfid && wanted.modifiedMs < found.modifiedMs);
+  return {
+    source,
+    lasting,
+    restorations: [...restorations.values()],
+    differences: ruled('follow'),
+    corrupt: ruled('corrupt'),
+    doubtful: ruled('doubt'),
+    isChanging: all.some((each) => rulings.get(each) !== 'corrupt'),
+    /** Of several sources, the first of these that differs decides. Boot order is none of them. */
+    costs: [
+      Number(!isChosen),
+      // A brick with a corrupt file differs in it from all others, and each of them only from that one.
+      ruled('corrupt').length,
+      // A brick that stayed up has the later state.
+      Number(source.powerCut.isRecent),
+      lasting.filter(isSinkLater).length,
+      lasting.filter(({ wanted }) => wanted === undefined).length,
+    ],
+  };
+}
+
+function holdingOf(brick: Survivor, survivors: readonly Survivor[], paths: readonly string[]) {
+  const files = paths.flatMap((path) => {
+    const { gfid, hash, isDirectory, size, modifiedMs = 0 } = brick.entries.get(path) ?? {};
+    const isLacking = ({ entries, isArbiter }: Survivor): boolean =>
+      entries.get(path)?.gfid !== gfid || (!isArbiter && entries.get(path)?.hash !== hash);
+    const isKept = size !== undefined && size > 0 && !isDirectory && !isExpendable(path);
+    return isKept && survivors.some(isLacking) ? { path, modifiedMs } : [];
+  });
+  const [newest = null] = files.toSorted((a, b) => b.modifiedMs - a.modifiedMs);
+  return { node: brick.node, fileCount: files.length, newest };
 }

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { type Ip, onVolume } from '@krillmanager/core';
-import type { Entry } from '../brick/brick-tree.ts';
-import type { Survivor } from './find-differences.ts';
+import type { BrickTree, Entry } from '../brick/brick-tree.ts';
+import { type Survivor, survivorOf } from './find-differences.ts';
 import type { AreaRepair } from './plan-repair.ts';
 import { isClusterLockRefused } from './refused-locks.ts';
 
@@ -14,10 +14,11 @@ const lockFile: Entry = {
   modifiedMs: 0,
 };
 
-const brick = (id: string, hasLockFile: boolean): Survivor => ({
-  ...{ node: id as Ip, id, isArbiter: false, isComplete: true, uptimeMs: 0, bootMs: 0 },
-  entries: new Map(hasLockFile ? [[onVolume.lock, lockFile]] : []),
-});
+const brick = (id: string, hasLockFile: boolean): Survivor =>
+  survivorOf(
+    { entries: new Map(hasLockFile ? [[onVolume.lock, lockFile]] : []) } as unknown as BrickTree,
+    { node: id as Ip, id, isArbiter: false, isComplete: true },
+  );
 
 test.each([
   { holders: 1, running: 2, isRefused: true },
@@ -31,6 +32,8 @@ test.each([
       .slice(holders)
       .map((sink) => ({ path: onVolume.lock, sink, wanted: lockFile, found: undefined }));
     const repairs = [{ differences } as unknown as AreaRepair];
-    expect(isClusterLockRefused({ survivors, absentIds: ['absent'] }, repairs)).toBe(isRefused);
+    expect(
+      isClusterLockRefused({ survivors, absent: new Map([['absent' as Ip, 'absent']]) }, repairs),
+    ).toBe(isRefused);
   },
 );

@@ -1,9 +1,8 @@
 /** Finds what keeps the volume from opening a lock file. That has to be repaired without the lock. */
 import { dirname } from 'node:path';
 import { krillLockFiles, onVolume, volumeLockFiles } from '@krillmanager/core';
-import type { Bricks } from './change-survivors.ts';
-import type { Difference } from './find-differences.ts';
-import { type AreaRepair, isBlamedFor } from './plan-repair.ts';
+import { type Bricks, type Difference, isBlamedFor } from './find-differences.ts';
+import type { AreaRepair } from './plan-repair.ts';
 
 const clusterLocks = volumeLockFiles(onVolume.lock);
 const krillLocks = krillLockFiles(onVolume.krillGuard);
@@ -12,10 +11,10 @@ const leadsTo = (files: readonly string[], path: string): boolean =>
   files.some((file) => `${file}/`.startsWith(`${path}/`));
 
 /** The volume refuses a name with two GFIDs, and one that less than a quorum of the bricks has. */
-function hasRefusedName({ survivors, absentIds }: Bricks, { path, wanted, found }: Difference) {
+function hasRefusedName({ survivors, absent }: Bricks, { path, wanted, found }: Difference) {
   if (found !== undefined) return found.gfid !== wanted?.gfid;
   const holders = survivors.filter(({ entries }) => entries.has(path));
-  return 2 * holders.length <= survivors.length + absentIds.length;
+  return 2 * holders.length <= survivors.length + absent.size;
 }
 
 /** The volume also refuses an entry for which each brick with content is blamed. */
@@ -33,12 +32,13 @@ export function isClusterLockRefused(bricks: Bricks, repairs: readonly AreaRepai
 
 /** @returns the part of a repair after which Krill's locks can be taken; null if they can already */
 export function repairOfKrillLocks(bricks: Bricks, repair: AreaRepair): AreaRepair | null {
-  const differences = repair.differences.filter(
-    (each) => leadsTo(krillLocks, each.path) && hasRefusedName(bricks, each),
-  );
+  const isBlocking = (each: Difference): boolean =>
+    leadsTo(krillLocks, each.path) && hasRefusedName(bricks, each);
+  const differences = repair.differences.filter(isBlocking);
   const overruledPaths = repair.overruledPaths.filter(
     (path) => leadsTo(krillLocks, path) && hasNoReadableBrick(bricks, path),
   );
-  if (differences.length === 0 && overruledPaths.length === 0) return null;
-  return { ...repair, differences, overruledPaths };
+  const isBlocked =
+    differences.length > 0 || overruledPaths.length > 0 || repair.restorations.some(isBlocking);
+  return isBlocked ? { ...repair, differences, overruledPaths } : null;
 }

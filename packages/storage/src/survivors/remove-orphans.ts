@@ -2,33 +2,42 @@
  * An orphan is a directory that only one brick has, with no mark that it is new. It was deleted, and
  * that brick has lost the deletion. GlusterFS never finishes the heal of what lies below it.
  *
- * An accepted mkdir is on a majority of the bricks, so none is lost with an orphan.
+ * An accepted mkdir is on a majority of the bricks. But a new brick has not got it yet, and one disk
+ * may have lost it. So two complete bricks have to lack it, or one if it is expendable.
  */
 import { dirname } from 'node:path';
-import { type Clock, type Ip, ownAddress } from '@krillmanager/core';
+import { type Agents, type Clock, type Ip, onVolume, ownAddress } from '@krillmanager/core';
 import type { JobContext } from '@krillmanager/tasks';
 import type { Entries, Entry } from '../brick/brick-tree.ts';
 import type { MarkChange } from '../brick/change-marks.ts';
 import { settleMs } from '../brick/run-listing.ts';
+import { isExpendable } from './name-kinds.ts';
 import type { SurvivorPorts } from './running-bricks.ts';
 
 export type OrphanContext = JobContext<{
   readonly addresses: () => readonly Ip[];
+  readonly agents: Pick<Agents, 'status'>;
   readonly bricks: { readonly refused: (paths: readonly string[]) => Promise<unknown> };
   readonly clock: Clock;
   readonly survivors: SurvivorPorts;
 }>;
 
 /** @returns the directories that some other brick lacks, although it has their parent */
-export function findMissing(own: Entries, others: readonly Entries[]) {
+export function findMissing(
+  own: Entries,
+  others: readonly { entries: Entries; isComplete: boolean }[],
+) {
   return [...own].flatMap(([path, { gfid }]) => {
     const parent = own.get(dirname(path));
-    const lackingCount = others.filter(
-      (other) => !other.has(path) && other.get(dirname(path))?.gfid === parent?.gfid,
-    ).length;
+    const lacking = others.filter(
+      ({ entries }) => !entries.has(path) && entries.get(dirname(path))?.gfid === parent?.gfid,
+    );
+    const witnessCount = lacking.filter(({ isComplete }) => isComplete).length;
+    const hasKeys = `${onVolume.krillKeys}/`.startsWith(`${path}/`);
+    const isDeleted = witnessCount >= (isExpendable(path) ? 1 : 2) && !hasKeys;
     const isMarked = Object.keys(parent?.marks ?? {}).some((key) => key !== 'dirty');
-    const isOrphan = lackingCount === others.length && !isMarked;
-    return lackingCount === 0 ? [] : [{ path, gfid, isOrphan, isMarked }];
+    const isOrphan = lacking.length === others.length && isDeleted && !isMarked;
+    return lacking.length === 0 ? [] : [{ path, gfid, isOrphan, isMarked }];
   });
 }
 
@@ -58,27 +67,32 @@ const maxLookups = 200;
  * @returns the paths of the orphans
  */
 export async function removeOrphans({ machine }: OrphanContext): Promise<readonly string[]> {
-  const { survivors, clock } = machine;
-  const { running, absentIds } = await survivors.find();
+  const { agents, survivors, clock } = machine;
+  const { running, absent } = await survivors.find();
   const self = ownAddress([...running.keys()], machine.addresses());
-  if (self === null || absentIds.length > 0 || running.size < 3) return [];
+  if (self === null || absent.size > 0 || running.size < 3) return [];
   const otherBricks = new Map([...running].filter(([node]) => node !== self));
   const survey = async () => {
     const nodes = [self, ...otherBricks.keys()];
+    // A brick that becomes complete during the listing does not count yet.
+    const statuses = await Promise.all(nodes.map((node) => agents.status(node)));
     const trees = await Promise.all(nodes.map((node) => survivors.list(node, true)));
     const own = trees[0]?.entries ?? new Map();
     // Also beside an earlier release, which lists nothing: its upgrade waits for the end of the heal.
     const marks = findStrandedMarks(own, [...otherBricks.values()]);
     if (marks.length > 0) await survivors.change(self, { marks });
     if (!trees.every((tree) => tree !== null)) return [];
-    const others = trees.slice(1).map(({ entries }) => entries);
-    return findMissing(own, others);
+    const bricks = trees.map(({ entries }, at) => ({
+      entries,
+      isComplete: statuses[at]?.brick?.complete === true,
+    }));
+    return findMissing(own, bricks.slice(1));
   };
   const earlier = new Set((await survey()).map((each) => JSON.stringify(each)));
   if (earlier.size === 0) return [];
   await clock.sleep(settleMs);
   const missing = (await survey()).filter((each) => earlier.has(JSON.stringify(each)));
-  // Other bricks have these, too. No heal visits them, but a lookup gives them to the rest.
+  // These may belong on all bricks. No heal visits them, but a lookup gives them to the rest.
   const forgotten = missing.filter(({ isOrphan, isMarked }) => !isOrphan && !isMarked);
   await machine.bricks.refused(forgotten.slice(0, maxLookups).map(({ path }) => path));
   const replacements = missing

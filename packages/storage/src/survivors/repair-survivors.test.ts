@@ -1,14 +1,15 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
 import { type Ip, minuteMs, onVolume, paths } from '@krillmanager/core';
 import { cluster, settings } from '@krillmanager/core/testing/three-nodes';
 import { testWithViews } from '@krillmanager/host/testing/planted-links';
 import { seeded } from '@krillmanager/testkit/random';
 import { damagedDirOf, gfidLinkOf, indexOf } from '../brick/brick-layout.ts';
-import { listTree, parseTree } from '../brick/brick-tree.ts';
+import { type Entries, listTree, parseTree } from '../brick/brick-tree.ts';
 import { packEntries } from '../brick/replace-entries.ts';
+import { synchronousDirectories } from '../brick/synchronous-directories.ts';
 import { brickOnDisk, gfidOf, type Tree } from '../testing/brick-on-disk.ts';
 import { changeBrick } from './change-brick.ts';
 import type { BrickChange } from './change-survivors.ts';
@@ -32,7 +33,7 @@ const behind: Tree = {
   krill: { id: 1 },
   'krill/before': { id: 4 },
   'krill/before/file': { id: 5, content: 'moved along' },
-  'krill/deleted': { id: 8, content: 'deleted' },
+  'krill/restore-links': { id: 8, content: 'deleted' },
   'krill/replaced': { id: 9, content: 'older' },
   'krill/written': { id: 7, content: '' },
 };
@@ -67,7 +68,7 @@ function survivorsOf(treeOfA: Tree, treeOfB: Tree, { arbiter = '', copyCount = 2
     survivors: {
       find: async () => ({
         running: new Map(['a', 'b'].map((node) => [node, `id-${node}`])),
-        absentIds: ['id-c'],
+        absent: new Map([['c', 'id-c']]),
       }),
       list: treeAt,
       stopKrill: async () => undefined,
@@ -174,16 +175,26 @@ testOnBrick.each([
   expect([log, await contentOf('b')]).toEqual([[], before]);
 });
 
-testOnBrick("the operator's choice of a brick that is behind orders a reissue", async () => {
-  const mutual = { ...behind, krill: { id: 1, blames: 'id-a' } };
-  const { log, repair, contentOf } = survivorsOf(current, mutual);
-  const wanted = await contentOf('b');
-  expect((await repair())?.doubts[0]?.cause).toBe('each-lacks-changes');
-  expect(log).toEqual([]);
-  expect(await repair({ from: 'b' as Ip })).toMatchObject({ losesChanges: true, isSettled: true });
-  expect(await contentOf('a')).toEqual(wanted);
-  expect(log).toContain(`write ${onVolume.reissueOrder}`);
-});
+testOnBrick(
+  "the operator's choice of a brick that is behind orders a reissue first, and bars the absent one",
+  async () => {
+    const mutual = { ...behind, krill: { id: 1, blames: 'id-a' } };
+    const { log, repair, contentOf, treeAt } = survivorsOf(current, mutual);
+    const wanted = await contentOf('b');
+    expect((await repair())?.doubts[0]?.cause).toBe('each-lacks-changes');
+    expect(log).toEqual([]);
+    expect(await repair({ from: 'b' as Ip })).toMatchObject({
+      losesChanges: true,
+      isSettled: true,
+    });
+    expect(await contentOf('a')).toEqual(wanted);
+    expect(log.indexOf(`write ${onVolume.reissueOrder}`)).toBeLessThan(log.indexOf('hold Krill'));
+    expect(await treeAt('a')).toMatchObject({
+      generation: { barredNodes: ['c'] },
+      record: { droppedGfids: [], isReissueDue: false },
+    });
+  },
+);
 
 testOnBrick(
   "the operator's choice holds if the bricks blame each other for Krill's locks",
@@ -214,7 +225,7 @@ testOnBrick("a cluster's lock that only the arbiter has up to date is not needed
 function randomTree(seed: string): Tree {
   const random = seeded(seed);
   const tree: Record<string, Tree[string]> = {};
-  const directories = ['krill'];
+  const directories = ['krill/removed'];
   for (const id of random.shuffle([2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13]).slice(3)) {
     const path = `${random.pick(directories)}/${random.pick(['w', 'x', 'y', 'z'])}`;
     if (path in tree) continue;
@@ -226,8 +237,12 @@ function randomTree(seed: string): Tree {
 
 testOnBrick.each([1, 2, 3, 4])('any two trees become equal: seed %i', async (seed) => {
   const { b, repair, contentOf } = survivorsOf(
-    { krill: { id: 1, blames: 'id-b' }, ...randomTree(`a${seed}`) },
-    { krill: { id: 1 }, ...randomTree(`b${seed}`) },
+    {
+      krill: { id: 1, blames: 'id-b' },
+      'krill/removed': { id: 20, blames: 'id-b' },
+      ...randomTree(`a${seed}`),
+    },
+    { krill: { id: 1 }, 'krill/removed': { id: 20 }, ...randomTree(`b${seed}`) },
   );
   const wanted = await contentOf('a');
   await repair();
@@ -253,11 +268,56 @@ testOnBrick('a directory is an orphan only if no other brick has it, and no mark
   const session = { 'krill/session': { id: 2 }, 'krill/session/1': { id: 3 } };
   const own = await list({ krill: { id: 1 }, ...session });
   const marked = await list({ krill: { id: 1, blames: 'id-b' }, ...session });
-  const orphans = (...[first, ...others]: (typeof own)[]) =>
-    findMissing(first ?? own, others).flatMap(({ path, isOrphan }) => (isOrphan ? [path] : []));
+  const orphans = (...[first, ...others]: (typeof own)[]) => orphansOf(first ?? own, others, 2);
   expect(orphans(own, without, without)).toEqual(['krill/session']);
   expect(orphans(own, own, without)).toEqual([]);
   expect(orphans(marked, without, without)).toEqual([]);
+});
+
+/** Only the first of the other bricks are complete. */
+const orphansOf = (own: Entries, others: readonly Entries[], completeCount: number) =>
+  findMissing(
+    own,
+    others.map((entries, at) => ({ entries, isComplete: at < completeCount })),
+  ).flatMap(({ path, isOrphan }) => (isOrphan ? [path] : []));
+
+test.each([
+  ['krill/data/repo/rrdp/session', 0, false],
+  ['krill/data/repo/rrdp/session', 1, true],
+  ['krill/data/cas/ca', 1, false],
+  ['krill/data/cas/ca', 2, true],
+  ['krill/data/keys', 2, false],
+  ['krill/data', 2, false],
+])('%s, which %i complete bricks lack, is an orphan: %s', (path, completeCount, isOrphan) => {
+  const entriesOf = (...names: string[]) =>
+    new Map(names.map((name) => [name, { gfid: name, marks: {} }])) as unknown as Entries;
+  const [own, other] = [entriesOf(dirname(path), path), entriesOf(dirname(path))];
+  expect(orphansOf(own, [other, other], completeCount).includes(path)).toBe(isOrphan);
+});
+
+testOnBrick('a source gets a lost key back, and no full heal of the keys is ordered', async () => {
+  const keys = (blames?: string): Tree => ({
+    krill: { id: 1 },
+    'krill/data': { id: 2 },
+    'krill/data/keys': { id: 3, ...(blames && { blames }) },
+  });
+  const { a, repair, contentOf, treeAt } = survivorsOf(
+    { ...keys('id-b'), 'krill/data/keys/new': { id: 4, content: 'new' } },
+    { ...keys(), 'krill/data/keys/old': { id: 5, content: 'old' } },
+  );
+  expect(await repair()).toMatchObject({ doubts: [], isSettled: true });
+  expect(readFileSync(join(a, 'krill/data/keys/old'), 'utf8')).toBe('old');
+  expect(await contentOf('b')).toEqual(await contentOf('a'));
+  await expectSoundLinks(a);
+  expect((await treeAt('a')).entries.get('krill/data/keys')?.marks).toEqual({});
+  expect((await treeAt('b')).record.agreement?.stamps).toEqual({ a: { c: 0 }, b: { c: 0 } });
+});
+
+testOnBrick('copies are synchronous if Krill needs that', async () => {
+  const { b, repair } = survivorsOf(current, behind);
+  await synchronousDirectories(join(b, 'krill')).set();
+  await repair();
+  expect(await synchronousDirectories(join(b, 'krill/cas')).isSet()).toBe(true);
 });
 
 test('a mark for a full heal is stranded once no name is pending', () => {

@@ -9,58 +9,43 @@
  */
 import { randomUUID } from 'node:crypto';
 import {
-  type Agents,
   type Clock,
   count,
-  type HostFiles,
   type Ip,
   isPaused,
-  type KrillLocks,
-  krillGraceSeconds,
-  onVolume,
   orderReissue,
-  repairOfBricks,
   UserError,
   type VolumeFiles,
 } from '@krillmanager/core';
-import { leaveEvent, readPause, recallMembership } from '@krillmanager/host';
+import { leaveEvent, readPause } from '@krillmanager/host';
 import type { JobContext } from '@krillmanager/tasks';
 import { settleMs } from '../brick/run-listing.ts';
 import { recordComparison } from '../compare/comparison-record.ts';
-import { type Bricks, clearOutdatedMarks, repairArea } from './change-survivors.ts';
-import type { Survivor } from './find-differences.ts';
+import { clearOutdatedMarks, repairArea } from './change-survivors.ts';
+import type { Bricks } from './find-differences.ts';
+import { type AreaRepair, planRepair, type RepairPlan } from './plan-repair.ts';
 import {
-  type AreaRepair,
-  type Doubt,
-  isScratch,
-  planRepair,
-  type RepairPlan,
-} from './plan-repair.ts';
-import { isClusterLockRefused, repairOfKrillLocks } from './refused-locks.ts';
-import { hasSurvivors, type RunningBricks, type SurvivorPorts } from './running-bricks.ts';
+  dropsChanges,
+  isReissueDue,
+  isUnfinished,
+  recordOfProgress,
+  recordRepairs,
+  updateRecords,
+} from './record-decisions.ts';
+import { type GuardContext, repairGuard } from './repair-guard.ts';
+import { hasSurvivors, type RunningBricks } from './running-bricks.ts';
+import { type SurveyPorts, surveyBricks } from './survey-bricks.ts';
 
-interface Machine {
-  readonly agents: Pick<Agents, 'status'>;
-  readonly clock: Clock;
-  readonly files: Pick<VolumeFiles, 'write'>;
-  readonly local: HostFiles;
-  readonly survivors: SurvivorPorts;
-  readonly holdKrill: (timeoutMs: number) => Promise<KrillLocks>;
-}
+type Machine = GuardContext['machine'] &
+  SurveyPorts & { readonly clock: Clock; readonly files: Pick<VolumeFiles, 'write'> };
 
-export interface SurvivorContext extends JobContext<Machine> {
-  readonly lockCluster: (lock: {
-    readonly holder: string;
-    readonly isLocal: boolean;
-  }) => Promise<{ readonly release: () => Promise<void> }>;
-}
+export type SurvivorContext = JobContext<Machine> & Pick<GuardContext, 'lockCluster'>;
 
-export interface SurvivorResult {
+export interface SurvivorResult extends Pick<RepairPlan, 'doubts' | 'holdings'> {
   /** The entries that were replaced, with the nodes of their bricks. */
   readonly repaired: readonly { readonly node: Ip; readonly path: string }[];
   /** The same for those that are still due. */
   readonly due: readonly { readonly node: Ip; readonly path: string }[];
-  readonly doubts: readonly Doubt[];
   /** The source of a repair lacks accepted changes. */
   readonly losesChanges: boolean;
   /** Nothing is left to do. */
@@ -73,131 +58,79 @@ interface Options {
   readonly from?: Ip;
 }
 
-/** A repair takes six: to confirm, to stop Krill, to copy, to verify, to clear the marks, and to see that. */
-const maxRounds = 9;
+/**
+ * A repair takes seven: to confirm, to stop Krill, to restore, to copy, to verify, to clear the marks,
+ * and to see that. Refused locks take more.
+ */
+const maxRounds = 11;
 
 const nothingToDo: SurvivorResult = {
   repaired: [],
   due: [],
   doubts: [],
+  holdings: [],
   losesChanges: false,
   isSettled: true,
 };
 
-/** @returns null if no brick is absent for all nodes, the others have no quorum, or one has an earlier release */
+/** @returns null if no brick is absent for all nodes, the others have no quorum, or one is barred or has an earlier release */
 export async function repairSurvivors(
   context: SurvivorContext,
   { mayRepair, from }: Options,
 ): Promise<SurvivorResult | null> {
   const { machine, say } = context;
-  const bricks = await machine.survivors.find();
-  if (!hasSurvivors(bricks)) return null;
-  say(`Reading the bricks on ${[...bricks.running.keys()].join(', ')} …`);
-  let survivors = await survey(machine, bricks);
-  if (survivors === null) return null;
-  if (isEmpty(planRepair(survivors, survivors, from))) return nothingToDo;
-
-  const { absentIds } = bricks;
+  const found = await machine.survivors.find();
+  if (!hasSurvivors(found)) return null;
+  say(`Reading the bricks on ${[...found.running.keys()].join(', ')} …`);
   const guard = repairGuard(context);
   const change = guard.whileHeld(machine.survivors.change);
+  const survey = () => surveyBricks(machine, found, mayRepair ? change : null);
+  const reissue = () =>
+    orderReissue({ id: randomUUID(), atMs: machine.clock.now() }, machine.files);
+  let bricks = await survey();
+  if (bricks === null) return null;
+  if (isEmpty(planRepair(bricks.survivors, bricks.survivors, from)) && !isUnfinished(bricks))
+    return nothingToDo;
+
   // A repair refers to its whole survey, so only its summary is kept.
   const done: RepairSummary[] = [];
   let repairedInRound = Number.NaN;
   try {
     for (let round = 1; ; round += 1) {
+      const [earlier, atMs]: readonly [Bricks, number] = [bricks, machine.clock.now()];
       await machine.clock.sleep(settleMs);
-      const earlier: readonly Survivor[] = survivors;
-      survivors = await survey(machine, bricks);
-      if (survivors === null) return null;
-      const { repairs, doubts, outdatedPaths, isKrillEqual } = planRepair(earlier, survivors, from);
+      bricks = await survey();
+      if (bricks === null) return null;
+      const plan = planRepair(earlier.survivors, bricks.survivors, from);
+      const { repairs, doubts, holdings, outdatedPaths } = plan;
       const isSettled = repairs.length === 0 && outdatedPaths.length === 0;
-      if (isKrillEqual) await guard.releaseKrill();
+      const update = mayRepair ? recordOfProgress(bricks, plan, atMs) : {};
+      if (update.isReissueDue === false && isReissueDue(bricks)) await reissue();
+      await updateRecords(bricks, update, change);
+      if (plan.isKrillEqual) await guard.releaseKrill();
       // A repair's own marks count as outdated only in the second survey after it.
       const isFinished = isSettled && !guard.holdsKrill() && round !== repairedInRound + 1;
       if (isFinished || !mayRepair || round === maxRounds)
-        return { ...resultOf(done, repairs.map(summarise)), doubts, isSettled };
-      const dueRepairs = await guard.prepare({ survivors, absentIds }, repairs);
+        return { ...resultOf(done, repairs.map(summarise)), doubts, holdings, isSettled };
+      const dueRepairs = await guard.prepare(bricks, repairs);
       if (dueRepairs === null) continue;
-      await requireSameBricks(machine, bricks);
+      await requireSameBricks(machine, found);
       if (done.length === 0 && dueRepairs.length > 0) await announce(machine, dueRepairs, from);
+      // This order covers an interruption. The volume may still refuse its name.
+      if (await recordRepairs(bricks, dueRepairs, from, change))
+        await reissue().catch(() => undefined);
       for (const repair of dueRepairs) {
         say(`Repairing ${describe(repair)} …`);
-        await repairArea({ survivors, absentIds }, repair, change);
-        done.push(summarise(repair));
+        await repairArea(bricks, repair, change);
+        const isRestoration = repair.restorations.length > 0;
+        done.push(summarise(isRestoration ? { ...repair, differences: [] } : repair));
         repairedInRound = round;
-        // Krill's data has gone back, as after a revert (docs/adr/0035).
-        if (repair.area === onVolume.krill && dropsChanges(repair))
-          await orderReissue({ id: randomUUID(), atMs: machine.clock.now() }, machine.files);
       }
-      if (outdatedPaths.length > 0)
-        await clearOutdatedMarks({ survivors: earlier, absentIds }, outdatedPaths, change);
+      if (outdatedPaths.length > 0) await clearOutdatedMarks(earlier, outdatedPaths, change);
     }
   } finally {
     await guard.release();
   }
-}
-
-async function survey(
-  { agents, local, survivors }: Machine,
-  { running }: RunningBricks,
-): Promise<readonly Survivor[] | null> {
-  const { settings } = await recallMembership(local);
-  const statuses = await Promise.all([...running.keys()].map((node) => agents.status(node)));
-  // Only a link has failed. The node that reaches all bricks heals them.
-  if (statuses.some((status) => (status?.copies?.length ?? 0) > running.size)) return null;
-  const bricks = await Promise.all(
-    [...running].map(async ([node, id], at) => {
-      const report = statuses[at]?.brick;
-      if (!report) throw new UserError(`the agent on ${node} does not report on its brick`);
-      const tree = await survivors.list(node, false);
-      const isArbiter = node === settings.storage.arbiter;
-      return tree && { ...tree, node, id, isArbiter, isComplete: report.complete };
-    }),
-  );
-  return bricks.every((brick) => brick !== null) ? bricks : null;
-}
-
-/** The cluster's lock, and Krill's. Each is taken when a repair first needs it. */
-function repairGuard({ machine, lockCluster, say }: SurvivorContext) {
-  let clusterLock: Awaited<ReturnType<typeof lockCluster>> | null = null;
-  let krillLocks: KrillLocks | null = null;
-  const releaseKrill = async (): Promise<void> => {
-    await krillLocks?.release();
-    krillLocks = null;
-  };
-  return {
-    /** @returns the repairs that may run now; null if a lock is new, so that the survey is outdated */
-    prepare: async (
-      bricks: Bricks,
-      repairs: readonly AreaRepair[],
-    ): Promise<readonly AreaRepair[] | null> => {
-      if (clusterLock === null) {
-        const isLocal = isClusterLockRefused(bricks, repairs);
-        clusterLock = await lockCluster({ holder: repairOfBricks, isLocal });
-        return null;
-      }
-      const ofKrill = repairs.find(({ area }) => area === onVolume.krill);
-      if (ofKrill === undefined || krillLocks !== null) return repairs;
-      const ofLocks = repairOfKrillLocks(bricks, ofKrill);
-      if (ofLocks !== null) return [ofLocks];
-      say('Stopping Krill …');
-      // The Swarm starts the next Krill, which waits for the locks.
-      await machine.survivors.stopKrill();
-      krillLocks = await machine.holdKrill(1000 * krillGraceSeconds);
-      return null;
-    },
-    whileHeld:
-      (change: SurvivorPorts['change']): SurvivorPorts['change'] =>
-      (node, brickChange) => {
-        krillLocks?.requireHeld();
-        return change(node, brickChange);
-      },
-    holdsKrill: (): boolean => krillLocks !== null,
-    releaseKrill,
-    release: async (): Promise<void> => {
-      await releaseKrill().finally(() => clusterLock?.release());
-    },
-  };
 }
 
 /** A brick that has returned may know more, and GlusterFS's own heal has begun. */
@@ -223,9 +156,6 @@ async function announce(
   await recordComparison(local, { atMs: 0, awaitsHeal: true });
 }
 
-const dropsChanges = ({ area, overruledPaths }: AreaRepair): boolean =>
-  overruledPaths.length > 0 && !isScratch(area);
-
 const isEmpty = ({ repairs, doubts, outdatedPaths }: RepairPlan): boolean =>
   [repairs, doubts, outdatedPaths].every(({ length }) => length === 0);
 
@@ -235,7 +165,10 @@ interface RepairSummary {
 }
 
 const summarise = (repair: AreaRepair): RepairSummary => ({
-  entries: repair.differences.map(({ sink, path }) => ({ node: sink.node, path })),
+  entries: [
+    ...repair.restorations.map(({ path }) => ({ node: repair.source.node, path })),
+    ...repair.differences.map(({ sink, path }) => ({ node: sink.node, path })),
+  ],
   losesChanges: dropsChanges(repair),
 });
 
@@ -245,7 +178,10 @@ const resultOf = (done: readonly RepairSummary[], due: readonly RepairSummary[])
   losesChanges: [...done, ...due].some(({ losesChanges }) => losesChanges),
 });
 
-function describe({ source, differences, overruledPaths }: AreaRepair): string {
+function describe({ source, restorations, differences, overruledPaths }: AreaRepair): string {
+  const [lost] = restorations;
+  if (lost !== undefined)
+    return `${count(restorations.length, 'missing name')} on ${source.node} from ${lost.sink.node}, such as ${lost.path}`;
   if (differences.length === 0) return `the marks of ${overruledPaths[0]} from ${source.node}`;
   const sinks = [...new Set(differences.map(({ sink }) => sink.node))].join(', ');
   return `${count(differences.length, 'name')} on ${sinks} from ${source.node}, such as ${differences[0]?.path}`;

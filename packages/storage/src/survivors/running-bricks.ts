@@ -10,12 +10,12 @@ import type { BrickChange } from './change-survivors.ts';
 export interface RunningBricks {
   /** The nodes whose bricks this node's client reaches, with their ids in GlusterFS's marks. */
   readonly running: ReadonlyMap<Ip, string>;
-  readonly absentIds: readonly string[];
+  readonly absent: ReadonlyMap<Ip, string>;
 }
 
 /** A brick is absent, and the others have a quorum. */
-export const hasSurvivors = ({ running, absentIds }: RunningBricks): boolean =>
-  absentIds.length > 0 && running.size > absentIds.length;
+export const hasSurvivors = ({ running, absent }: RunningBricks): boolean =>
+  absent.size > 0 && running.size > absent.size;
 
 /** The running bricks, each through the agent of its node. */
 export function survivorPorts(machine: AskingMachine & { readonly mount: VolumeMount }) {
@@ -28,7 +28,7 @@ export function survivorPorts(machine: AskingMachine & { readonly mount: VolumeM
       const bricks = [...(await orWhenMissing(new Map<Ip, string>(), readBrickIds()))].toSorted();
       return {
         running: new Map(bricks.filter(([node]) => connectedNodes.includes(node))),
-        absentIds: bricks.flatMap(([node, id]) => (connectedNodes.includes(node) ? [] : [id])),
+        absent: new Map(bricks.filter(([node]) => !connectedNodes.includes(node))),
       };
     },
     /** Null if that node has a release before 1.5.0. */

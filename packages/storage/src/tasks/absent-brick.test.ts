@@ -15,7 +15,7 @@ function survivor() {
     },
     findBricks: async () => ({
       running: new Map(ips.slice(0, node.connected).map((ip, at) => [ip, `v-client-${at}`])),
-      absentIds: ips.map((_, at) => `v-client-${at}`).slice(node.connected),
+      absent: new Map(ips.map((ip, at) => [ip, `v-client-${at}`] as const).slice(node.connected)),
     }),
     setHealSweeps: async (interval: string) => {
       node.sweeps = interval;

@@ -26,7 +26,7 @@ export function absentBrickTasks(ports: AbsencePorts): readonly Task[] {
     if (!(await backlog.hasAtLeast(largeBacklog))) return [];
     const bricks = await findBricks();
     // A client that does not answer tells nothing.
-    return bricks.running.size === 0 ? absentIds : bricks.absentIds;
+    return bricks.running.size === 0 ? absentIds : [...bricks.absent.values()];
   };
 
   const paceSweeps: Task = {

@@ -14,6 +14,7 @@ test.each([
     release: () => 'own',
     krillCan: async () => capabilitiesOf(patches),
     krillOnBrick: {
+      isSet: async () => false,
       identity: async () => identity,
       set: async () => void made.push('set'),
       clear: async () => void made.push('clear'),

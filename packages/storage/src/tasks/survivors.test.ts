@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { hourMs, minuteMs } from '@krillmanager/core';
+import { hourMs, type Ip, minuteMs } from '@krillmanager/core';
 import { h1, h2 } from '@krillmanager/tasks/testing/settled-view';
 import { jobDoes, tryTasks } from '@krillmanager/tasks/testing/try-tasks';
 import { repairSurvivorsJob } from '../jobs.ts';
@@ -10,6 +10,7 @@ const equal: SurvivorResult = {
   repaired: [],
   due: [],
   doubts: [],
+  holdings: [],
   losesChanges: false,
   isSettled: true,
 };
@@ -21,7 +22,11 @@ function watchSurvivors(result: Partial<SurvivorResult> = {}) {
     checkReverts: async () => void calls.push('stamps'),
     findBricks: async () => ({
       running: new Map(state.running.map((node) => [node, node])),
-      absentIds: Array(3 - state.running.length).fill('absent'),
+      absent: new Map(
+        [h1, h2, '10.0.0.3' as Ip]
+          .filter((node) => !state.running.includes(node))
+          .map((node) => [node, node]),
+      ),
     }),
     jobs: jobDoes(repairSurvivorsJob, async ({ mayRepair }) => {
       calls.push(mayRepair ? 'repair' : 'compare');
@@ -58,20 +63,26 @@ test('they are compared again when the quorum is back, and not without it', asyn
   expect(calls).toHaveLength(4);
 });
 
-test('a doubt is a fault with the file, the cause and a command', async () => {
-  const doubts = [{ path: 'krill/a', cause: 'each-lacks-changes', best: h1 }] as const;
-  const { faults } = await watchSurvivors({ doubts }).settle();
+test('a doubt is a fault with the file, the cause, what each brick has, and a command', async () => {
+  const doubts = [{ path: 'krill/a', cause: 'each-lacks-changes' }] as const;
+  const holdings = [
+    { node: h1, fileCount: 2, newest: { path: 'krill/b', modifiedMs: 0 } },
+    { node: h2, fileCount: 0, newest: null },
+  ];
+  const { faults } = await watchSurvivors({ doubts, holdings }).settle();
   expect(faults).toEqual([
     {
       code: 'survivors-differ',
-      what: expect.stringContaining('such as krill/a: each of them has missed changes'),
-      todo: expect.stringContaining(`"krillmanager compare-copies --from ${h1}"`),
+      what: expect.stringContaining(
+        `such as krill/a: each of them has missed changes that another has. ${h1} has 2 files that another brick lacks, most recently krill/b of 1970-01-01T00:00:00.000Z. ${h2} has no file that another brick lacks`,
+      ),
+      todo: expect.stringContaining('"krillmanager compare-copies --from ADDRESS"'),
     },
   ]);
 });
 
 test('a lasting doubt about large bricks takes a small share of the time', async () => {
-  const doubts = [{ path: 'krill/a', cause: 'corrupt', best: h1 }] as const;
+  const doubts = [{ path: 'krill/a', cause: 'corrupt' }] as const;
   const { watch, calls, state, settle } = watchSurvivors({ doubts });
   state.runMs = 30_000;
   await settle();

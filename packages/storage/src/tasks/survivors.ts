@@ -93,8 +93,9 @@ export function keepSurvivorsEqual(ports: Ports): Task {
   };
 }
 
-function faultsOf({ doubts, due }: SurvivorResult, isHeldBack: boolean): readonly Fault[] {
-  const doubt = describeDoubts(doubts);
+function faultsOf(result: SurvivorResult, isHeldBack: boolean): readonly Fault[] {
+  const { due } = result;
+  const doubt = describeDoubts(result);
   if (doubt !== null) return [fault('survivors-differ', doubt.what, doubt.todo)];
   if (!isHeldBack) return [];
   return [

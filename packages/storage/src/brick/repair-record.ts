@@ -1,0 +1,36 @@
+/** What the repairs beside an absent brick have decided. Each running brick stores it on its own disk. */
+import { join } from 'node:path';
+import { field, recordOf } from '@krillmanager/core';
+import { metaDirOf } from './brick-layout.ts';
+
+export interface RepairRecord {
+  /** The GFIDs that an unfinished repair removes. The next one needs no other evidence for that. */
+  readonly droppedGfids: readonly string[];
+  /** The operator's choice changes Krill's data, and is not finished. */
+  readonly isReissueDue: boolean;
+  /** When the running bricks were last found equal, so that each had all accepted changes. */
+  readonly agreement: Agreement | null;
+}
+
+export interface Agreement {
+  readonly atMs: number;
+  /** For each brick that ran, its own stamps for those that were absent (docs/adr/0035). */
+  readonly stamps: Readonly<Record<string, Readonly<Record<string, number>>>>;
+}
+
+export const noRepairRecord: RepairRecord = {
+  droppedGfids: [],
+  isReissueDue: false,
+  agreement: null,
+};
+
+export const repairRecordSchema = recordOf<RepairRecord>(() => ({
+  droppedGfids: field.texts,
+  isReissueDue: field.flag,
+  agreement: field
+    .object({ atMs: field.number, stamps: field.map(field.map(field.number)) })
+    .nullable(),
+}));
+
+export const repairRecordFileOf = (brick: string): string =>
+  join(metaDirOf(brick), 'krillmanager-repair.json');

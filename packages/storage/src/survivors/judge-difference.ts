@@ -1,0 +1,123 @@
+/**
+ * Decides one difference between a source that nobody blames and a sink (docs/adr/0043).
+ *
+ * The source has missed no change, but its disk may have lost or emptied a file.
+ *
+ * Invariant: a sink gives up a name only on evidence that a writer has deleted it, or that nobody was
+ * promised it. A brick with content never gives up a key. Otherwise the source gets the name back, if
+ * the sink's version is known to be current.
+ */
+import { dirname } from 'node:path';
+import type { Entry } from '../brick/brick-tree.ts';
+import {
+  type Difference,
+  differsInContent,
+  isBlamedFor,
+  type Survivor,
+} from './find-differences.ts';
+import { isExpendable, isKey, namesOfSameCa, neighboursOf, snapshotFor } from './name-kinds.ts';
+
+/**
+ * - `follow`: the sink takes the source's state.
+ * - `restore`: the source takes the sink's entry.
+ * - `corrupt`: one of two contents is wrong. Both stay, and the rest is repaired.
+ * - `doubt`: nothing in this area is repaired.
+ */
+export type Ruling = 'follow' | 'restore' | 'corrupt' | 'doubt';
+
+export interface Comparison {
+  readonly survivors: readonly Survivor[];
+  readonly source: Survivor;
+  /** The operator has named this source. */
+  readonly isChosen: boolean;
+  /** The bricks that have missed any change in this area. */
+  readonly blamedBricks: readonly Survivor[];
+}
+
+export function judgeDifference(comparison: Comparison, difference: Difference): Ruling {
+  const { source, isChosen, blamedBricks } = comparison;
+  const { path, sink, wanted, found } = difference;
+  if (found === undefined) return 'follow';
+  const isEmptied =
+    wanted !== undefined &&
+    !isExpendable(path) &&
+    isEmpty(source, path, wanted) &&
+    !isEmpty(sink, path, found);
+  if (wanted === undefined || isEmptied) return judgeMissing(comparison, difference, found);
+  if (differsInContent(source, difference)) {
+    const isExplained =
+      sink.id in wanted.marks ||
+      isDirty(source, sink, path) ||
+      [source, sink].some(({ powerCut }) => [wanted, found].some(powerCut.mayHaveHit));
+    return isChosen || isExplained ? 'follow' : 'corrupt';
+  }
+  // No loss gives a file another GFID. But a lost directory may have been made again.
+  const isHarmless = wanted.gfid === found.gfid || !found.isDirectory || isExpendable(path);
+  const isExplained =
+    blamedBricks.includes(sink) || isMoved(found, sink, source) || isMoved(wanted, source, sink);
+  return isChosen || isHarmless || isExplained ? 'follow' : 'doubt';
+}
+
+/** The source lacks what the sink has, or has only an empty entry in its place. */
+function judgeMissing(comparison: Comparison, difference: Difference, found: Entry): Ruling {
+  const { survivors, source, isChosen, blamedBricks } = comparison;
+  const { path, sink, wanted } = difference;
+  const hasContent = found.isDirectory || !isBlamedFor(survivors, sink, path);
+  const canRestore = !sink.isArbiter && hasContent;
+  if (isKey(path) && canRestore) return 'restore';
+  const isDropped = survivors.some(({ record }) => record.droppedGfids.includes(found.gfid));
+  if (isChosen || isDropped || isMoved(found, sink, source)) return 'follow';
+
+  if (isExpendable(path)) {
+    const isExplained =
+      isBlamedFor(survivors, sink, dirname(path)) ||
+      isDirty(source, sink, dirname(path)) ||
+      sink.powerCut.isRecent ||
+      source.powerCut.mayHaveHit(found);
+    return isExplained || !canRestore ? 'follow' : 'restore';
+  }
+  const isCurrent =
+    !blamedBricks.includes(sink) || wanted?.gfid === found.gfid || isSingleGap(source, sink, path);
+  if (canRestore && isCurrent) return 'restore';
+  const isExplained = showsDeletion(source, difference, found) || isUnaccepted(source, difference);
+  return wanted === undefined && isExplained ? 'follow' : 'doubt';
+}
+
+/**
+ * Krill syncs a write before it accepts it. So what the source's power cut has lost was never accepted.
+ * The source's directory then has its earlier time again, which it has not if a disk loses a file.
+ */
+function isUnaccepted({ entries, powerCut }: Survivor, { path, sink }: Difference): boolean {
+  const directoryMs = entries.get(dirname(path))?.modifiedMs ?? Number.NaN;
+  const isLost = (entry: Entry) => powerCut.mayHaveHit(entry) && entry.modifiedMs > directoryMs;
+  return [...sink.entries].every(
+    ([each, entry]) => !`${each}/`.startsWith(`${path}/`) || isLost(entry),
+  );
+}
+
+/** Whether the source has other traces of that deletion, which one lost file cannot leave. */
+function showsDeletion(source: Survivor, { path, sink }: Difference, found: Entry): boolean {
+  const snapshot = source.entries.get(snapshotFor(path) ?? '');
+  const namesOfCa = namesOfSameCa(path);
+  const isCaDeleted =
+    namesOfCa.filter((name) => sink.entries.has(name)).length > 1 &&
+    !namesOfCa.some((name) => source.entries.has(name));
+  return isCaDeleted || (snapshot !== undefined && snapshot.modifiedMs > found.modifiedMs);
+}
+
+/** Both bricks have the same history around this number, so the entry belongs to the source's, too. */
+const isSingleGap = (source: Survivor, sink: Survivor, path: string): boolean =>
+  neighboursOf(path)?.every((name) => {
+    const gfid = sink.entries.get(name)?.gfid;
+    return gfid === undefined || gfid === source.entries.get(name)?.gfid;
+  }) ?? false;
+
+/** The other brick has this entry under a name that its own brick does not know for it. */
+const isMoved = ({ gfid }: Entry, own: Survivor, other: Survivor): boolean =>
+  other.pathsOf(gfid).some((path) => own.entries.get(path)?.gfid !== gfid);
+
+const isDirty = (source: Survivor, sink: Survivor, path: string): boolean =>
+  [source, sink].some(({ entries }) => entries.get(path)?.marks['dirty'] !== undefined);
+
+const isEmpty = (brick: Survivor, path: string, { isDirectory, size }: Entry): boolean =>
+  isDirectory ? !brick.hasChildren(path) : size === 0;

@@ -1,0 +1,64 @@
+/**
+ * What the writers of the volume do with each name. A repair needs that to tell a deletion from a loss.
+ * A name that is not listed here counts as irreplaceable.
+ */
+import { dirname } from 'node:path';
+import { onVolume } from '@krillmanager/core';
+
+const anyOf = (...patterns: readonly string[]): RegExp => new RegExp(`^(?:${patterns.join('|')})$`);
+
+const data = onVolume.krillData;
+
+/** Krill's private keys, and their directory. An extra one harms nobody, and its name follows from its content. */
+export const isKey = (path: string): boolean => `${path}/`.startsWith(`${onVolume.krillKeys}/`);
+
+const scratchAreas = [onVolume.barrier, onVolume.status, dirname(onVolume.lock)];
+
+/** The top directory of the volume that has this name. */
+export const areaOf = (path: string): string => path.replace(/\/.*/s, '');
+
+/** Their writers renew these files, so any state will do. */
+export const isScratch = (path: string): boolean => scratchAreas.includes(areaOf(path));
+
+const expendableNames = anyOf(
+  `${data}/(?:\\.tmp|\\.locks|tasks|status|repo)/.+`,
+  `(?:${onVolume.krillLogins}|${data}-[^/]+|${onVolume.restoreLinks}|krill/removed)(?:/.+)?`,
+  `${onVolume.krillGuard}/(?!(?:cluster|settings|state)\\.json$|admin-token$|secrets\\.toml$).+`,
+  `(?:${onVolume.seed}|${onVolume.releases}|trial)(?:/.+)?`,
+  `(?:${onVolume.join}|${onVolume.requests}|${onVolume.nodes})/.+`,
+  onVolume.acmeNextKey,
+  onVolume.formerSecrets,
+  // Temporary files of atomic writes.
+  '(?:.+/)?\\.[^/]+\\.[\\da-f-]{36}',
+);
+
+/** Its writer deletes it routinely and without a sync, and copes with its return. */
+export const isExpendable = (path: string): boolean => expendableNames.test(path);
+
+/**
+ * Krill writes each command, and each change set of its repository, once and with the next number.
+ * @returns the names before and after it; null for any other name
+ */
+export function neighboursOf(path: string): readonly string[] | null {
+  const [, stem, number] = /^(krill\/data\/.+\/(?:command|wal)-)(\d+)\.json$/.exec(path) ?? [];
+  return stem === undefined ? null : [-1, 1].map((step) => `${stem}${Number(number) + step}.json`);
+}
+
+/** For a change set, the snapshot that replaces it at Krill's daily compaction. Otherwise null. */
+export const snapshotFor = (path: string): string | null =>
+  path.startsWith(`${onVolume.krillRepository}/wal-`)
+    ? `${onVolume.krillRepository}/snapshot.json`
+    : null;
+
+/** For a name that goes when a CA is deleted, all such names of that CA. Otherwise none. */
+export function namesOfSameCa(path: string): readonly string[] {
+  const [, directory, file] =
+    /^krill\/data\/(?:cas\/([^/]+)|ca_objects\/([^/]+)\.json)$/.exec(path) ?? [];
+  const ca = directory ?? file;
+  if (ca === undefined) return [];
+  return [
+    `${onVolume.krillCas}/${ca}`,
+    `${onVolume.krillObjects}/${ca}.json`,
+    `${data}/status/${ca}`,
+  ];
+}

@@ -1,0 +1,80 @@
+/**
+ * Stores on each survivor what a repair has decided, before it acts on it.
+ *
+ * Invariant: a repair that finds an interrupted one needs no more evidence than that one had.
+ */
+import { isDeepStrictEqual } from 'node:util';
+import { type Ip, onVolume } from '@krillmanager/core';
+import type { RepairRecord } from '../brick/repair-record.ts';
+import type { ChangeBrick } from './change-survivors.ts';
+import type { Bricks } from './find-differences.ts';
+import { areaOf, isExpendable, isScratch } from './name-kinds.ts';
+import type { AreaRepair, RepairPlan } from './plan-repair.ts';
+import { agreementOf } from './stale-marks.ts';
+
+export const dropsChanges = ({ area, overruledPaths }: AreaRepair): boolean =>
+  overruledPaths.length > 0 && !isScratch(area);
+
+export const isReissueDue = ({ survivors }: Bricks): boolean =>
+  survivors.some(({ record }) => record.isReissueDue);
+
+export const isUnfinished = (bricks: Bricks): boolean =>
+  isReissueDue(bricks) || bricks.survivors.some(({ record }) => record.droppedGfids.length > 0);
+
+export async function updateRecords(
+  { survivors }: Bricks,
+  update: Partial<RepairRecord>,
+  change: ChangeBrick,
+): Promise<void> {
+  for (const { node, record: formerRecord } of survivors) {
+    const record = { ...formerRecord, ...update };
+    if (!isDeepStrictEqual(record, formerRecord)) await change(node, { marks: [], record });
+  }
+}
+
+/** What has ended, by this plan. The agreement is stored before the marks go that it makes stale. */
+export function recordOfProgress(
+  bricks: Bricks,
+  { isAgreed, isKrillEqual, doubts, outdatedPaths }: RepairPlan,
+  atMs: number,
+): Partial<RepairRecord> {
+  const isKrillDone =
+    isKrillEqual &&
+    doubts.every(({ path, cause }) => cause === 'corrupt' || areaOf(path) !== onVolume.krill);
+  return {
+    ...(isKrillDone && { isReissueDue: false }),
+    ...(isAgreed && { droppedGfids: [] }),
+    ...(isAgreed && outdatedPaths.length > 0 && { agreement: agreementOf(bricks, atMs) }),
+  };
+}
+
+/** @returns whether Krill has to reissue its manifests, because its data may go back (docs/adr/0035) */
+export async function recordRepairs(
+  bricks: Bricks,
+  repairs: readonly AreaRepair[],
+  from: Ip | undefined,
+  change: ChangeBrick,
+): Promise<boolean> {
+  if (repairs.length === 0) return false;
+  const { survivors, absent } = bricks;
+  const barredNodes = [...absent.keys()];
+  if (repairs.some(dropsChanges)) {
+    const number = 1 + Math.max(...survivors.map(({ generation }) => generation.number));
+    for (const { node } of survivors)
+      await change(node, { marks: [], generation: { number, barredNodes } });
+  }
+  const droppedGfids = repairs
+    .flatMap(({ differences }) => differences)
+    .filter(({ path, wanted }) => !wanted?.size && !isExpendable(path) && !isScratch(path))
+    .flatMap(({ found }) => found?.gfid ?? []);
+  const update = {
+    droppedGfids: [
+      ...new Set([...survivors.flatMap(({ record }) => record.droppedGfids), ...droppedGfids]),
+    ],
+    isReissueDue:
+      isReissueDue(bricks) ||
+      (from !== undefined && repairs.some(({ area }) => area === onVolume.krill)),
+  };
+  await updateRecords(bricks, update, change);
+  return update.isReissueDue;
+}

@@ -1,0 +1,60 @@
+import { type KrillLocks, krillGraceSeconds, onVolume, repairOfBricks } from '@krillmanager/core';
+import type { Bricks } from './find-differences.ts';
+import type { AreaRepair } from './plan-repair.ts';
+import { isClusterLockRefused, repairOfKrillLocks } from './refused-locks.ts';
+import type { SurvivorPorts } from './running-bricks.ts';
+
+export interface GuardContext {
+  readonly machine: {
+    readonly survivors: SurvivorPorts;
+    readonly holdKrill: (timeoutMs: number) => Promise<KrillLocks>;
+  };
+  readonly lockCluster: (lock: {
+    readonly holder: string;
+    readonly isLocal: boolean;
+  }) => Promise<{ readonly release: () => Promise<void> }>;
+  readonly say: (line: string) => void;
+}
+
+/** The cluster's lock, and Krill's. Each is taken when a repair first needs it. */
+export function repairGuard({ machine, lockCluster, say }: GuardContext) {
+  let clusterLock: Awaited<ReturnType<typeof lockCluster>> | null = null;
+  let krillLocks: KrillLocks | null = null;
+  const releaseKrill = async (): Promise<void> => {
+    await krillLocks?.release();
+    krillLocks = null;
+  };
+  return {
+    /** @returns the repairs that may run now; null if a lock is new, so that the survey is outdated */
+    prepare: async (
+      bricks: Bricks,
+      repairs: readonly AreaRepair[],
+    ): Promise<readonly AreaRepair[] | null> => {
+      if (clusterLock === null) {
+        const isLocal = isClusterLockRefused(bricks, repairs);
+        clusterLock = await lockCluster({ holder: repairOfBricks, isLocal });
+        return null;
+      }
+      const ofKrill = repairs.find(({ area }) => area === onVolume.krill);
+      if (ofKrill === undefined || krillLocks !== null) return repairs;
+      const ofLocks = repairOfKrillLocks(bricks, ofKrill);
+      if (ofLocks !== null) return [ofLocks];
+      say('Stopping Krill …');
+      // The Swarm starts the next Krill, which waits for the locks.
+      await machine.survivors.stopKrill();
+      krillLocks = await machine.holdKrill(1000 * krillGraceSeconds);
+      return null;
+    },
+    whileHeld:
+      (change: SurvivorPorts['change']): SurvivorPorts['change'] =>
+      (node, brickChange) => {
+        krillLocks?.requireHeld();
+        return change(node, brickChange);
+      },
+    holdsKrill: (): boolean => krillLocks !== null,
+    releaseKrill,
+    release: async (): Promise<void> => {
+      await releaseKrill().finally(() => clusterLock?.release());
+    },
+  };
+}

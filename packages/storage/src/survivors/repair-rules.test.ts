@@ -1,0 +1,88 @@
+/** An hour of other histories: KRILLMANAGER_FULL=1 KRILLMANAGER_SEED=2 pnpm test repair-rules */
+import { describe, expect, jest, test } from '@jest/globals';
+import { hourMs } from '@krillmanager/core';
+import { counts } from '@krillmanager/testkit/counts';
+import { firstGeneration } from '../brick/generation.ts';
+import { data, type Layout, layouts, newCluster } from '../testing/model/cluster.ts';
+import { exploreAll, play, randomHistory } from '../testing/model/explore.ts';
+import { ending } from '../testing/model/histories.ts';
+import { runRepair } from '../testing/model/run-repair.ts';
+
+jest.setTimeout(2 * hourMs);
+const seed = process.env['KRILLMANAGER_SEED'] ?? '1';
+
+describe.each(Object.keys(layouts) as Layout[])(
+  'the rules of a repair hold with layout %s',
+  (layout) => {
+    // With an arbiter, brick 3 is that one.
+    test.each([
+      'wait, kill 3',
+      'kill 2, roa, new-key, task, wait, kill 3, back 2',
+      'kill 1, roa, wait, cut 3, back 1, repair, roa',
+      'wait, kill 2',
+    ])('in each short history after: %s', async (start) => {
+      expect(await exploreAll(layout, start.split(', '), counts.brickEvents)).toEqual([]);
+    });
+
+    test('in random histories', async () => {
+      const untilMs = performance.now() + counts.brickHistoriesMs;
+      for (let number = 0; number < 500 || performance.now() < untilMs; number += 1) {
+        const history = randomHistory(layout, `${seed} ${number}`, 8 + (number % 12));
+        expect(await play(newCluster(layout), history)).toBeNull();
+      }
+    });
+  },
+);
+
+async function after(history: string, layout: Layout = 'three') {
+  const cluster = newCluster(layout);
+  expect(await play(cluster, history.split(', '))).toBeNull();
+  return cluster;
+}
+
+test.each(['1 2', '2 1'])(
+  'a lost key comes back after a blackout, in boot order %s',
+  async (order) => {
+    const { bricks } = await after(
+      `kill 3, lose 1 ${data}/keys/K0, kill 1 2, back ${order}, repair`,
+    );
+    expect(bricks.map(({ entries }) => entries.has(`${data}/keys/K0`))).toEqual([true, true, true]);
+  },
+);
+
+describe('a brick returns, and blames one that was repaired in its absence', () => {
+  const repaired = 'kill 2, roa, cut 3, back 2, repair, roa';
+
+  test('it follows that one', async () => {
+    const result = await runRepair(await after(`${repaired}, kill 1, back 3`));
+    expect(result).toMatchObject({ doubts: [], losesChanges: false, isSettled: true });
+  });
+
+  test.each(['wait', 'dead-agent', 'slow-clock'])(
+    'not if it has taken changes since, also after: %s',
+    async (event) => {
+      const cluster = await after(`${repaired}, ${event}, kill 2, back 3, new-key, kill 1, back 2`);
+      expect(await runRepair(cluster)).toMatchObject({
+        holdings: [{ node: '10.0.0.2' }, { node: '10.0.0.3' }],
+      });
+    },
+  );
+});
+
+describe("without its bar, the absent brick undoes the operator's choice", () => {
+  async function harmAfter(history: string) {
+    const cluster = await after(history);
+    expect(cluster.bricks[0]?.generation.barredNodes).toEqual(['10.0.0.3']);
+    for (const brick of cluster.bricks) brick.generation = firstGeneration;
+    return play(cluster, ending(cluster));
+  }
+
+  test('if it blames all survivors for a directory', async () => {
+    const history = 'kill 2, new-key, kill 1, back 2, new-key, kill 3, back 1, from 1';
+    expect(await harmAfter(history)).toMatch(/^change lost: .*command-3/);
+  });
+
+  test('and not if it blames only one', async () => {
+    expect(await harmAfter('kill 2, new-key, kill 3, back 2, stumble 2, from 2')).toBeNull();
+  });
+});

@@ -1,0 +1,69 @@
+/**
+ * A repair clears marks only on the running bricks. So a brick that returns may blame one that was
+ * repaired in its absence.
+ *
+ * Invariant: those marks are stale if it has taken no change since. That needs a majority, and so a
+ * brick that ran at the repair. Two signs have to rule it out: an agent can be dead, and a clock can jump.
+ */
+import type { Agreement } from '../brick/repair-record.ts';
+import type { Bricks, Survivor } from './find-differences.ts';
+import { isExpendable, isScratch } from './name-kinds.ts';
+
+export interface StaleMarks {
+  readonly holder: Survivor;
+  readonly against: Survivor;
+  readonly paths: readonly string[];
+}
+
+export const agreementOf = ({ survivors, absent }: Bricks, atMs: number): Agreement => ({
+  atMs,
+  stamps: Object.fromEntries(
+    survivors.map(({ node, stamps }) => [
+      node,
+      Object.fromEntries([...absent.keys()].map((other) => [other, stamps[other]?.own ?? 0])),
+    ]),
+  ),
+});
+
+export const findStaleMarks = (survivors: readonly Survivor[]): readonly StaleMarks[] =>
+  survivors.flatMap((against) =>
+    survivors.flatMap((holder) => {
+      const { agreement } = against.record;
+      if (agreement === null || hasMet(holder, agreement, survivors)) return [];
+      const paths = [...holder.entries].flatMap(([path, { marks }]) =>
+        against.id in marks ? path : [],
+      );
+      const isStale = paths.length > 0 && !hasLaterEntry(holder, against, agreement);
+      return isStale ? { holder, against, paths } : [];
+    }),
+  );
+
+export const withoutStaleMarks = (brick: Survivor, staleMarks: readonly StaleMarks[]): Survivor => {
+  const staleIds = staleMarks.flatMap(({ holder, against }) =>
+    holder === brick ? against.id : [],
+  );
+  if (staleIds.length === 0) return brick;
+  const entries = [...brick.entries].map(([path, entry]) => {
+    const marks = Object.entries(entry.marks).filter(([id]) => !staleIds.includes(id));
+    return [path, { ...entry, marks: Object.fromEntries(marks) }] as const;
+  });
+  return { ...brick, entries: new Map(entries) };
+};
+
+/** A brick that runs now shows by its own marks what the two have done together. */
+const hasMet = (holder: Survivor, { stamps }: Agreement, survivors: readonly Survivor[]): boolean =>
+  Object.entries(stamps).some(([node, ownStamps]) => {
+    const stamp = ownStamps[holder.node];
+    if (stamp === undefined) return true;
+    if (survivors.some((brick) => brick.node === node)) return false;
+    return (holder.stamps[node]?.seen ?? Number.POSITIVE_INFINITY) > stamp;
+  });
+
+const hasLaterEntry = (holder: Survivor, other: Survivor, { atMs }: Agreement): boolean =>
+  [...holder.entries].some(
+    ([path, { gfid, modifiedMs }]) =>
+      modifiedMs >= atMs &&
+      gfid !== other.entries.get(path)?.gfid &&
+      !isExpendable(path) &&
+      !isScratch(path),
+  );

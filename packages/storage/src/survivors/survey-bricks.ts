@@ -1,0 +1,47 @@
+import { type Agents, type HostFiles, UserError } from '@krillmanager/core';
+import { recallMembership } from '@krillmanager/host';
+import { isBarred } from '../brick/generation.ts';
+import { type ChangeBrick, clearStaleMarks } from './change-survivors.ts';
+import { type Bricks, type Survivor, survivorOf } from './find-differences.ts';
+import type { RunningBricks, SurvivorPorts } from './running-bricks.ts';
+import { findStaleMarks, withoutStaleMarks } from './stale-marks.ts';
+
+export interface SurveyPorts {
+  readonly agents: Pick<Agents, 'status'>;
+  readonly local: HostFiles;
+  readonly survivors: SurvivorPorts;
+}
+
+/**
+ * Lists each running brick, without its stale marks.
+ * @param change clears those on the bricks, too. That needs no lock, and they may be why the volume refuses one
+ * @returns null if these bricks are not to be repaired from each other
+ */
+export async function surveyBricks(
+  { agents, local, survivors: ports }: SurveyPorts,
+  { running, absent }: RunningBricks,
+  change: ChangeBrick | null,
+): Promise<Bricks | null> {
+  const { settings } = await recallMembership(local);
+  const statuses = await Promise.all([...running.keys()].map((node) => agents.status(node)));
+  // Only a link has failed. The node that reaches all bricks heals them.
+  if (statuses.some((status) => (status?.copies?.length ?? 0) > running.size)) return null;
+  const survivors = await Promise.all(
+    [...running].map(async ([node, id], at) => {
+      const report = statuses[at]?.brick;
+      if (!report) throw new UserError(`the agent on ${node} does not report on its brick`);
+      const tree = await ports.list(node, false);
+      const isArbiter = node === settings.storage.arbiter;
+      return tree && survivorOf(tree, { node, id, isArbiter, isComplete: report.complete });
+    }),
+  );
+  if (!survivors.every((brick) => brick !== null) || hasBarredBrick(survivors)) return null;
+  const staleMarks = findStaleMarks(survivors);
+  if (change !== null) await clearStaleMarks(staleMarks, change);
+  return { absent, survivors: survivors.map((brick) => withoutStaleMarks(brick, staleMarks)) };
+}
+
+const hasBarredBrick = (survivors: readonly Survivor[]): boolean =>
+  survivors.some(({ node, generation }) =>
+    survivors.some((other) => isBarred(node, generation, other.generation)),
+  );

@@ -1,0 +1,170 @@
+/**
+ * The rules of docs/adr/0043, judged by what Krill has accepted. Nothing here asks the product
+ * which names matter.
+ */
+import { minuteMs } from '@krillmanager/core';
+import type { Entry } from '../../brick/brick-tree.ts';
+import { describeDoubts } from '../../survivors/describe-doubt.ts';
+import type { SurvivorResult } from '../../survivors/repair-survivors.ts';
+import { type Brick, isBelow } from './bricks.ts';
+import { type Cluster, data, runningOf } from './cluster.ts';
+
+export class Violation extends Error {
+  constructor(rule: string, what: string) {
+    super(`${rule}: ${what}`);
+  }
+}
+
+const isKey = (path: string): boolean => path.startsWith(`${data}/keys/`);
+
+/** Their writers make them again. */
+const isExpendable = (path: string): boolean => /^status|\/\.tmp\/|\/tasks\//.test(path);
+
+const isLost = ({ lostPath }: Cluster, path: string): boolean =>
+  lostPath !== null && isBelow(path, lostPath);
+
+/** Nothing reads a key or a change set that was deleted. Nor has anybody deleted what a disk has lost. */
+const mayComeBack = (cluster: Cluster, path: string): boolean =>
+  isKey(path) || path.includes('/wal-') || isLost(cluster, path);
+
+const [objects, commands] = [`${data}/ca_objects/other.json`, `${data}/cas/other`];
+
+/** Krill has begun to delete it. */
+function isObsolete({ accepted, openPaths }: Cluster, path: string): boolean {
+  const snapshot = accepted.get(`${data}/pubd_objects/0/snapshot.json`);
+  const isCompacted = (accepted.get(path)?.modifiedMs ?? Number.NaN) < (snapshot?.modifiedMs ?? 0);
+  return path.includes('/wal-')
+    ? isCompacted
+    : isBelow(path, commands) &&
+        accepted.has(commands) &&
+        (!accepted.has(objects) || openPaths.has(objects));
+}
+
+const isJudged = (cluster: Cluster, path: string): boolean =>
+  !isExpendable(path) &&
+  !isObsolete(cluster, path) &&
+  ![...cluster.openPaths].some((top) => isBelow(path, top));
+
+const has = (brick: Brick, path: string, { gfid, hash }: Entry): boolean => {
+  const entry = brick.entries.get(path);
+  return entry?.gfid === gfid && (brick.isArbiter || entry.hash === hash);
+};
+
+export const lackedBy = (cluster: Cluster, brick: Brick): readonly string[] =>
+  [...cluster.accepted].flatMap(([path, entry]) =>
+    isJudged(cluster, path) && !has(brick, path, entry) ? path : [],
+  );
+
+const deletedOn = (cluster: Cluster, { entries }: Brick): readonly string[] =>
+  [...entries.keys()].filter(
+    (path) => isJudged(cluster, path) && !mayComeBack(cluster, path) && !cluster.accepted.has(path),
+  );
+
+const hasAllChanges = (cluster: Cluster, brick: Brick): boolean =>
+  !brick.isArbiter && [...lackedBy(cluster, brick), ...deletedOn(cluster, brick)].length === 0;
+
+const ruleFor = (cluster: Cluster, path: string): string =>
+  isLost(cluster, path) ? 'damage spreads' : 'change lost';
+
+/**
+ * Rules 1 and 2: no brick is worse than before.
+ * @param isConfirmed the operator has accepted a loss. That covers no key
+ */
+export function checkNotWorse(before: Cluster, after: Cluster, isConfirmed: boolean): void {
+  for (const [at, brick] of after.bricks.entries()) {
+    const formerBrick = before.bricks[at] as Brick;
+    const formerFaults = [...lackedBy(before, formerBrick), ...deletedOn(before, formerBrick)];
+    const faults = isConfirmed
+      ? lackedBy(before, brick).filter((path) => isKey(path) && !brick.isArbiter)
+      : [...lackedBy(before, brick), ...deletedOn(before, brick)];
+    for (const path of faults) {
+      // An outdated file in place of a lost one would hide the loss.
+      const isOutdated = isLost(before, path) && !formerBrick.entries.has(path) && !isConfirmed;
+      if (!formerFaults.includes(path) || (isOutdated && brick.entries.has(path)))
+        throw new Violation(ruleFor(before, path), `${path} on ${brick.node}`);
+    }
+  }
+}
+
+/** After a repair without a doubt or a heal, each brick has what any had, and no deletion is undone. */
+export function checkComplete(cluster: Cluster, before: Cluster): void {
+  const formerBricks = runningOf(before).filter(({ isArbiter }) => !isArbiter);
+  const isHeal = runningOf(cluster).length === cluster.bricks.length;
+  const isListed = (path: string) =>
+    before.bricks.some(({ changedPaths }) => changedPaths.has(path));
+  const isBeyondRepair = (brick: Brick, path: string): boolean => {
+    const holders = formerBricks.filter((each) => !lackedBy(cluster, each).includes(path));
+    if (!isLost(cluster, path) || holders.length === formerBricks.length) return false;
+    // GlusterFS's heal trusts its source, also if that has lost a file. Only keys are kept out of its
+    // way, unless it has listed them itself. It leaves an emptied file to the daily comparison.
+    const isExposed = !isKey(path) || isListed(path) || brick.entries.has(path);
+    return holders.length === 0 || (isHeal && isExposed);
+  };
+  for (const brick of runningOf(cluster)) {
+    const [path] = [
+      ...lackedBy(cluster, brick).filter((each) => !isBeyondRepair(brick, each)),
+      ...deletedOn(cluster, brick),
+    ];
+    if (path !== undefined) throw new Violation(ruleFor(cluster, path), `${path} on ${brick.node}`);
+  }
+}
+
+/** Rule 3. */
+export function checkAdvice(cluster: Cluster, result: SurvivorResult): void {
+  const advice = describeDoubts(result);
+  if (advice === null) return;
+  const dataBricks = runningOf(cluster).filter(({ isArbiter }) => !isArbiter);
+  const named = dataBricks.find(({ node }) => advice.todo.includes(`--from ${node}`));
+  if (named !== undefined && !hasAllChanges(cluster, named)) {
+    const isAvoidable = dataBricks.some((brick) => hasAllChanges(cluster, brick));
+    const why = cluster.lostPath === null ? 'is behind' : 'is damaged';
+    const others = isAvoidable ? 'another has all changes' : 'no other has all changes';
+    throw new Violation('wrong advice', `it names ${named.node}, which ${why}, and ${others}`);
+  }
+  if (named === undefined && !dataBricks.every(({ node }) => advice.what.includes(node)))
+    throw new Violation('no advice', advice.what);
+}
+
+/** The operator is not needed while a brick is known to have all changes, none is damaged, and the clock is right. */
+export function checkNoNeedlessDoubt(cluster: Cluster, { doubts }: SurvivorResult): void {
+  const running = runningOf(cluster);
+  const isBlamed = ({ id }: Brick) =>
+    running.some(({ entries }) => [...entries.values()].some(({ marks }) => id in marks));
+  const hasSource = running.some((brick) => hasAllChanges(cluster, brick) && !isBlamed(brick));
+  const isHalfDeleted = running.some(
+    ({ entries }) => entries.has(objects) !== entries.has(commands),
+  );
+  const isLongOpen = (path: string): boolean =>
+    cluster.openPaths.has(path) &&
+    running.some(
+      ({ entries }) => (entries.get(path)?.modifiedMs ?? Number.NaN) < cluster.nowMs - 2 * minuteMs,
+    );
+  // These look the same as a loss, and the other brick cannot give the name back.
+  const isAmbiguous = (path: string): boolean =>
+    (isHalfDeleted && [objects, commands].includes(path)) ||
+    ((isKey(path) || isLongOpen(path)) && running.some(({ isArbiter }) => isArbiter));
+  const doubt = doubts.find(({ path }) => !isAmbiguous(path));
+  if (doubt !== undefined && hasSource && cluster.lostPath === null && cluster.clockErrorMs === 0)
+    throw new Violation('needless doubt', `${doubt.path}: ${doubt.cause}`);
+}
+
+/** Rule 4. */
+export function checkSameEnd(whole: Cluster, resumed: Cluster): void {
+  if (whole.isReissueOrdered && !resumed.isReissueOrdered)
+    throw new Violation('interruption', 'no reissue follows');
+  for (const [at, { entries, node, generation }] of whole.bricks.entries()) {
+    const other = resumed.bricks[at] as Brick;
+    if (String(generation.barredNodes) !== String(other.generation.barredNodes))
+      throw new Violation('interruption', `${node} bars other bricks`);
+    for (const path of new Set([...entries.keys(), ...other.entries.keys()])) {
+      const [wanted, found] = [entries.get(path), other.entries.get(path)];
+      const isEqual = wanted?.gfid === found?.gfid && wanted?.hash === found?.hash;
+      if (
+        !isEqual &&
+        isJudged(whole, path) &&
+        (whole.accepted.has(path) || !mayComeBack(whole, path))
+      )
+        throw new Violation('interruption', `${path} on ${node} ends differently`);
+    }
+  }
+}
