@@ -64,7 +64,8 @@ function judgeMissing(comparison: Comparison, difference: Difference, found: Ent
   const { path, sink, wanted } = difference;
   const hasContent = found.isDirectory || !isBlamedFor(survivors, sink, path);
   const canRestore = !sink.isArbiter && hasContent;
-  if (isKey(path) && canRestore) return 'restore';
+  // Writers replace a file, and never empty it.
+  if (canRestore && (isKey(path) || wanted?.gfid === found.gfid)) return 'restore';
   const isDropped = survivors.some(({ record }) => record.droppedGfids.includes(found.gfid));
   if (isChosen || isDropped || isMoved(found, sink, source)) return 'follow';
 
@@ -76,10 +77,10 @@ function judgeMissing(comparison: Comparison, difference: Difference, found: Ent
       source.powerCut.mayHaveHit(found);
     return isExplained || !canRestore ? 'follow' : 'restore';
   }
-  const isCurrent =
-    !blamedBricks.includes(sink) || wanted?.gfid === found.gfid || isSingleGap(source, sink, path);
+  const isCurrent = !blamedBricks.includes(sink) || isSingleGap(source, sink, path);
   if (canRestore && isCurrent) return 'restore';
-  const isExplained = showsDeletion(source, difference, found) || isUnaccepted(source, difference);
+  const isExplained =
+    showsDeletion(source, difference, found) || isUnaccepted(source, difference, found);
   return wanted === undefined && isExplained ? 'follow' : 'doubt';
 }
 
@@ -87,12 +88,12 @@ function judgeMissing(comparison: Comparison, difference: Difference, found: Ent
  * Krill syncs a write before it accepts it. So what the source's power cut has lost was never accepted.
  * The source's directory then has its earlier time again, which it has not if a disk loses a file.
  */
-function isUnaccepted({ entries, powerCut }: Survivor, { path, sink }: Difference): boolean {
-  const directoryMs = entries.get(dirname(path))?.modifiedMs ?? Number.NaN;
-  const isLost = (entry: Entry) => powerCut.mayHaveHit(entry) && entry.modifiedMs > directoryMs;
-  return [...sink.entries].every(
-    ([each, entry]) => !`${each}/`.startsWith(`${path}/`) || isLost(entry),
-  );
+function isUnaccepted(source: Survivor, { path, sink }: Difference, found: Entry): boolean {
+  const directoryMs = source.entries.get(dirname(path))?.modifiedMs ?? Number.NaN;
+  const isLost = (entry: Entry): boolean =>
+    source.powerCut.mayHaveHit(entry) && entry.modifiedMs > directoryMs;
+  const entriesBelow = () => [...sink.entries].filter(([each]) => each.startsWith(`${path}/`));
+  return isLost(found) && (!found.isDirectory || entriesBelow().every(([, each]) => isLost(each)));
 }
 
 /** Whether the source has other traces of that deletion, which one lost file cannot leave. */

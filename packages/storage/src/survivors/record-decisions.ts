@@ -65,7 +65,8 @@ export async function recordRepairs(
   }
   const droppedGfids = repairs
     .flatMap(({ differences }) => differences)
-    .filter(({ path, wanted }) => !wanted?.size && !isExpendable(path) && !isScratch(path))
+    .filter(({ wanted, found }) => !wanted?.size && wanted?.gfid !== found?.gfid)
+    .filter(({ path }) => !isExpendable(path) && !isScratch(path))
     .flatMap(({ found }) => found?.gfid ?? []);
   const update = {
     droppedGfids: [
