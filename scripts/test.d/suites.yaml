@@ -566,7 +566,7 @@ swarm-revert:
 survivors:
   needs: [hosts, routinator]
   minutes: 12
-  proves: One node stays dead. A survivor that was behind, or has lost a mkdir, an unlink, a rename and a write, is repaired, and Krill publishes again. Bricks that blame each other wait for the operator. The node returns, and an orphaned directory does not keep its heal open
+  proves: One node stays dead. A survivor that was behind, or has lost a mkdir, an unlink, a rename and a write, is repaired, and Krill publishes again. The node returns, and an orphaned directory does not keep its heal open. Bricks that blame each other wait for the operator
   paths:
     - packages/storage/src/{survivors,tasks/survivors,brick/brick-tree,brick/change-marks,brick/replace-entries}
     - packages/cli/src/commands/continue-from-brick
@@ -582,6 +582,12 @@ survivors-five:
   proves: The same, if four of five bricks survive
   paths:
     - packages/storage/src/survivors
+histories:
+  needs: [hosts, routinator]
+  minutes: 12
+  proves: Five histories of [the model of bricks](#the-model-of-bricks) have the same marks, files and repairs on real hosts. Among them are a lost key and stale marks
+  paths:
+    - packages/storage/src/{survivors,brick/repair-record,brick/saved-keys}
 replace:
   needs: [hosts, routinator]
   minutes: 9

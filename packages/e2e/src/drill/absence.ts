@@ -28,7 +28,7 @@ const boot: Fault['strike'] = async ({ cluster, hosts }) => void (await cluster.
 
 /** `compare-copies --from` says so if the chosen brick has missed changes. */
 export const forbidsReturn = (output: string): boolean =>
-  output.includes('must not boot with its brick');
+  output.includes('is barred from the volume');
 
 export const comeback = (host: LabHost, isReplaced: boolean): Fault => ({
   // Its brick lacks nearly as much as a new one, so it gets the same time.
@@ -45,6 +45,7 @@ export const comeback = (host: LabHost, isReplaced: boolean): Fault => ({
 export const weightsBesideAbsence: Readonly<Record<string, number>> = {
   'power-one': 8,
   'power-all': 4,
+  'lost-file': 3,
   'kill-brick': 2,
   cable: 2,
   partition: 1,

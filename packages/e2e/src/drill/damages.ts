@@ -1,11 +1,18 @@
 import { paths } from '@krillmanager/core';
 import type { Cluster } from '../harness/cluster.ts';
-import { type Fault, run } from './faults.ts';
+import { type Fault, run, type Scene } from './faults.ts';
 import { brickHosts, type Layout, type Targets, withBrick, withData } from './layout.ts';
 
 const data = `${paths.brick}/krill/data`;
+const oldCommand = 'cas/benchmark-0/command-1.json';
 /** As if the bricks were last compared a day ago, and the share with command-1.json were next. */
 const dayPasses = `echo '{"atMs":0,"nextShare":1}' >${paths.local}/compared.json`;
+
+async function startComparison(scene: Scene): Promise<void> {
+  await Promise.all(scene.hosts.map((each) => run(scene, each, dayPasses)));
+  // This agent compares. It also remembers its last run by the monotonic clock.
+  await run(scene, 'h1', 'systemctl restart krillmanager-agent');
+}
 
 /** Damages one copy of a file, which `script` gets as $file. */
 const damage = (name: string, path: string, script: string): Fault => ({
@@ -15,11 +22,7 @@ const damage = (name: string, path: string, script: string): Fault => ({
   targets: withBrick,
   strike: async (scene) => {
     await run(scene, scene.hosts[0], `file=${data}/${path}; ${script}`);
-    return async () => {
-      await Promise.all(scene.hosts.map((each) => run(scene, each, dayPasses)));
-      // This agent compares. It also remembers its last run by the monotonic clock.
-      await run(scene, 'h1', 'systemctl restart krillmanager-agent');
-    };
+    return () => startComparison(scene);
   },
   remains: copiesDiffer(path, {
     'sha256sum $file': withData,
@@ -33,7 +36,8 @@ const copiesDiffer =
   async ({ lab }: Cluster, layout: Layout): Promise<readonly string[]> => {
     for (const [script, hosts] of Object.entries(scripts)) {
       const argv = ['sh', '-c', `file=${data}/${path}; ${script}`];
-      const results = await Promise.all(hosts(layout).map((host) => lab.tryExec(host, argv)));
+      const present = hosts(layout).filter((host) => host !== layout.absent);
+      const results = await Promise.all(present.map((host) => lab.tryExec(host, argv)));
       if (new Set(results.map(({ stdout }) => stdout)).size > 1)
         return [`the copies differ in ${path}`];
     }
@@ -49,11 +53,7 @@ const loneFile = (mark: string, index: string): string =>
 /** What a disk or a power cut does to the files of GlusterFS on one node. */
 export const damages: readonly Fault[] = [
   {
-    ...damage(
-      'other-bytes',
-      'cas/benchmark-0/command-1.json',
-      'dd if=/dev/zero of=$file bs=64 count=1 conv=notrunc',
-    ),
+    ...damage('other-bytes', oldCommand, 'dd if=/dev/zero of=$file bs=64 count=1 conv=notrunc'),
     needsThreeCopies: true,
   },
   damage(
@@ -61,6 +61,31 @@ export const damages: readonly Fault[] = [
     'repo/rrdp/notification.xml',
     'setfattr -n trusted.gfid -v 0x$(openssl rand -hex 16) $file',
   ),
+  {
+    // A power cut, after which fsck has removed the oldest key or an old command.
+    name: 'lost-file',
+    needs: 3,
+    needsThreeCopies: true,
+    destroys: true,
+    endsServing: true,
+    isLast: true,
+    does: 'boot',
+    targets: withData,
+    strike: async (scene) => {
+      const { cluster, hosts, random } = scene;
+      const file = random.pick([`keys/$(ls -tr ${data}/keys | head -1)`, oldCommand]);
+      await run(scene, hosts[0], `find ${paths.brick} -samefile ${data}/${file} -delete; sync`);
+      await cluster.lab.kill(hosts[0]);
+      return async () => {
+        await cluster.lab.boot(hosts[0]);
+        await startComparison(scene);
+      };
+    },
+    remains: async (cluster, layout) => [
+      ...(await copiesDiffer('keys', { 'ls -tr $file | head -1': withData })(cluster, layout)),
+      ...(await copiesDiffer(oldCommand, { 'sha256sum $file': withData })(cluster, layout)),
+    ],
+  },
   {
     // One copy alone has two files: one with a write begun, and one that it wants to give to another.
     name: 'lone-file',

@@ -15,7 +15,7 @@ export type Happening = Readonly<
   | { kind: 'published' }
   /** The drill begins the command that the fault `survivors-differ` recommends. */
   | { kind: 'deciding' }
-  /** That command has said that the absent node must not boot with its brick. */
+  /** That command has said that the absent node's brick is barred. */
   | { kind: 'brick-outdated' }
   /** The cluster has repaired the survivors' bricks by itself. `event`: its time, node and text. */
   | { kind: 'survivor-repair'; event: string }

@@ -1,4 +1,6 @@
 import { expect, test } from '@jest/globals';
+import type { Ip } from '@krillmanager/core';
+import { describeDoubts } from '@krillmanager/storage/survivors/describe-doubt';
 import type { StatusJson } from '../harness/cluster.ts';
 import { confirmed, remediesIn, remedyTimer } from './remedies.ts';
 
@@ -19,6 +21,18 @@ test.each([
   const faults = [{ code, nodes: ['10.0.0.2'], what: 'a fault', todo }];
   const status = { ok: false, copiesWhole: true, nodes: [], faults } as unknown as StatusJson;
   expect(remediesIn(status, hasAbsent)).toEqual(remedies);
+});
+
+test('the brick with the most recent file is chosen', () => {
+  const holdings = [
+    { node: '10.0.0.1' as Ip, fileCount: 0, newest: null },
+    { node: '10.0.0.2' as Ip, fileCount: 9, newest: { path: 'krill/a', modifiedMs: 1 } },
+    { node: '10.0.0.3' as Ip, fileCount: 1, newest: { path: 'krill/b', modifiedMs: 2 } },
+  ];
+  const advice = describeDoubts({ doubts: [{ path: 'krill/a', cause: 'corrupt' }], holdings });
+  const faults = [{ code: 'survivors-differ', nodes: ['10.0.0.2'], ...advice }];
+  const status = { ok: false, copiesWhole: true, nodes: [], faults } as unknown as StatusJson;
+  expect(remediesIn(status, true)).toEqual([{ line: decision }]);
 });
 
 test.each([

@@ -29,9 +29,16 @@ export function remediesIn(status: StatusJson, hasAbsent: boolean): readonly Rem
       if (line === undefined) return [];
       const isLocal = problem.includes(`"${line}" on this node`);
       const ip = isLocal && /^[\d.]+/.exec(problem)?.[0];
-      return { line, ...(ip && { ip }) };
+      return { line: line.replace('ADDRESS', chosenBrick(problem)), ...(ip && { ip }) };
     })
     .filter(({ line }) => !(hasAbsent && line.includes('--slave-ips')));
+}
+
+/** As the runbook says: the brick with the most recent file. */
+function chosenBrick(problem: string): string {
+  const holdings = problem.matchAll(/\. ([\d.]+) has (?:no file|.+? of (\S+Z))/g);
+  const [newest] = [...holdings].toSorted(([, , a = ''], [, , b = '']) => b.localeCompare(a));
+  return newest?.[1] ?? 'ADDRESS';
 }
 
 /** The cluster gets this long to repair a fault itself, before the command is run that `status` names. */

@@ -36,14 +36,15 @@ export function survivorLab(cluster: Cluster, layout: Layout) {
   afterAll(() => lab.down());
 
   const onBrick = (host: LabHost, script: string) => lab.sh(host, `set -e; ${brickTools}${script}`);
-  const addRoa = async (): Promise<void> => {
+  const addRoa = async (host = steady): Promise<number> => {
     const asn = 4_200_000_000 + acceptedAsns.length;
     // A call without an answer may have been applied.
     const script = `timeout 20 krillc roas update --ca benchmark-0 --add '10.0.0.0/24 => ${asn}' ||
       timeout 20 krillc roas list --ca benchmark-0 | grep -q ${asn}; echo $?`;
     const isAccepted = (output: string): boolean => output.trim().split('\n').at(-1) === '0';
-    await eventually(() => lab.sh(steady, script), isAccepted, 5 * minuteMs);
+    await eventually(() => lab.sh(host, script), isAccepted, 5 * minuteMs);
     acceptedAsns.push(asn);
+    return asn;
   };
   const expectAllServed = (host: LabHost) =>
     eventually(
@@ -104,27 +105,27 @@ export function testLostChanges(context: SurvivorLab): void {
     await lab.sh(
       steady,
       `set -e; cd ${paths.volume}; install -d -o 1012 -g 1012 ${nextSerial}
-      mkdir krill/lost; cd krill/lost; for name in deleted renamed written; do echo $name >$name; done`,
+      mkdir krill/guard/lost; cd krill/guard/lost; for name in deleted renamed written; do echo $name >$name; done`,
     );
-    await onBrick(victim, 'cp -a krill/lost/deleted /root/deleted');
-    await lab.sh(steady, `rm ${paths.volume}/krill/lost/deleted`);
+    await onBrick(victim, 'cp -a krill/guard/lost/deleted /root/deleted');
+    await lab.sh(steady, `rm ${paths.volume}/krill/guard/lost/deleted`);
     await onBrick(
       victim,
-      `lose ${nextSerial}; cd krill/lost; mv renamed former-name; : >written
-      cp -a /root/deleted deleted; cd ../..; ln krill/lost/deleted "$(handle krill/lost/deleted)"; sync`,
+      `lose ${nextSerial}; cd krill/guard/lost; mv renamed former-name; : >written
+      cp -a /root/deleted deleted; cd ../../..; ln krill/guard/lost/deleted "$(handle krill/guard/lost/deleted)"; sync`,
     );
     await lab.kill(victim);
     await lab.boot(victim);
 
     await addRoa();
     await expectAllServed(steady);
-    await expectEqual(steady, victim, 'krill/lost');
-    expect(await lab.sh(victim, `cd ${paths.volume}/krill/lost; grep . *`)).toBe(
+    await expectEqual(steady, victim, 'krill/guard/lost');
+    expect(await lab.sh(victim, `cd ${paths.volume}/krill/guard/lost; grep . *`)).toBe(
       'renamed:renamed\nwritten:written\n',
     );
-    expect(await onBrick(victim, 'ls .glusterfs/krillmanager-damaged/*/krill/lost')).toContain(
-      'deleted\nformer-name\n',
-    );
+    expect(
+      await onBrick(victim, 'ls .glusterfs/krillmanager-damaged/*/krill/guard/lost'),
+    ).toContain('deleted\nformer-name\n');
     expect(await lab.sh(steady, 'krillmanager events || true')).toContain('survivor-repair');
   });
 }

@@ -20,31 +20,6 @@ const { lab, onBrick } = context;
 testSurvivorBehind(context);
 testLostChanges(context);
 
-test('bricks that blame each other are left alone, and the command in status decides', async () => {
-  await lab.sh('h1', `cd ${paths.volume}/krill/lost; touch on-h1 on-h2`);
-  const blame = (client: number) =>
-    `setfattr -n trusted.afr.krillmanager-client-${client} -v 0x000000000000000000000001 krill/lost krill/guard`;
-  await onBrick('h1', `lose krill/lost/on-h2; ${blame(1)}`);
-  await onBrick('h2', `lose krill/lost/on-h1; ${blame(0)}`);
-  await lab.sh('h2', 'systemctl restart krillmanager-agent');
-
-  const fault = await eventually(
-    async () =>
-      (await cluster.status('h1')).faults?.find(({ code }) => code === 'survivors-differ'),
-    Boolean,
-    3 * minuteMs,
-  );
-  expect(fault?.what).toMatch(/krill\/lost\/on-h\d: each of them has missed changes/);
-  expect(await onBrick('h2', 'echo krill/lost/on-*')).toBe('krill/lost/on-h2\n');
-
-  const [command = ''] = /krillmanager compare-copies [^"]+/.exec(fault?.todo ?? '') ?? [];
-  expect((await lab.tryExec('h1', ['sh', '-c', command])).code).toBe(3);
-  await lab.sh('h1', `${command} --yes`, { timeoutMs: 5 * minuteMs });
-  expect(await lab.sh('h2', `cd ${paths.volume}/krill/lost; ls on-*`)).toBe('on-h1\n');
-  await context.addRoa();
-  await context.expectAllServed('h2');
-});
-
 testReturn(context);
 
 test("neither a former session's directory that two bricks have deleted nor a stranded mark keeps the heal open", async () => {
@@ -56,8 +31,8 @@ test("neither a former session's directory that two bricks have deleted nor a st
   await onBrick(
     'h3',
     `${awaitHeal}
-    setfattr -n trusted.afr.krillmanager-client-1 -v 0x000000010000000000000000 krill/lost
-    touch .glusterfs/indices/xattrop/$(gfid krill/lost)`,
+    setfattr -n trusted.afr.krillmanager-client-1 -v 0x000000010000000000000000 krill/guard/lost
+    touch .glusterfs/indices/xattrop/$(gfid krill/guard/lost)`,
   );
   // This is where a heal parks a directory that it deletes.
   await onBrick(
@@ -75,4 +50,40 @@ test("neither a former session's directory that two bricks have deleted nor a st
   await cluster.awaitWhole();
   expect(await onBrick('h3', 'ls krill')).not.toContain('former-session');
   await lab.sh('h3', 'krillmanager drain --dry-run');
+});
+
+test('bricks that blame each other are left alone, until the operator chooses one', async () => {
+  await lab.kill('h3');
+  await context.addRoa();
+  await lab.sh(
+    'h1',
+    `cd ${paths.volume}/krill; mkdir lost; echo 1 >lost/on-h1; echo 2 >lost/on-h2`,
+  );
+  const blame = (client: number) =>
+    `setfattr -n trusted.afr.krillmanager-client-${client} -v 0x000000000000000000000001 krill/lost krill/guard`;
+  await onBrick('h1', `lose krill/lost/on-h2; ${blame(1)}`);
+  await onBrick('h2', `lose krill/lost/on-h1; ${blame(0)}`);
+  await lab.sh('h2', 'systemctl restart krillmanager-agent');
+
+  const fault = await eventually(
+    async () =>
+      (await cluster.status('h1')).faults?.find(({ code }) => code === 'survivors-differ'),
+    Boolean,
+    3 * minuteMs,
+  );
+  expect(fault?.what).toMatch(/krill\/lost\/on-h\d: each of them has missed changes/);
+  expect(await onBrick('h2', 'echo krill/lost/on-*')).toBe('krill/lost/on-h2\n');
+
+  for (const host of ['h1', 'h2'] as const)
+    expect(fault?.what).toContain(
+      `${cluster.ip(host)} has 1 file that another brick lacks, most recently krill/lost/on-${host}`,
+    );
+
+  const [advice = ''] = /krillmanager compare-copies [^"]+/.exec(fault?.todo ?? '') ?? [];
+  const command = advice.replace('ADDRESS', cluster.ip('h1'));
+  expect((await lab.tryExec('h1', ['sh', '-c', command])).code).toBe(3);
+  await lab.sh('h1', `${command} --yes`, { timeoutMs: 5 * minuteMs });
+  expect(await lab.sh('h2', `cd ${paths.volume}/krill/lost; ls on-*`)).toBe('on-h1\n');
+  await context.addRoa();
+  await context.expectAllServed('h2');
 });
