@@ -159,14 +159,14 @@ const table = {
     isPausable: true,
   },
   'survivor-repair': {
-    does: 'Repairs the running bricks from one of them, and keeps what it replaces. Stops Krill meanwhile, if its files differ',
+    does: 'Repairs the running bricks from one of them, gives that one back what its disk has lost, and keeps what it replaces. Stops Krill meanwhile, if its files differ',
     trigger: 'a brick is absent, the others differ, and one of them has all accepted changes',
     budget: { count: 20, perMs: hourMs },
     isPausable: true,
   },
   'orphan-remove': {
     does: 'Removes directories of a brick, and keeps a copy',
-    trigger: 'all other bricks have deleted them, and a heal does not end',
+    trigger: 'all other bricks lack them, complete ones have deleted them, and a heal does not end',
     budget: { count: 5, perMs: hourMs },
     isPausable: true,
   },
