@@ -563,6 +563,13 @@ swarm-revert:
   paths:
     - packages/agent/src/tasks/{swarm-replication,may-leave-swarm}
     - packages/{docker/src/swarm-replication,core/src/plan/plan-recovery,core/src/events/automatic-actions}
+admission:
+  needs: [hosts]
+  minutes: 9
+  proves: No change fails beside a stranger at a dead node's address. The node returns with a dead agent. A barred brick and a replaced disk are not used, also after reboots, until `init` fills a new one. A reverted brick heals, and keeps its keys
+  paths:
+    - packages/storage/src/{admission,reverts,brick/generation,tasks/admission}
+    - packages/host/src/firewall/storage-rules
 survivors:
   needs: [hosts, routinator]
   minutes: 12

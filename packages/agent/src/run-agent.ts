@@ -13,6 +13,7 @@ import {
   notifySystemd,
   within,
 } from '@krillmanager/host';
+import { watchAdmission } from '@krillmanager/storage/admission/watch-admission';
 import { revertWatch } from '@krillmanager/storage/reverts/revert-watch';
 import type { Logger } from 'pino';
 import { type AgentParts, newAgentState, rememberTick } from './api/agent-parts.ts';
@@ -65,13 +66,14 @@ export async function runAgent(
 
   // The parts that observe this node and the others.
   const link = clusterLink(ports, log, lookSoon);
+  const admission = watchAdmission({ ...machine, link, say });
   const reverts = revertWatch(
-    machine,
+    { ...machine, isBarred: admission.isBarred },
     false,
     (text) => actions.record('brick-overwrite', text),
     () => noteRevert(readings),
   );
-  const probes = openProbes(machine, release, reverts.check);
+  const probes = openProbes(machine, release, reverts.check, admission.faults);
   const view = () => state.tick?.view ?? null;
   const freshness = watchFreshness({ ...machine, serving, view, isDiskStalled, warn });
   timers.defer(freshness.close);
@@ -87,7 +89,7 @@ export async function runAgent(
   });
 
   // What they report, and the tasks. One of these opens the cluster's port, with its routes.
-  const reporters = { machine, release, tasks, link, serving, freshness };
+  const reporters = { machine, release, tasks, link, serving, freshness, admission };
   const status = () => agentStatus(state, reporters);
   const parts: AgentParts = { ...reporters, state, readings, wakeUp, probes, reverts, status };
   const routes = routesByCaller(parts);
@@ -116,6 +118,12 @@ export async function runAgent(
   timers.defer(watchSilentVolume(parts, log));
   timers.defer(watchHeldUpdate(lookSoon));
   log.info({ release: release.release }, 'agent started');
+
+  if (machine.role === 'member') await admission.start();
+  const closeAdmission = () => admission.close(release.release);
+  // At once: the loop may hang in the volume until systemd kills the agent.
+  signal.addEventListener('abort', closeAdmission, { once: true });
+  cleanUps.defer(closeAdmission);
 
   // The link connects after the loop's first look.
   cleanUps.defer(link.close);

@@ -21,6 +21,10 @@ export const paths = {
   mirror: '/var/lib/krillmanager/mirror',
   /** A `recover` that has begun. */
   recovery: '/var/lib/krillmanager/local/recovery.json',
+  /** The bricks that `compare-copies --from` has barred. It exists from the first bar on. */
+  bars: '/var/lib/krillmanager/local/bars.json',
+  /** `init` names here the addresses at which it takes in new servers. The agent ends their bars. */
+  newServers: '/var/lib/krillmanager/local/new-servers',
   dockerConfiguration: '/etc/docker/daemon.json',
   /** Debian's public certificate authorities. */
   authorities: '/etc/ssl/certs/ca-certificates.crt',

@@ -46,6 +46,7 @@ export {
   shutOutRules,
 } from './firewall/shut-out-rules.ts';
 export * from './firewall/step-aside-rules.ts';
+export * from './firewall/storage-rules.ts';
 export {
   type FormerCluster,
   type LocalStore,

@@ -66,6 +66,7 @@ export function simulatedTaskPorts({
       restart: refuse,
     },
     checkReverts: async () => null,
+    admissionFaults: () => [],
     findBricks: async () => ({ running: new Map(), absent: new Map() }),
     judgeServer: async () => ({}),
     isPair: isFakePair,

@@ -1,5 +1,6 @@
 import { type Fault, fault, type IpFamily, type NodeStatus } from '@krillmanager/core';
 import type { InstalledRelease } from '@krillmanager/host';
+import type { Admission } from '@krillmanager/storage/admission/watch-admission';
 import type { revertWatch } from '@krillmanager/storage/reverts/revert-watch';
 import { seeLog } from '@krillmanager/tasks';
 import type { ClusterLink } from '../cluster/cluster-link.ts';
@@ -22,6 +23,7 @@ export interface AgentParts {
   readonly wakeUp: WakeUp;
   readonly serving: ServingWatch;
   readonly link: ClusterLink;
+  readonly admission: Admission;
   readonly reverts: ReturnType<typeof revertWatch>;
   readonly probes: Probes;
   readonly freshness: ReturnType<typeof watchFreshness>;

@@ -50,6 +50,7 @@ export function routesByCaller(parts: AgentParts) {
         '/serving': async () => ({ status: 200, body: await freshness.report() }),
       }),
       ...reverts.routes,
+      ...parts.admission.routes,
       [krillImagePath]: krillImageRoute(
         () => probes.tryImage('krill'),
         () => {

@@ -6,6 +6,7 @@ import type { NodeStatus } from '@krillmanager/core';
 import { isPauseOn } from '@krillmanager/core';
 import { copyLogs, countRequests, rotateLogs } from '@krillmanager/logs/tasks';
 import { absentBrickTasks } from '@krillmanager/storage/tasks/absent-brick';
+import { reportAdmission } from '@krillmanager/storage/tasks/admission';
 import { comparisonTasks } from '@krillmanager/storage/tasks/comparison';
 import { restartGlusterd } from '@krillmanager/storage/tasks/glusterd';
 import { keepHealing } from '@krillmanager/storage/tasks/healing';
@@ -79,6 +80,7 @@ const allTasks: readonly ((ports: TaskPorts) => Task<View> | readonly Task<View>
   keepLink,
   checkPeers,
   checkClosedPorts,
+  reportAdmission,
   prepareStorage,
   storageTasks,
   checkGluster,

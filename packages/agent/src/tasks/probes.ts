@@ -50,6 +50,7 @@ export const openProbes = (
   machine: Machine,
   release: Release,
   checkReverts: StorageTaskPorts['checkReverts'],
+  admissionFaults: StorageTaskPorts['admissionFaults'],
 ) => ({
   askPeer: machine.peers.report,
   askServerPair: machine.peers.serverPair,
@@ -67,6 +68,7 @@ export const openProbes = (
   readTimeSync,
   raftState: raftState(machine.local),
   checkReverts,
+  admissionFaults,
   findBricks: survivorPorts(machine).find,
   judgeServer,
   isPair,

@@ -104,7 +104,7 @@ describe('explain', () => {
     expect(JSON.parse(await explain('--json', 'node-down'))).toEqual({
       name: 'node-down',
       title: 'A node is down',
-      faults: ['node-down'],
+      faults: ['node-down', 'address-taken'],
       alerts: ['KrillManagerNodeDown'],
       manual: 'docs/runbooks/node-down.md',
       markdown: readFileSync('docs/runbooks/node-down.md', 'utf8'),

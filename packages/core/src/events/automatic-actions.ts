@@ -123,6 +123,16 @@ const table = {
     trigger: 'the part is healthy again, or the cluster needs it',
     limit: 'after 20 s of health; twice as long after each relapse, up to 30 min',
   },
+  'address-close': {
+    does: "Refuses GlusterFS's new connections with an address. It is an event only if another server answers there",
+    trigger: 'its node has no heartbeat, and its glusterd does not prove its key',
+    limit: 'until it proves its key',
+  },
+  'brick-bar': {
+    does: 'Keeps a brick offline',
+    trigger: '`compare-copies --from` has given up its changes, or another disk has replaced it',
+    limit: 'until that brick is gone',
+  },
   'volume-mount': {
     does: 'Mounts the volume',
     trigger: 'it is not mounted, does not answer, or blocks a killed process',

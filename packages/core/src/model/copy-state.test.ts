@@ -23,3 +23,14 @@ test.each<readonly [string | null, Partial<NodeStatus>, BrickReport | undefined]
   ]);
   expect(copyState(a, answers as Map<never, NodeStatus>)).toBe(state);
 });
+
+test('a barred brick is no source, and its marks do not count, even if its node knows no bar', () => {
+  const c = parseIp('10.0.0.3');
+  const faults = [{ code: 'brick-barred', what: '', todo: '', about: [c] }];
+  const answers = new Map<unknown, Partial<NodeStatus>>([
+    [a, { brick: even, faults }],
+    [b, { brick: even }],
+    [c, { brick: { ...even, aheadOf: [a, b] } }],
+  ]) as Map<never, NodeStatus>;
+  expect([a, b, c].map((node) => copyState(node, answers))).toEqual(['good', 'good', 'incomplete']);
+});

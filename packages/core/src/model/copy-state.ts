@@ -14,19 +14,26 @@ export interface BrickReport {
 /**
  * - `good`: it has every change that the volume has accepted.
  * - `behind`: it was complete, and lacks later changes.
- * - `incomplete`: it was never filled to the end.
+ * - `incomplete`: it was never filled to the end, or it is barred. Nothing may be read from it.
  * - `unknown`: its node does not answer, or too few others do.
  */
 export type CopyState = 'good' | 'behind' | 'incomplete' | 'unknown';
 
+/** The barred node itself may not know it. */
+export const hasBarredBrick = (node: Ip, answers: ReadonlyMap<Ip, NodeStatus>): boolean =>
+  [...answers.values()].some(({ faults = [] }) =>
+    faults.some(({ code, about }) => code === 'brick-barred' && about?.includes(node)),
+  );
+
 /** The state of a node's copy, by the answers of all nodes; null if it has none. */
 export function copyState(node: Ip, answers: ReadonlyMap<Ip, NodeStatus>): CopyState | null {
+  if (hasBarredBrick(node, answers)) return 'incomplete';
   const { brick, storage, copyCount = 3 } = answers.get(node) ?? {};
   if (brick === undefined) return storage === 'client' ? null : 'unknown';
   if (brick === null) return storage === 'client' || storage === 'absent' ? null : 'incomplete';
   if (!brick.complete) return 'incomplete';
   const others = [...answers].flatMap(([ip, other]) => {
-    const aheadOf = ip === node ? null : other.brick?.aheadOf;
+    const aheadOf = ip === node || hasBarredBrick(ip, answers) ? null : other.brick?.aheadOf;
     return aheadOf ? [aheadOf] : [];
   });
   if (others.some((aheadOf) => aheadOf.includes(node))) return 'behind';

@@ -115,6 +115,11 @@ const table = {
     means: 'A server at the address of a node is in another cluster or epoch',
     manual: 'runbooks/node-removed.md',
   },
+  'address-taken': {
+    means: "Another server has the address of an absent node, and fails GlusterFS's TLS handshake",
+    manual: 'runbooks/node-down.md',
+    ofCluster: true,
+  },
   'node-cut-off': {
     means: 'A node does not reach a majority of the nodes with a brick',
     manual: 'runbooks/node-cut-off.md',
@@ -393,6 +398,12 @@ const table = {
   'brick-outvoted': {
     means: 'The other bricks were reverted, and went on while this newer one was down',
     manual: 'runbooks/bricks-differ.md',
+  },
+  'brick-barred': {
+    means: 'A brick is kept offline, because its changes were given up or its disk was replaced',
+    manual: 'runbooks/brick-barred.md',
+    explainsThere: ofShutOut,
+    ofCluster: true,
   },
   'copies-not-healing': {
     means: 'All bricks run, and their healing has stood still for 15 minutes',

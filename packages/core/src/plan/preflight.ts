@@ -8,6 +8,7 @@
  */
 
 import { type Desired, isVolumeUnreadable, type Observed } from '../model/cluster.ts';
+import { hasBarredBrick } from '../model/copy-state.ts';
 import { hostName, ipOfHost } from '../model/ip.ts';
 import { swarmLocked } from '../model/server-checks.ts';
 import { finding, UserError } from '../model/user-error.ts';
@@ -38,6 +39,7 @@ export const preflight: Check = (observed, desired) => {
   for (const check of [
     checkManager,
     checkIncompleteBricks,
+    checkBarredBricks,
     checkMembership,
     checkSettings,
     checkMemberAliases,
@@ -106,6 +108,16 @@ const checkIncompleteBricks: Check = (observed) => {
 /**
  * Some settings are fixed by Krill's initialisation, unless it has failed and will be started over.
  */
+/** The firewalls keep GlusterFS away from such a brick, so no step could repair or remove it. */
+const checkBarredBricks: Check = ({ facts, status }) =>
+  [...facts].flatMap(([ip, { brick }]) =>
+    brick === 'used' && hasBarredBrick(ip, status)
+      ? finding(`the brick on ${ip} is barred, and cannot return to the volume`, {
+          hint: 'move it away as docs/runbooks/brick-barred.md shows, or switch that server off. Then run this command again',
+        })
+      : [],
+  );
+
 const checkSettings: Check = (observed, { settings }) =>
   observed.contents === null || hasKrillInitFailed(observed)
     ? []

@@ -1,9 +1,10 @@
-import { readdir, readFile } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { connect as connectTls } from 'node:tls';
 import { volumeName } from '@krillmanager/core';
 import { readText } from '@krillmanager/host';
+import { readTlsFile } from '../glusterd/glusterfs-tls-files.ts';
 
 /** The call with which GlusterFS's clients ping a brick: one record of ONC RPC (RFC 5531). */
 const ping = Buffer.alloc(44);
@@ -34,12 +35,8 @@ export async function readBrickPort(): Promise<number> {
 export async function connectToBrick(host: string, port: number): Promise<Socket> {
   const options = await readText(`/var/lib/glusterd/vols/${volumeName}/info`);
   if (!/^server\.ssl=on$/m.test(options)) return connect({ host, port });
-  const read = (ending: string) =>
-    readFile(`/etc/ssl/glusterfs.${ending}`).catch(() =>
-      readFile(`/usr/lib/ssl/glusterfs.${ending}`),
-    );
   // It gets only pings. A false answer could prevent a shut-out, but not cause one.
-  const [cert, key] = [await read('pem'), await read('key')];
+  const [cert, key] = [await readTlsFile('pem'), await readTlsFile('key')];
   return connectTls({ host, port, cert, key, rejectUnauthorized: false });
 }
 

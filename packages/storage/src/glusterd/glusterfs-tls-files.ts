@@ -1,4 +1,4 @@
-import { readlink, symlink } from 'node:fs/promises';
+import { readFile, readlink, symlink } from 'node:fs/promises';
 import { paths } from '@krillmanager/core';
 import { errorCode, syncFileSystem } from '@krillmanager/host';
 
@@ -15,6 +15,11 @@ async function originOf(link: string): Promise<'ours' | 'foreign' | 'none'> {
     return errorCode(error) === 'ENOENT' ? 'none' : 'foreign';
   }
 }
+
+export const readTlsFile = (ending: 'pem' | 'key' | 'ca'): Promise<Buffer> =>
+  readFile(`/etc/ssl/glusterfs.${ending}`).catch(() =>
+    readFile(`/usr/lib/ssl/glusterfs.${ending}`),
+  );
 
 export const hasForeignTlsFiles = async (): Promise<boolean> =>
   (await Promise.all(filesWith('pem', 'key', 'ca').map(originOf))).includes('foreign');

@@ -1,8 +1,9 @@
 import type { Units } from '@krillmanager/core';
-import { clusterPort, ownAddress, waitAWhile } from '@krillmanager/core';
+import { clusterPort, messageOf, ownAddress, waitAWhile } from '@krillmanager/core';
 import { leaveEvent, localStore, monotonicMs } from '@krillmanager/host';
 import { openClusterPort } from '@krillmanager/peers/cluster-port/cluster-port';
 import { readIdentity } from '@krillmanager/peers/cluster-port/identity';
+import { type BarPorts, barWatch } from '../admission/bar-watch.ts';
 import type { RevertPorts } from './revert-watch.ts';
 import { revertWatch } from './revert-watch.ts';
 
@@ -15,16 +16,22 @@ const everyMs = 250;
 
 /**
  * The work of krillmanager-brick.service. It ends before glusterd starts, so that no client reads a
- * reverted brick. The agent starts later, so this answers on its port meanwhile.
+ * reverted or barred brick. The agent starts later, so this answers on its port meanwhile.
  */
 export async function checkBrickAtBoot(
-  machine: RevertPorts & { readonly units: Units },
+  machine: Omit<RevertPorts, 'isBarred'> & BarPorts & { readonly units: Units },
   say: (line: string) => void,
 ): Promise<void> {
   const { local, clock, units } = machine;
   const [identity, { settings }] = [await readIdentity(local), await localStore(local).recall()];
   const nodes = settings?.nodes ?? [];
-  if (identity === null || (await units.isActive('glusterd.service'))) return;
+  if (await units.isActive('glusterd.service')) return;
+  const bars = barWatch(machine);
+  const updateBars = () =>
+    bars.update().catch((error: unknown) => void say(`bars are not checked: ${messageOf(error)}`));
+  // It needs neither an address nor another node.
+  await updateBars();
+  if (identity === null) return;
   const findSelf = () => ownAddress(nodes, machine.addresses());
   await waitAWhile(async () => findSelf() !== null, {
     clock,
@@ -33,7 +40,8 @@ export async function checkBrickAtBoot(
   });
   const self = findSelf();
   if (self === null) return;
-  const { check, routes } = revertWatch(machine, true, (text) => {
+  const knownBars = await updateBars();
+  const { check, routes } = revertWatch({ ...machine, isBarred: bars.isBarred }, true, (text) => {
     say(text);
     void leaveEvent(local, { atMs: clock.now(), kind: 'action', code: 'brick-overwrite', text });
   });
@@ -41,11 +49,12 @@ export async function checkBrickAtBoot(
     self,
     port: clusterPort,
     identity,
-    routes,
+    routes: { ...routes, ...bars.routes },
     isNode: (ip) => nodes.includes(ip),
     state: () => ({ volume: false, manager: false, majority: false }),
   });
   const beganMs = monotonicMs();
+  const exchange = knownBars && bars.spread(knownBars, () => true);
   try {
     for (let result = await check(); result !== null; result = await check()) {
       const { isReverted, hasSilentPeer, answers } = result;
@@ -57,6 +66,7 @@ export async function checkBrickAtBoot(
       await clock.sleep(everyMs);
     }
   } finally {
+    await exchange;
     server.close();
   }
 }

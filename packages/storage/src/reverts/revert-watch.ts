@@ -3,6 +3,7 @@ import { json } from 'node:stream/consumers';
 import type { Clock, Ip } from '@krillmanager/core';
 import {
   field,
+  messageOf,
   minuteMs,
   oneAtATime,
   onVolume,
@@ -30,6 +31,7 @@ import { readBrickIds } from '../brick/own-brick.ts';
 import { recordComparison } from '../compare/comparison-record.ts';
 import type { Peer, StampAnswer, Stamps, StampsByNode } from './judge-stamps.ts';
 import { judgeStamps, noStamps, showsRevert, stampFields, stampsSchema } from './judge-stamps.ts';
+import { keySaver } from './save-keys.ts';
 
 const stampsPath = '/brick-stamps';
 const stampsFile = stampsFileOf(paths.brick);
@@ -44,6 +46,8 @@ const answerSchema = recordOf<StampAnswer>(() => ({
 export interface RevertPorts extends AskingMachine {
   readonly brick: Pick<OwnBrick, 'report'>;
   readonly clock: Clock;
+  /** Such a brick is neither healed, nor does it overwrite another. */
+  readonly isBarred: (node: Ip) => boolean;
 }
 
 /**
@@ -56,7 +60,13 @@ export function revertWatch(
   record: (text: string) => void,
   onRevert: () => void = () => undefined,
 ) {
-  const { local, brick, clock } = machine;
+  const { local, brick, clock, isBarred } = machine;
+  const keys = keySaver(clock);
+  /** A failure must not delay the marks: until then, clients may read the reverted brick. */
+  const saveKeys = (): Promise<void> =>
+    keys.save().catch((error: unknown) => {
+      record(`this brick was reverted, and its keys cannot be saved: ${messageOf(error)}`);
+    });
   const enqueue = oneAtATime();
   /** One at a time. So no stamp is told before it is durable, where a power cut would look like a revert. */
   const updateStamps = (change: (oldStamps: StampsByNode) => StampsByNode): Promise<StampsByNode> =>
@@ -70,7 +80,11 @@ export function revertWatch(
     });
 
   const swapStamps = async (self: Ip, ip: Ip, ours: Stamps): Promise<Peer> => {
-    const query = new URLSearchParams({ for: self, own: String(ours.own) });
+    const query = new URLSearchParams({
+      for: self,
+      own: String(ours.own),
+      seen: String(ours.seen),
+    });
     const answer = await askNode(machine, ip, `${stampsPath}?${query}`, 3000);
     const theirs = await json(answer).catch(() => null);
     if (answerSchema(theirs)) return { ip, ours, theirs };
@@ -93,8 +107,9 @@ export function revertWatch(
     const brickIds = await orWhenMissing(new Map<Ip, string>(), readBrickIds());
     if (ownBrick === null || !brickIds.has(ownBrick.self)) return null;
     const { self, hasData } = ownBrick;
+    if (isBarred(self)) return null;
     const oldStamps = await updateStamps(() => ({}));
-    const others = [...brickIds.keys()].filter((ip) => ip !== self);
+    const others = [...brickIds.keys()].filter((ip) => ip !== self && !isBarred(ip));
     const askPeer = (ip: Ip) => swapStamps(self, ip, oldStamps[ip] ?? noStamps).catch(() => []);
     const peers = (await Promise.all(others.map(askPeer))).flat();
     const hasSilentPeer = peers.length < others.length;
@@ -102,6 +117,7 @@ export function revertWatch(
     const { toHeal, isReverted, isAtRisk, stamps } = judgeStamps(peers, ownState);
     const isFound = toHeal.length > 0 || isReverted;
     if (isFound) onRevert();
+    await (isReverted && hasData ? saveKeys() : keys.endRevert());
     if (isAtRisk) await saveOutvoted(machine);
     if (toHeal.length > 0) {
       record(`the brick on ${toHeal.join(' and ')} was reverted: it is healed from this one`);
@@ -130,11 +146,14 @@ export function revertWatch(
     const caller = parseIp(query.get('for') ?? '');
     const ownBrick = await readOwnBrick();
     if (ownBrick === null) return void response.writeHead(404).end();
+    if (isBarred(caller) || isBarred(ownBrick.self)) return void response.writeHead(503).end();
     const callerStamp = Number(query.get('own')) || 0;
     const newStamps = await updateStamps(({ [caller]: { own, seen } = noStamps }) => ({
       [caller]: { own, seen: Math.max(seen, callerStamp) },
     }));
     const stamps = newStamps[caller] ?? noStamps;
+    // If the caller finds the revert first, this brick's own check may never see it.
+    if (ownBrick.hasData && showsRevert(stamps.own, Number(query.get('seen')))) await saveKeys();
     const isAhead = ownBrick.aheadOf.includes(caller);
     const answer: StampAnswer = { ...stamps, isBooting, isAhead, hasData: ownBrick.hasData };
     response.end(JSON.stringify(answer));

@@ -1,5 +1,6 @@
 import type {
   Containers,
+  Fault,
   Glusterd,
   KrillCapabilities,
   NodeStatus,
@@ -33,6 +34,7 @@ export interface StorageTaskPorts extends TaskPorts {
   readonly storageTls: OwnStorageTls;
   readonly units: Units;
   readonly checkReverts: () => Promise<{ readonly hasSilentPeer: boolean } | null>;
+  readonly admissionFaults: () => readonly Fault[];
   readonly findBricks: () => Promise<RunningBricks>;
   readonly syncGlusterdWrites: () => Promise<void>;
   readonly krillCan: () => Promise<KrillCapabilities>;

@@ -17,7 +17,7 @@ import { count } from '../../model/count.ts';
 import { hostName, type Ip, type Ipv4Network } from '../../model/ip.ts';
 import type { NodeFacts } from '../../model/node-facts.ts';
 import { UserError } from '../../model/user-error.ts';
-import { onVolume } from '../../paths.ts';
+import { onVolume, paths } from '../../paths.ts';
 import { agentUnit, timeoutsMs } from '../../policy.ts';
 import { rootOnly } from '../../ports/files.ts';
 import type { Ports } from '../../ports/ports.ts';
@@ -87,7 +87,8 @@ export const joinHandlers: Handlers<JoinStep> = {
   'pool.probe': {
     describe: ({ peer }) => `add ${peer} to the storage pool`,
     // A probed peer's brick is refused until glusterd reports "Peer in Cluster".
-    apply: async ({ peer }, { ports: { pool, clock }, progress }) => {
+    apply: async ({ peer }, { ports: { pool, clock, local }, progress }) => {
+      await endBar(peer, local);
       await pool.probe(hostName(peer));
       await until(async () => isMember(await pool.peers(), peer), {
         clock,
@@ -102,8 +103,9 @@ export const joinHandlers: Handlers<JoinStep> = {
     describe: ({ node }) => `give the new server ${node} its place in the storage pool`,
     apply: async (
       { node, pool: record },
-      { ports: { pool, agents, clock }, desired, progress },
+      { ports: { pool, agents, clock, local }, desired, progress },
     ) => {
+      await endBar(node, local);
       // `recruit` tells the server's agent to take the lost node's place in the pool. It answers
       // when its glusterd, which restarts twice, is ready.
       const hasRejoined = async (): Promise<boolean> =>
@@ -140,6 +142,12 @@ export const joinHandlers: Handlers<JoinStep> = {
       ports.swarm.setLabel(await recordedNodeId(ports, node), label, value),
   },
 };
+
+/** A new server cannot prove that the barred brick at its address is gone. The operator has confirmed it. */
+async function endBar(node: Ip, local: Ports['local']): Promise<void> {
+  if ((await local.read(paths.bars)) !== null)
+    await local.write(`${paths.newServers}/${node}`, '', rootOnly);
+}
 
 async function sealsFor(
   { managers, nodes, token }: JoinMaterial,

@@ -1,0 +1,111 @@
+/**
+ * Keeps this node's record of the bars current: from its own brick, from `init`, and from the other
+ * nodes. The record is on the system disk, so nodes without a brick have it, too (docs/adr/0044).
+ *
+ * Invariant: the firewall has a bar before any other node hears of it from this one. A barred brick
+ * never gets the present generation.
+ */
+import {
+  field,
+  type HostFiles,
+  type Ip,
+  isIp,
+  type NodeFacts,
+  oneAtATime,
+  parseIp,
+  parseOrNull,
+  paths,
+  recordOf,
+  rootOnly,
+} from '@krillmanager/core';
+import { firstGeneration, generationFileOf, generationSchema } from '../brick/generation.ts';
+import { type Bars, barsFields, endBars, mergeBars, noBars, standingBars } from './bars.ts';
+import { brickIdentity } from './brick-identity.ts';
+
+export interface Place {
+  readonly clusterId: string;
+  readonly nodes: readonly Ip[];
+  /** Null while this server lacks its address. */
+  readonly self: Ip | null;
+}
+
+export interface BarredBricks {
+  /** The nodes whose bricks `--from` has barred. It may include this one. */
+  readonly nodes: readonly Ip[];
+  /** This node has a disk that another one has replaced. */
+  readonly hasFormerBrick: boolean;
+}
+
+export const noBarredBricks: BarredBricks = { nodes: [], hasFormerBrick: false };
+
+interface KeeperPorts {
+  readonly local: Pick<HostFiles, 'read' | 'write' | 'list' | 'remove'>;
+  readonly brickState: () => Promise<NodeFacts['brick']>;
+  readonly enforce: (barred: BarredBricks, place: Place) => Promise<void>;
+}
+
+const storedSchema = recordOf<Bars & { readonly clusterId: string }>(() => ({
+  ...barsFields(),
+  clusterId: field.text,
+}));
+const generationFile = generationFileOf(paths.brick);
+
+export const isBrickGone = (state: NodeFacts['brick'] | undefined): boolean =>
+  state === 'absent' || state === 'empty';
+
+export function barKeeper({ local, brickState, enforce }: KeeperPorts) {
+  const identity = brickIdentity(local);
+  const enqueue = oneAtATime();
+  const hasBrick = async (): Promise<boolean> => (await brickState()) === 'used';
+
+  const readBars = async ({ clusterId }: Place): Promise<Bars> => {
+    const stored = parseOrNull(await local.read(paths.bars), storedSchema);
+    if (stored?.clusterId !== clusterId) return noBars;
+    return {
+      number: stored.number,
+      barredNodes: stored.barredNodes,
+      endedNodes: stored.endedNodes,
+    };
+  };
+
+  const update = async (place: Place, change: (bars: Bars) => Bars): Promise<Bars> => {
+    const { self, clusterId } = place;
+    // A failed disk must not keep this node from barring the others.
+    const state = await brickState();
+    const isUsed = state === 'used';
+    const text = isUsed ? await local.read(generationFile).catch(() => null) : null;
+    const ofBrick = parseOrNull(text, generationSchema) ?? firstGeneration;
+    const oldBars = await readBars(place);
+    let bars = oldBars;
+    if (self !== null) {
+      // A brick with the generation that has barred its node is a new one.
+      bars = mergeBars(bars, endBars({ ...ofBrick, endedNodes: [] }, [self]), self, self);
+    } else if (ofBrick.number > bars.number) bars = { ...ofBrick, endedNodes: [] };
+    const newServers = bars.number === 0 ? [] : await local.list(paths.newServers);
+    bars = endBars(change(bars), newServers.filter(isIp).map(parseIp));
+    const isOwnBarred = self !== null && standingBars(bars).includes(self);
+    if (isOwnBarred && isBrickGone(state)) {
+      // Its disk may only be unmounted.
+      await identity.retire();
+      bars = endBars(bars, [self]);
+    }
+    const hasFormerBrick = isUsed && (await identity.isFormer(hasBrick).catch(() => false));
+    const nodes = standingBars(bars).filter((node) => place.nodes.includes(node));
+    await enforce({ nodes, hasFormerBrick }, place);
+    if (JSON.stringify(bars) !== JSON.stringify(oldBars))
+      await local.write(paths.bars, JSON.stringify({ ...bars, clusterId }), rootOnly);
+    for (const name of newServers) await local.remove(`${paths.newServers}/${name}`);
+    const isAdmitted = isUsed && self !== null && !isOwnBarred && !hasFormerBrick;
+    if (isAdmitted && ofBrick.number < bars.number) {
+      const { number, barredNodes } = bars;
+      await local.write(generationFile, JSON.stringify({ number, barredNodes }), rootOnly);
+    }
+    return bars;
+  };
+
+  return {
+    /** @param change adds what another node has told */
+    update: (place: Place, change: (bars: Bars) => Bars = (bars) => bars): Promise<Bars> =>
+      enqueue(() => update(place, change)),
+  };
+}

@@ -1,0 +1,48 @@
+/**
+ * Tells a disk that was replaced from one that was reverted to a snapshot. Each brick gets a random
+ * id, and the system disk lists the ids of this node's former bricks. A snapshot has the present id.
+ */
+import { randomUUID } from 'node:crypto';
+import { join } from 'node:path';
+import { field, type HostFiles, parseOrNull, paths, recordOf, rootOnly } from '@krillmanager/core';
+import { metaDirOf } from '../brick/brick-layout.ts';
+
+interface BrickIds {
+  readonly present: string | null;
+  readonly former: readonly string[];
+}
+
+const idsSchema = recordOf<BrickIds>(() => ({ present: field.textOrNull, former: field.texts }));
+const idsFile = `${paths.local}/brick-ids.json`;
+const idFile = join(metaDirOf(paths.brick), 'krillmanager-id');
+
+export function brickIdentity(local: Pick<HostFiles, 'read' | 'write'>) {
+  const readIds = async (): Promise<BrickIds> =>
+    parseOrNull(await local.read(idsFile), idsSchema) ?? { present: null, former: [] };
+
+  const replacePresent = async (id: string | null): Promise<void> => {
+    const { present, former } = await readIds();
+    if (present === id) return;
+    const ids: BrickIds = { present: id, former: present === null ? former : [...former, present] };
+    await local.write(idsFile, JSON.stringify(ids), rootOnly);
+  };
+
+  return {
+    /**
+     * Takes the brick for this node's present one, unless it is a former one.
+     * @param hasBrick is asked again before a write, which would make the directory of a brick that was just moved
+     */
+    isFormer: async (hasBrick: () => Promise<boolean>): Promise<boolean> => {
+      const storedId = await local.read(idFile);
+      const { present, former } = await readIds();
+      if (storedId !== null && former.includes(storedId)) return true;
+      if (storedId === null ? !(await hasBrick()) : storedId === present) return false;
+      const id = storedId ?? randomUUID();
+      if (storedId === null) await local.write(idFile, id, rootOnly);
+      await replacePresent(id);
+      return false;
+    },
+    /** The last brick must never return. */
+    retire: (): Promise<void> => replacePresent(null),
+  };
+}

@@ -1,0 +1,148 @@
+/**
+ * Decides with whom this node's GlusterFS may talk (docs/adr/0044). It has its own timer, because the
+ * agent's loop waits for the volume. The two halves do not wait for each other: a brick's disk may hang.
+ */
+import type { Actions, Fault, Glusterd, Ip } from '@krillmanager/core';
+import { messageOf } from '@krillmanager/core';
+import {
+  absentNodeRules,
+  applyNftRules,
+  installedRelease,
+  localStore,
+  monotonicMs,
+  orWhenMissing,
+  within,
+} from '@krillmanager/host';
+import { heartbeatTimeoutMs, type TaskPorts } from '@krillmanager/tasks';
+import { readBrickIds } from '../brick/own-brick.ts';
+import { readTlsFile } from '../glusterd/glusterfs-tls-files.ts';
+import { absentNodes } from './absent-nodes.ts';
+import { barredFault, firewallFault, formerBrickFault, strangerFault } from './admission-faults.ts';
+import { type BarPorts, barWatch } from './bar-watch.ts';
+import { checkKey, type KeyCheck } from './check-key.ts';
+import { keepRules } from './keep-rules.ts';
+
+interface AdmissionPorts extends BarPorts {
+  readonly glusterd: Pick<Glusterd, 'tls'>;
+  readonly actions: Pick<Actions, 'record'>;
+  readonly link: Pick<TaskPorts['link'], 'seen'>;
+  readonly say: (line: string) => void;
+}
+
+const everyMs = 1000;
+/** The first mount waits this long for nodes that do not answer. */
+const firstRoundMs = 1500;
+
+export type Admission = ReturnType<typeof watchAdmission>;
+
+export function watchAdmission(ports: AdmissionPorts) {
+  const { glusterd, actions, link, say } = ports;
+  const bars = barWatch(ports);
+  const firewall = keepRules(applyNftRules, monotonicMs);
+  let timer: NodeJS.Timeout | undefined;
+  let isUpdating = false;
+  let lastError = '';
+  let loggedClosed = '';
+  let recordedTexts: readonly string[] = [];
+
+  const hears = (node: Ip): boolean =>
+    (link.seen().nodes[node]?.seenMs ?? Number.POSITIVE_INFINITY) <= heartbeatTimeoutMs;
+
+  const checkNode = async (node: Ip): Promise<KeyCheck> => {
+    // The operator's own certificates may follow rules that this check does not know.
+    if ((await glusterd.tls()) !== 'on') return hears(node) ? 'proved' : checkKey(node, null);
+    const [cert, key] = [await readTlsFile('pem'), await readTlsFile('key')];
+    return checkKey(node, { cert, key, ca: await readTlsFile('ca') });
+  };
+
+  const absent = absentNodes({
+    hears,
+    checkKey: checkNode,
+    // Its client must not join this brick with a barred one.
+    beforeOpening: async (node) => {
+      if (bars.barred().nodes.length === 0) return;
+      const knownBars = await within(everyMs, bars.update()).catch(() => null);
+      if (knownBars !== null) await bars.tell(node, knownBars);
+    },
+    monotonicMs,
+  });
+
+  const findings = (): readonly Fault[] => {
+    const { nodes, hasFormerBrick } = bars.barred();
+    const self = bars.place()?.self ?? null;
+    return [
+      ...absent.strangers().map(strangerFault),
+      ...nodes.map(barredFault),
+      ...(hasFormerBrick && self !== null ? [formerBrickFault(self)] : []),
+    ];
+  };
+
+  const applyRules = async (): Promise<void> => {
+    const closed = absent.closed();
+    if (closed.join() !== loggedClosed)
+      say(`absent, and closed to GlusterFS: ${closed.join(', ') || 'no address'}`);
+    loggedClosed = closed.join();
+    const faults = findings();
+    for (const { code, what } of faults.filter((each) => !recordedTexts.includes(each.what)))
+      actions.record(code === 'brick-barred' ? 'brick-bar' : 'address-close', what);
+    recordedTexts = faults.map(({ what }) => what);
+    // The rules of the former agent may still keep a stranger away.
+    if (closed.length === 0 && !absent.knowsAll()) return;
+    await firewall.set(absentNodeRules(closed), closed.length > 0);
+  };
+
+  const followAbsent = async (): Promise<void> => {
+    // A server that joins mounts the volume before it knows the list of nodes.
+    const members = bars.place() ?? (await localStore(ports.local).recall()).settings;
+    const nodes = members?.nodes ?? (await orWhenMissing(new Map(), readBrickIds())).keys();
+    const ownAddresses = ports.addresses();
+    const checks = absent.follow([...nodes].filter((node) => !ownAddresses.includes(node)));
+    await Promise.all(
+      [...checks, null].map(async (check) => {
+        await check;
+        await applyRules();
+      }),
+    );
+  };
+
+  const followBars = async (isAsked: (node: Ip) => boolean): Promise<void> => {
+    if (isUpdating) return;
+    isUpdating = true;
+    const knownBars = await bars.update().finally(() => {
+      isUpdating = false;
+    });
+    if (knownBars !== null) await bars.spread(knownBars, isAsked);
+  };
+
+  const logError = (error: unknown): void => {
+    if (messageOf(error) !== lastError)
+      say(`absent nodes and bars are not checked: ${messageOf(error)}`);
+    lastError = messageOf(error);
+  };
+
+  const tick = (isAsked: (node: Ip) => boolean) =>
+    Promise.all([followBars(isAsked).catch(logError), followAbsent().catch(logError)]);
+
+  return {
+    /** Call it before the volume is mounted. No heartbeat has arrived by then, so it asks all nodes. */
+    start: async (): Promise<void> => {
+      await within(
+        firstRoundMs,
+        tick(() => true),
+      );
+      timer = setInterval(tick, everyMs, hears);
+    },
+    /** The agent of another release may not know the bars, and would never open their addresses. */
+    close: async (ownRelease: string): Promise<void> => {
+      clearInterval(timer);
+      const nextRelease = await installedRelease().catch(() => null);
+      if (timer !== undefined && nextRelease?.release !== ownRelease) await bars.letExpire();
+    },
+    routes: bars.routes,
+    isBarred: bars.isBarred,
+    faults: (): readonly Fault[] => {
+      const failure = bars.failure() ?? firewall.failure();
+      return [...findings(), ...(failure === null ? [] : [firewallFault(failure)])];
+    },
+  };
+}
