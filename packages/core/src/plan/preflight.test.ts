@@ -268,3 +268,15 @@ test('a new server that does not answer is not added', () => {
   const silent = { ...untouched, facts: except(untouched.facts, h2, null) };
   only(silent, 'the agent of 10.55.0.2 does not answer', 'krillmanager --slave=1 init');
 });
+
+test('a barred brick is refused while its server is up with it', () => {
+  const faults = [{ code: 'brick-barred', what: '', todo: '', about: [h3] }];
+  const status = new Map([...formed.status, [h1, { ...statusOf(h1), faults }]]);
+  const refusals = (facts: NodeFacts | null) =>
+    preflight({ ...formed, status, facts: except(formed.facts, h3, facts) }, desired)
+      .map(({ message }) => message)
+      .filter((message) => message.includes('is barred'));
+  expect(refusals({ ...factsOf(h3), brick: 'used' })).toHaveLength(1);
+  expect(refusals({ ...factsOf(h3), brick: 'absent' })).toEqual([]);
+  expect(refusals(null)).toEqual([]);
+});

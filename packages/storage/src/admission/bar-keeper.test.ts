@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { type Ip, type NodeFacts, parseIp, paths, rootOnly } from '@krillmanager/core';
 import { FakeHostFiles } from '@krillmanager/testkit/fakes/fake-host-files';
-import { generationFileOf } from '../brick/generation.ts';
+import { generationFileOf, isBarred } from '../brick/generation.ts';
 import { barKeeper, noBarredBricks, type Place } from './bar-keeper.ts';
 import type { Bars } from './bars.ts';
 
@@ -83,7 +83,8 @@ test('a barred brick never gets the generation, and never returns. Its successor
 
   await server.mount([]);
   expect(await server.update()).toEqual(noBarredBricks);
-  expect(await server.local.read(generationFile)).toBe(JSON.stringify(generation));
+  const ofSuccessor = JSON.parse((await server.local.read(generationFile)) ?? '');
+  expect([ofSuccessor, isBarred(third, ofSuccessor, generation)]).toEqual([generation, false]);
   await server.local.remove(paths.bars);
   expect(await server.update()).toEqual(noBarredBricks);
 });

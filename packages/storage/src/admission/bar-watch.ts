@@ -17,7 +17,6 @@ import { type Bars, barsSchema, endBars, mergeBars, standingBars } from './bars.
 import { keepRules } from './keep-rules.ts';
 
 export type BarPorts = AskingMachine & { readonly agents: Pick<Agents, 'facts'> };
-export type BarWatch = ReturnType<typeof barWatch>;
 
 const barsPath = '/brick-bars';
 const answerTimeoutMs = 3000;
