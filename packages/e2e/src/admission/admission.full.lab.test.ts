@@ -135,7 +135,7 @@ test('a barred brick that knows nothing of its bar is not used, also after reboo
   // Only the rules from its boot protect this one.
   await lab.sh('h2', 'touch /root/no-agent');
   const dropIn = '/etc/systemd/system/krillmanager-agent.service.d/test.conf';
-  await lab.sh('h2', `install -D /dev/stdin ${dropIn}`, {
+  await lab.sh('h2', `install -D -m 644 /dev/null ${dropIn}; cat >${dropIn}`, {
     stdin: '[Unit]\nConditionPathExists=!/root/no-agent\n',
   });
   await lab.reboot('h2');
