@@ -153,8 +153,12 @@ test('a barred brick that knows nothing of its bar is not used, also after reboo
 test('the bar ends with the brick, and init fills a new one', async () => {
   await lab.sh('h3', 'systemctl start krillmanager-agent');
   await eventually(() => lab.sh('h3', `cat ${paths.bars}`), Boolean, minuteMs);
-  const refusal = await lab.tryExec('h1', ['krillmanager', '--yes', 'init']);
-  expect(refusal.stderr).toContain(`the brick on ${subject} is barred`);
+  // Until its agent answers, init takes the node for absent.
+  await eventually(
+    () => lab.tryExec('h1', ['krillmanager', '--dry-run', 'init']),
+    ({ stderr }) => stderr.includes(`the brick on ${subject} is barred`),
+    minuteMs,
+  );
 
   await withoutGlusterd(`mv ${brick} ${brick}.old`);
   await eventually(
