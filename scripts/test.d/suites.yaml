@@ -573,7 +573,7 @@ admission:
 survivors:
   needs: [hosts, routinator]
   minutes: 12
-  proves: One node stays dead. A survivor that was behind, or has lost a mkdir, an unlink, a rename and a write, is repaired, and Krill publishes again. The node returns, and an orphaned directory does not keep its heal open. Bricks that blame each other wait for the operator
+  proves: One node stays dead. A survivor that was behind, or has lost a mkdir, an unlink, a rename and a write, is repaired, and Krill publishes again. The node returns, and an orphaned directory does not keep its heal open. The runbook puts back a saved key. Bricks that blame each other wait for the operator, whose choice bars the absent one
   paths:
     - packages/storage/src/{survivors,tasks/survivors,brick/brick-tree,brick/change-marks,brick/replace-entries}
     - packages/cli/src/commands/continue-from-brick

@@ -105,9 +105,6 @@ const checkIncompleteBricks: Check = (observed) => {
   );
 };
 
-/**
- * Some settings are fixed by Krill's initialisation, unless it has failed and will be started over.
- */
 /** The firewalls keep GlusterFS away from such a brick, so no step could repair or remove it. */
 const checkBarredBricks: Check = ({ facts, status }) =>
   [...facts].flatMap(([ip, { brick }]) =>
@@ -118,6 +115,9 @@ const checkBarredBricks: Check = ({ facts, status }) =>
       : [],
   );
 
+/**
+ * Some settings are fixed by Krill's initialisation, unless it has failed and will be started over.
+ */
 const checkSettings: Check = (observed, { settings }) =>
   observed.contents === null || hasKrillInitFailed(observed)
     ? []

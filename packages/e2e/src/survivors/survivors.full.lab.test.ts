@@ -1,7 +1,8 @@
+import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { minuteMs, paths } from '@krillmanager/core';
 import { eventually } from '@krillmanager/testkit/until';
-import { Cluster } from '../harness/cluster.ts';
+import { Cluster, type StatusJson } from '../harness/cluster.ts';
 import { survivorLab, testLostChanges, testReturn, testSurvivorBehind } from './survivor-cases.ts';
 
 const cluster = new Cluster({
@@ -52,6 +53,22 @@ test("neither a former session's directory that two bricks have deleted nor a st
   await lab.sh('h3', 'krillmanager drain --dry-run');
 });
 
+test('the runbook puts back a key that a repair has saved', async () => {
+  const page = readFileSync(new URL('../../../../docs/runbooks/data-damaged.md', import.meta.url));
+  const [, script = ''] = /```sh\n(for copy.*?)```/s.exec(String(page)) ?? [];
+  const saved = '.glusterfs/krillmanager-damaged/repair.20200101-000000';
+  await onBrick('h2', `mkdir -p ${saved}; cp -p --parents krill/data/keys/* ${saved}`);
+  await lab.sh('h2', `rm ${paths.volume}/krill/data/keys/*`);
+  const addRoa = ['krillc', 'roas', 'update', '--ca=benchmark-0', '--add=10.0.0.0/24 => 64999'];
+  expect((await lab.tryExec('h1', addRoa)).code).not.toBe(0);
+
+  expect(await lab.sh('h2', script)).toContain('krill/data/keys/');
+  await lab.sh('h1', 'krillmanager restart krill', { timeoutMs: 5 * minuteMs });
+  await context.addRoa();
+  await context.expectAllServed('h2');
+  await cluster.awaitWhole();
+});
+
 test('bricks that blame each other are left alone, until the operator chooses one', async () => {
   await lab.kill('h3');
   await context.addRoa();
@@ -86,4 +103,11 @@ test('bricks that blame each other are left alone, until the operator chooses on
   expect(await lab.sh('h2', `cd ${paths.volume}/krill/lost; ls on-*`)).toBe('on-h1\n');
   await context.addRoa();
   await context.expectAllServed('h2');
+
+  await lab.boot('h3');
+  const isBarred = ({ faults = [] }: StatusJson) =>
+    faults.some(({ code }) => code === 'brick-barred');
+  await eventually(() => cluster.status('h3').then(isBarred), Boolean, 2 * minuteMs);
+  await context.addRoa();
+  expect(await onBrick('h3', 'ls krill')).not.toContain('lost');
 });
