@@ -16,8 +16,8 @@ import { survivorLab } from './survivor-cases.ts';
 
 const cluster = new Cluster({
   dir: '/var/tmp/krillmanager-lab-histories',
-  net: '10.36.0',
-  net6: 'fd36::',
+  net: '10.35.0',
+  net6: 'fd35::',
 });
 const hosts = ['h1', 'h2', 'h3'] as const;
 const { lab, onBrick, addRoa, expectAllServed } = survivorLab(cluster, {
