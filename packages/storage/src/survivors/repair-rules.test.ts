@@ -50,6 +50,19 @@ test.each(['1 2', '2 1'])(
   },
 );
 
+test('the heal of a returning brick takes no key from it that its source has lost', async () => {
+  const history = `kill 3, new-key, kill 2, back 3, repair, lose 1 ${data}/keys/K0, back 2, heal`;
+  const { bricks } = await after(history, 'arbiter');
+  expect(bricks[1]?.entries.get(`${data}/keys/K0`)?.size).toBe(1);
+});
+
+test("the operator's choice ends the same, wherever it is interrupted", async () => {
+  for (let limit = 0; limit < 20; limit += 1) {
+    const { bricks } = await after(`kill 2, roa, kill 3, back 2, stumble 2, from 2 ${limit}`);
+    expect(bricks[0]?.entries.has(`${data}/cas/ca/command-2.json`)).toBe(false);
+  }
+});
+
 describe('a brick returns, and blames one that was repaired in its absence', () => {
   const repaired = 'kill 2, roa, cut 3, back 2, repair, roa';
 

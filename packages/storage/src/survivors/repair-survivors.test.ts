@@ -178,7 +178,8 @@ testOnBrick.each([
 testOnBrick(
   "the operator's choice of a brick that is behind orders a reissue first, and bars the absent one",
   async () => {
-    const mutual = { ...behind, krill: { id: 1, blames: 'id-a' } };
+    const written = { 'krill/written': { id: 7, content: 'part' } };
+    const mutual = { ...behind, ...written, krill: { id: 1, blames: 'id-a' } };
     const { log, repair, contentOf, treeAt } = survivorsOf(current, mutual);
     const wanted = await contentOf('b');
     expect((await repair())?.doubts[0]?.cause).toBe('each-lacks-changes');
@@ -188,7 +189,10 @@ testOnBrick(
       isSettled: true,
     });
     expect(await contentOf('a')).toEqual(wanted);
-    expect(log.indexOf(`write ${onVolume.reissueOrder}`)).toBeLessThan(log.indexOf('hold Krill'));
+    // The volume may refuse the first order, so another follows the repair.
+    const order = `write ${onVolume.reissueOrder}`;
+    expect(log.indexOf(order)).toBeLessThan(log.indexOf('hold Krill'));
+    expect(log.slice(-4)).toEqual(['replace on a', order, 'free Krill', 'free cluster']);
     expect(await treeAt('a')).toMatchObject({
       generation: { barredNodes: ['c'] },
       record: { droppedGfids: [], isReissueDue: false },
