@@ -565,7 +565,7 @@ swarm-revert:
     - packages/{docker/src/swarm-replication,core/src/plan/plan-recovery,core/src/events/automatic-actions}
 admission:
   needs: [hosts]
-  minutes: 9
+  minutes: 6
   proves: No change fails beside a stranger at a dead node's address. The node returns with a dead agent. A barred brick and a replaced disk are not used, also after reboots, until `init` fills a new one. A reverted brick heals, and keeps its keys
   paths:
     - packages/storage/src/{admission,reverts,brick/generation,tasks/admission}
@@ -591,7 +591,7 @@ survivors-five:
     - packages/storage/src/survivors
 histories:
   needs: [hosts, routinator]
-  minutes: 12
+  minutes: 14
   proves: Five histories of [the model of bricks](#the-model-of-bricks) have the same marks, files and repairs on real hosts. Among them are a lost key and stale marks
   paths:
     - packages/storage/src/{survivors,brick/repair-record,brick/saved-keys}

@@ -192,11 +192,14 @@ test('a replaced disk stays offline, although it has marks against the others', 
 });
 
 test('a reverted brick heals by itself, and keeps a copy of its keys', async () => {
+  const readStamps = () => lab.sh('h3', `cat ${brick}/.glusterfs/krillmanager-stamps.json`);
+  // A new brick gets its first stamps with the next serial. Without them, no revert shows.
+  await awaitKrill();
+  await eventually(readStamps, (stamps) => !stamps.includes('"own":0'), 2 * minuteMs);
   await lab.kill('h3');
   await lab.copyDisks('snapshot', ['h3']);
   await lab.boot('h3');
   await cluster.awaitWhole();
-  const readStamps = () => lab.sh('h3', `cat ${brick}/.glusterfs/krillmanager-stamps.json`);
   const oldStamps = await readStamps();
   await awaitKrill();
   await eventually(readStamps, (stamps) => stamps !== oldStamps, 2 * minuteMs);

@@ -36,7 +36,10 @@ export function brickIdentity(local: Pick<HostFiles, 'read' | 'write'>) {
       const storedId = await local.read(idFile);
       const { present, former } = await readIds();
       if (storedId !== null && former.includes(storedId)) return true;
-      if (storedId === null ? !(await hasBrick()) : storedId === present) return false;
+      if (storedId !== null && storedId === present) return false;
+      // The bricks may be changing places at this moment.
+      const isMoving = async () => !(await hasBrick()) || (await local.read(idFile)) !== null;
+      if (storedId === null && (await isMoving())) return false;
       const id = storedId ?? randomUUID();
       if (storedId === null) await local.write(idFile, id, rootOnly);
       await replacePresent(id);

@@ -11,7 +11,7 @@ export function keySaver(clock: Pick<Clock, 'now'>, brick: string = paths.brick)
   /** On the brick, so that the next revert removes it. */
   const savedMark = join(metaDirOf(brick), 'krillmanager-keys-saved');
   const partialDir = `${savedMark}.partial`;
-  const keysPath = `${onVolume.krillData}/keys`;
+  const keysPath = onVolume.krillKeys;
 
   const save = async (): Promise<void> => {
     if (existsSync(savedMark) || !existsSync(join(brick, keysPath))) return;
