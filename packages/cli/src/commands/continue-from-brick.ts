@@ -28,17 +28,20 @@ export async function continueFromBrick(context: Context, address: string): Prom
       `${from} has no running brick`,
       `name one of ${[...bricks.running.keys()].join(', ')}`,
     );
-  const run = async (mayRepair: boolean): Promise<SurvivorResult> => {
-    const result = await repairSurvivors(withSteps(context), { mayRepair, from });
+  const run = async (how: Parameters<typeof repairSurvivors>[1]): Promise<SurvivorResult> => {
+    const result = await repairSurvivors(withSteps(context), how);
     if (result !== null) return result;
-    throw new UserError('a running node has a release before 1.5.0, or reaches the absent brick', {
-      hint: 'see "krillmanager status"',
-    });
+    throw new UserError(
+      'a running node has a barred brick or a release before 1.5.0, or reaches the absent brick',
+      {
+        hint: 'see "krillmanager status"',
+      },
+    );
   };
-  const plan = await run(false);
+  const plan = await run({ mayRepair: false, from });
   if (options.dryRun) return report(context, plan);
-  // An interrupted run may have left only its reissue.
-  if (plan.due.length === 0) return report(context, await run(true));
+  // An interrupted run may have left only its reissue. Nothing is confirmed, so nothing is overruled.
+  if (plan.due.length === 0) return report(context, await run({ mayRepair: true }));
   say(listDue(plan).trimEnd());
   await context.confirm({
     what: `Continuing from the brick on ${from}`,
@@ -51,7 +54,7 @@ export async function continueFromBrick(context: Context, address: string): Prom
     ],
     word: 'continue',
   });
-  return report(context, await run(true));
+  return report(context, await run({ mayRepair: true, from }));
 }
 
 const listDue = ({ due }: SurvivorResult): string =>
