@@ -21,11 +21,14 @@ patches_of() {
 
 patch_names() { patches_of "$1" | sed -E 's|.*/[0-9]+-(.+)[.]patch$|\1|'; }
 
-# Prints "0.16.1+3f2a9c1b" for a program with patches: another patch makes another build.
+# Only the patched Krill has a lock file of ours. The others are built with the one that is published.
+crates_lock_of() { [ "$1$krill_kind" != krillpatched ] || echo "$root/docker/krill/Cargo.lock"; }
+
+# Prints "0.16.1+3f2a9c1b" for a program with patches: another patch or lock file makes another build.
 build_name() {
   local patches
   [ "$1$krill_kind" != krillgiven ] || { echo "$krill_version+given.$krill_hash" && return; }
-  patches=$(patches_of "$1" | xargs --no-run-if-empty --delimiter='\n' cat)
+  patches=$({ patches_of "$1" && crates_lock_of "$1"; } | xargs --no-run-if-empty --delimiter='\n' cat)
   echo "$(version_of "$1")${patches:++$(sha256sum <<<"$patches" | cut -c1-8)}"
 }
 
@@ -35,7 +38,7 @@ trial_suffix() {
   [ "${KRILLMANAGER_TRIAL:-}" != 1 ] || [ "$krill_kind" = given ] || [ -d "$cache/krill-$(build_name krill)" ] || echo -trial
 }
 
-# patched_source NAME VERSION: prints a directory with the published source and our patches.
+# patched_source NAME VERSION: prints a directory with the published source, our patches and our lock file.
 patched_source() {
   local source=$cache/.$1-source crate patch
   # Downloads the crate, and checks it against the registry's index.
@@ -45,6 +48,7 @@ patched_source() {
   while read -r patch; do
     patch --quiet --directory="$source" --strip=1 --fuzz=0 --input="$patch" >&2 || return 1
   done < <(patches_of "$1")
+  [ -z "$(crates_lock_of "$1")" ] || cp "$(crates_lock_of "$1")" "$source/Cargo.lock" || return 1
   echo "$source"
 }
 

@@ -26,6 +26,8 @@ record_krill() {
   if [[ $(jq -r .builds.krill "$release/images.json") == *+given.* ]]; then
     echo '! The SBOM lacks the crates of this Krill, because it was compiled elsewhere.' >&2
     printf '[[package]]\nname = "krill"\nversion = "%s"\n' "$krill_version" >"$1/Cargo.lock"
+  elif [[ $(jq -r .builds.krill "$release/images.json") == *+* ]]; then
+    cp docker/krill/Cargo.lock "$1/Cargo.lock"
   else
     read_cargo_lock "$krill_version" >"$1/Cargo.lock"
   fi

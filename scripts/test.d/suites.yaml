@@ -95,7 +95,7 @@ krills-own-tests:
   minutes: 10
   proves: Krill's unit and functional tests pass [with our patches](#krills-own-tests), and so do the tests in the patches
   paths:
-    - "{docker/krill/patches,docker/images.lock.json,scripts/krill-tests}"
+    - "{docker/krill/patches,docker/krill/Cargo.lock,docker/images.lock.json,scripts/krill-tests}"
 lifetimes:
   needs: [root, krill]
   minutes: 1

@@ -1,9 +1,14 @@
+import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { memoryPerByte, minuteMs } from '@krillmanager/core';
 import { askHttp } from '@krillmanager/host';
 import {
   idCertificate,
+  OutsidePublisher,
+  queryOf,
   signedMessage,
   strangersMessage,
   strangersQuery,
@@ -68,6 +73,59 @@ test("a child's large message passes", async () => {
     signedMessage(fromChild('list', ' '.repeat(100_000))),
   );
   expect(String(body)).toContain('list_response');
+});
+
+test('a pasted AS number with full-width letters is refused, and Krill keeps running', async () => {
+  const resources = { asn: 'ＡＳ64500', ipv4: '', ipv6: '' };
+  const path = 'api/v1/cas/testbed/children/benchmark-0';
+  expect((await post(path, JSON.stringify({ resources }))).status).toBe(400);
+  expect(await krill.rests()).toBe(true);
+});
+
+describe('a tag with 100,000 attributes is refused', () => {
+  const attributes = Array.from({ length: 100_000 }, (_, n) => `xmlns:a${n}="x"`).join(' ');
+  const query = signedMessage(queryOf(`<publish ${attributes}/>`));
+  const request = signedMessage(fromChild('issue', `<request ${attributes}/>`));
+  const expectRefusal = async (path: string, body: Buffer | string) =>
+    expect(String((await post(path, body)).body)).toContain('more than 32 attributes');
+
+  test('from a publisher', async () => {
+    await OutsidePublisher.add(krill.socket, 'odd');
+    await expectRefusal('rfc8181/odd', query);
+  });
+
+  test('from a child', () => expectRefusal('rfc6492/testbed', request));
+
+  test('from a parent, and from a repository', async () => {
+    const server = createServer(({ url }, to) => to.end(url === '/parent' ? request : query));
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const base = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const common = { id_cert: idCertificate(), tag: null };
+    const parent = { service_uri: `${base}/parent`, parent_handle: 'odd', child_handle: 'a' };
+    const repository = {
+      service_uri: `${base}/repository`,
+      publisher_handle: 'a',
+      repo_info: { sia_base: 'rsync://odd.lab/repo/a/', rrdp_notification_uri: null },
+    };
+    try {
+      await expectRefusal(
+        'api/v1/cas/benchmark-0/parents',
+        JSON.stringify({ handle: 'odd', response: { ...common, ...parent } }),
+      );
+      await expectRefusal(
+        'api/v1/cas/benchmark-0/repo',
+        JSON.stringify({ repository_response: { ...common, ...repository } }),
+      );
+    } finally {
+      server.close();
+    }
+  });
+});
+
+test.each(['parents', 'repo'])('so are 40 in the XML for %s', async (path) => {
+  const attributes = Array.from({ length: 40 }, (_, n) => `a${n}=""`).join(' ');
+  const { body } = await post(`api/v1/cas/benchmark-0/${path}`, `<response ${attributes}/>`);
+  expect(String(body)).toContain('more than 32 attributes');
 });
 
 // The limits for requests rest on these factors.

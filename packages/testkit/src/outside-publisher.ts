@@ -164,7 +164,7 @@ function identity() {
   return made;
 }
 
-const queryOf = (elements: string): string =>
+export const queryOf = (elements: string): string =>
   `<msg xmlns="${publicationSpace}" version="4" type="query">${elements}</msg>`;
 
 /** A message with a signature that no Krill knows. */
