@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2154
 # Programs that Debian does not package, built with cargo once a machine.
 
 # Prints "0.16.1" for krill, as pinned.
@@ -98,13 +98,14 @@ show_progress() {
 
 # Prints the directory that holds the binaries of NAME, building them if need be.
 cargo_tool() {
-  local name=$1 version built building
+  local name=$1 version built building rust_needed=$rust_needed
+  [ "$name" != routinator ] || rust_needed=$rust_for_routinator
   [ "$name$krill_kind" != krillgiven ] || { echo "$krill_given" && return; }
   version=$(version_of "$name")
   built=$cache/$name-$(build_name "$name") building=$cache/.$name-$version.building
   [ "$name" != krill ] || built+=$(trial_suffix)
   if [ ! -x "$built/bin/$name" ]; then
-    use_rust || fail "$name $version is not built yet and needs Rust 1.88 or newer" \
+    use_rust || fail "$name $version is not built yet and needs Rust ${rust_needed%.0} or newer" \
       "run scripts/bootstrap, which installs it if apt offers it"
     (
       flock --nonblock 8 || { say "$name is being compiled already" && flock 8; }

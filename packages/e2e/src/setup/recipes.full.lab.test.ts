@@ -174,7 +174,7 @@ test('an ASPA object is published, changed and withdrawn', async () => {
   const [add, change, remove] = blocksOf('tasks-in-krill.md', 'sh', 'ASPA');
   await lab.push('h3', routinator(), '/usr/local/bin/routinator');
   const script = `routinator --no-rir-tals --extra-tals-dir=${paths.serving}/ta --allow-dubious-hosts --fresh \
-    --rrdp-root-cert=${paths.serving}/tls/authority.pem -r /tmp/routinator --enable-aspa vrps --format json`;
+    --rrdp-root-cert=${paths.serving}/tls/authority.pem -r /tmp/routinator vrps --format json`;
   const providers = (wanted: string) =>
     eventually(
       async () =>
