@@ -1,5 +1,7 @@
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { connect } from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { type ClusterSettings, minuteMs, parseIp, usualSettings } from '@krillmanager/core';
@@ -223,6 +225,17 @@ describe('what relying parties get over RRDP', () => {
     const old = ['--tls-max', '1.1', '--tlsv1.0', '--ciphers', 'DEFAULT@SECLEVEL=0'];
     await expect(ask(notification, { curl: old })).rejects.toThrow(/protocol version|alert/);
   });
+
+  test.each(['X25519MLKEM768', 'X25519', 'P-256', 'P-384'])(
+    'a key exchange by %s',
+    async (ecdhCurve) => {
+      const ca = certificates.authority;
+      const socket = connect({ host: h1.ip, port: 443, servername: 'rrdp.lab', ca, ecdhCurve });
+      await once(socket, 'secureConnect');
+      expect(socket.getProtocol()).toBe('TLSv1.3');
+      socket.destroy();
+    },
+  );
 
   test('what makes browsers careful', async () => {
     expect((await ask(notification)).headers).toMatchObject({
