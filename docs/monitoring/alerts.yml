@@ -277,6 +277,15 @@ groups:
           summary: "The clock of {{ $labels.node }} differs from the others by {{ humanizeDuration $value }}"
           todo: 'Check the time synchronisation of that node with "timedatectl". From 30 s on, Krill cannot fail over to it. Runbook: "krillmanager explain ClockWrong".'
           manual: "docs/runbooks/clock-wrong.md"
+      - alert: KrillManagerImagesOld
+        # From the same day on as the note of "status".
+        expr: time() - min by (cluster) (krillmanager_images_timestamp_seconds) >= 91 * 86400
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "NGINX, rsync and OpenSSL lack Debian's security fixes of the last {{ humanizeDuration $value }}"
+          todo: 'Upgrade to a newer release, or build one with scripts/refresh. Runbook: "krillmanager explain ImagesOld".'
+          manual: "docs/runbooks/images-old.md"
       # At both ends of the hour, because one outage may cause a burst.
       - alert: KrillManagerActionRepeats
         expr: >

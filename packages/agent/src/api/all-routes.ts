@@ -124,10 +124,20 @@ const readinessRoute = ({
     clock: machine.clock,
   });
 
-const metricsRoutes = ({ machine, state, readings, link, probes, tasks, status }: AgentParts) =>
+const metricsRoutes = ({
+  machine,
+  release,
+  state,
+  readings,
+  link,
+  probes,
+  tasks,
+  status,
+}: AgentParts) =>
   monitoringRoutes({
     status,
     settings: () => state.tick?.view.memory.settings ?? null,
+    refreshed: release.refreshed,
     others: () => link.seen().nodes,
     disks: readings.disks,
     copies: () => readings.storageState().bricks,

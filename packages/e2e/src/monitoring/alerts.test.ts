@@ -55,6 +55,7 @@ const healthy: Series = {
   ...onEach('krillmanager_requests_total', '0+600x210', ',file="delta",status="200"'),
   ...onEach('krillmanager_requests_total', '0+6x210', ',file="delta",status="502"'),
   ...onEach('krillmanager_audit_timestamp_seconds', passing),
+  ...onEach('krillmanager_images_timestamp_seconds', steady(-90 * day)),
   ...publisher('daily', 3, 20),
   ...publisher('empty', 0, 99),
   ...publisher('ta', 3, 99),
@@ -144,6 +145,7 @@ const faults: readonly (readonly [alert: string, fault: Series, minutes: number]
   ['DiskFull', one('disk_free_bytes', steady(4), ',path="/"'), 11],
   ['ServiceNearLimit', one('service_open_files', steady(95), ',service="nginx"'), 16],
   ['ClockWrong', one('clock_ahead_seconds', steady(-20), ',node="b"'), 6],
+  ['ImagesOld', one('images_timestamp_seconds', steady(-91 * day)), 6],
   ['ActionRepeats', one('actions_total', '0+0.1x200', ',action="service-restart"'), 61],
   ['Problem', one('problems', steady(2)), 16],
 ];

@@ -12,7 +12,7 @@ import { History } from '../drill/history.ts';
 import { Cluster } from '../harness/cluster.ts';
 import { scaleKrill } from '../harness/outages.ts';
 import { smallTestbed } from '../harness/small-testbed.ts';
-import { dashboard, Prometheus, type Target } from './prometheus.ts';
+import { dashboard, exceptOldImages, Prometheus, type Target } from './prometheus.ts';
 
 const place = { dir: '/var/tmp/krillmanager-lab-monitoring', net: '10.85.0', net6: 'fd85::' };
 const cluster = new Cluster(place);
@@ -57,6 +57,10 @@ test('Prometheus finds all nodes and Krill', async () => {
   ]);
 });
 
+test('each node tells the date of its images', async () => {
+  expect(await prometheus.query('krillmanager_images_timestamp_seconds > 0')).toHaveLength(3);
+});
+
 async function emptyPanels(): Promise<readonly string[]> {
   const { panels } = JSON.parse(readFileSync(dashboard, 'utf8')) as {
     panels: readonly { title: string; targets?: readonly { expr: string }[] }[];
@@ -80,7 +84,7 @@ test('every panel of the dashboard has data', async () => {
 
 test('a healthy cluster has no alert, not even a pending one', async () => {
   // The first backup comes after an hour, and its alert waits for two.
-  const alerts = 'ALERTS unless ALERTS{alertname="KrillManagerBackupOld",alertstate="pending"}';
+  const alerts = `ALERTS{${exceptOldImages}} unless ALERTS{alertname="KrillManagerBackupOld",alertstate="pending"}`;
   await eventually(() => prometheus.query(alerts), isEmpty, 2 * minute);
   expect(await prometheus.fired(hour / 1000)).toEqual([]);
 });

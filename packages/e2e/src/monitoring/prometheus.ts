@@ -18,6 +18,9 @@ const inDocs = (file: string): string =>
 export const alertRules = inDocs('alerts.yml');
 export const dashboard = inDocs('dashboard.json');
 
+/** Whether that alert fires for a real release depends on today's date. */
+export const exceptOldImages = 'alertname!="KrillManagerImagesOld"';
+
 interface Sample {
   readonly metric: Readonly<Record<string, string>>;
   readonly value: readonly [number, string];
@@ -100,7 +103,7 @@ export class Prometheus {
 
   /** The names of the alerts that fired at any moment of the last seconds. */
   async fired(seconds: number, severity = '.*'): Promise<readonly string[]> {
-    const alerts = `count by (alertname) (count_over_time(ALERTS{alertstate="firing",severity=~"${severity}"}[${seconds}s]))`;
+    const alerts = `count by (alertname) (count_over_time(ALERTS{alertstate="firing",severity=~"${severity}",${exceptOldImages}}[${seconds}s]))`;
     return (await this.query(alerts)).map(({ metric }) => metric['alertname'] ?? '').toSorted();
   }
 

@@ -30,6 +30,7 @@ export interface MetricSources {
     ClusterSettings,
     'nodes' | 'domains' | 'ports' | 'rsync' | 'backup' | 'krill' | 'publication'
   > | null;
+  readonly refreshed?: NodeFindings['refreshed'];
   readonly others: () => NodeFindings['others'];
   readonly disks: () => NodeFindings['disks'];
   readonly copies: () => NodeFindings['copies'];
@@ -68,7 +69,7 @@ export function monitoringRoutes(
 
 async function collectFindings(
   status: NodeStatus,
-  { settings, others, disks, copies, usage }: MetricSources,
+  { settings, others, disks, copies, usage, refreshed }: MetricSources,
   publishDirectory: string,
 ): Promise<NodeFindings> {
   const [health, notification, openConnections, serviceUsage] = await Promise.all([
@@ -85,6 +86,7 @@ async function collectFindings(
     manifestWarningSeconds:
       currentSettings === null ? undefined : manifestWarningMs(currentSettings) / 1000,
     health,
+    refreshed,
     others: others(),
     disks: disks(),
     copies: copies(),

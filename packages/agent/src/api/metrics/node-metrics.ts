@@ -19,6 +19,8 @@ export interface NodeFindings {
   readonly usage: readonly ServiceUsage[];
   readonly manifestWarningSeconds?: number | undefined;
   readonly backupEverySeconds: number | undefined;
+  /** It begins with the date of Debian's packages in the release's images. */
+  readonly refreshed?: string | undefined;
 }
 
 /** Times are in seconds since 1970. */
@@ -30,6 +32,11 @@ export function nodeMetrics(findings: NodeFindings): readonly Metric[] {
       help: 'The installed release.',
       samples: [[{ release: status.release }, 1]],
     },
+    single(
+      'images_timestamp_seconds',
+      "The day up to which the images have Debian's security fixes.",
+      secondsOf(findings.refreshed?.slice(0, 10)),
+    ),
     single('problems', 'Problems of this node in krillmanager status.', status.problems.length),
     {
       name: 'faults',
