@@ -93,6 +93,9 @@ importers:
       '@krillmanager/peers':
         specifier: workspace:*
         version: link:../peers
+      '@krillmanager/roas':
+        specifier: workspace:*
+        version: link:../roas
       '@krillmanager/storage':
         specifier: workspace:*
         version: link:../storage
@@ -311,6 +314,9 @@ importers:
       '@krillmanager/peers':
         specifier: workspace:*
         version: link:../peers
+      '@krillmanager/roas':
+        specifier: workspace:*
+        version: link:../roas
       '@krillmanager/simulation':
         specifier: workspace:*
         version: link:../simulation
@@ -512,6 +518,9 @@ importers:
       '@krillmanager/krill-data':
         specifier: workspace:*
         version: link:../krill-data
+      '@krillmanager/tasks':
+        specifier: workspace:*
+        version: link:../tasks
       csv-parse:
         specifier: 7.0.3
         version: 7.0.3

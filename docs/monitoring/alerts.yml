@@ -82,6 +82,14 @@ groups:
           summary: "Some ROAs have not been validated for {{ humanizeDuration $value }}"
           todo: 'Run "krillmanager audit" to see why. Usually a firewall blocks outgoing rsync. Runbook: "krillmanager explain RoasNotChecked".'
           manual: "docs/runbooks/not-checked.md"
+      - alert: KrillManagerRoutesInvalid
+        expr: max by (cluster) (krillmanager_invalid_routes) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Your ROAs make {{ $value }} routes invalid that have your AS as their origin"
+          todo: 'Run "krillmanager status" to see the routes. First check that your routers announce them, because a hijacker can forge the origin. Runbook: "krillmanager explain RoutesInvalid".'
+          manual: "docs/runbooks/routes-invalid.md"
       - alert: KrillManagerNotReady
         expr: krillmanager_ready == 0 and krillmanager_stopped == 0
         for: 2m

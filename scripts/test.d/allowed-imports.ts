@@ -22,9 +22,10 @@ export const allowedImports: Readonly<Record<string, string>> = {
   backup: 'core host krill-data tasks supervisor peers',
   audit: 'core krillsync/objects host krill-data tasks backup',
   probe: 'core host tls audit',
-  roas: 'core host krill-api krill-data audit',
+  roas: 'core host krill-api krill-data tasks audit',
   restore: 'core docker host krill-api krill-data supervisor trial backup roas',
-  agent: 'core docker host krill-api tasks supervisor tls peers storage logs trial backup audit',
+  agent:
+    'core docker host krill-api tasks supervisor tls peers storage logs trial backup audit roas/tasks',
   cli: `core docker host krill-api krill-data tasks supervisor tls peers storage logs trial backup
     audit probe roas restore agent/machine`,
   simulation: '*',

@@ -170,6 +170,14 @@ roas:
   paths:
     - packages/audit/src/{payload-text,read-objects,resources,roa-text}
     - packages/{roas,cli/src/roas,cli/src/commands/roas,krill-api,krillsync/src/checks}
+own-routes:
+  needs: [krill]
+  minutes: 1
+  proves: With a real Krill and a dump on loopback, only own invalid routes are reported. A real Prometheus fires and clears the alerts for them and for old images
+  paths:
+    - packages/roas/src/{check-bgp,invalid-routes,jobs,observe-ca,routes-record,tasks}
+    - packages/agent/src/api/metrics
+    - docs/monitoring/alerts.yml
 rollovers:
   needs: [root, krill, unpatched]
   minutes: 1

@@ -2,6 +2,7 @@ import { auditJob, probeSelfJob, reviewHoldJob } from '@krillmanager/audit/jobs'
 import { backupJob } from '@krillmanager/backup/jobs';
 import { exitCodes, messageOf, UserError, usageError } from '@krillmanager/core';
 import { uploadLogsJob } from '@krillmanager/logs/jobs';
+import { checkRoutesJob } from '@krillmanager/roas/jobs';
 import {
   changeBrickJob,
   compareBricksJob,
@@ -22,6 +23,7 @@ const allJobs: readonly Job<never, unknown, ReturnType<typeof jobContext>>[] = [
   auditJob,
   backupJob,
   changeBrickJob,
+  checkRoutesJob,
   compareBricksJob,
   linkRestoredJob,
   probeSelfJob,

@@ -133,6 +133,8 @@ export const onVolume = {
   status: 'status',
   storage: 'status/storage.json',
   audit: 'status/audit.json',
+  /** The last comparison of the ROAs with BGP. */
+  routes: 'status/routes.json',
   hold: 'status/hold.json',
   /** Renewed by a `restore` that runs during a hold. */
   restoring: 'status/restoring.json',

@@ -7,7 +7,7 @@ export interface CaInfo {
   readonly parents: readonly { readonly handle: string }[];
   readonly resources: ResourceSet;
   readonly resource_classes: Readonly<Record<string, ResourceClass>>;
-  readonly children: readonly unknown[];
+  readonly children: readonly string[];
 }
 
 interface ResourceClass {

@@ -6,12 +6,11 @@ import {
   messageOf,
   UserError,
   usageError,
-  withinResources,
 } from '@krillmanager/core';
 import { type BgpCheck, checkBgp, notChecked } from './check-bgp.ts';
+import { observeCa } from './observe-ca.ts';
 import { type ObservedCa, type ObservedCas, type RoaStep, updateOf } from './plan-roas.ts';
 import type { RoaContext } from './ports.ts';
-import { readRoas } from './read-roas.ts';
 import type { RoaFile } from './roa-rows.ts';
 import type { WantedRoas } from './served-roas.ts';
 
@@ -26,13 +25,9 @@ export async function observeCas({ machine }: RoaContext, { rows }: RoaFile): Pr
   };
   const named = new Set(rows.map(({ ca }) => ca));
   const observed = new Map<string, ObservedCa>();
-  for (const ca of named.intersection(new Set(await api.cas().catch(silent)))) {
-    const { ipv4, ipv6 } = (await api.ca(ca).catch(silent)).resources;
-    observed.set(ca, {
-      present: await readRoas(data, ca),
-      holds: withinResources(`${ipv4},${ipv6}`),
-    });
-  }
+  const explained = { ca: (ca: string) => api.ca(ca).catch(silent) };
+  for (const ca of named.intersection(new Set(await api.cas().catch(silent))))
+    observed.set(ca, await observeCa(explained, data, ca));
   return observed;
 }
 

@@ -2,10 +2,10 @@ import { coveringPrefixes, messageOf } from '@krillmanager/core';
 import type { BgpEntry, KrillApi } from '@krillmanager/krill-api';
 import type { ObservedCa, RoaStep } from './plan-roas.ts';
 import { payloadOf, type Roa, roaText } from './roa.ts';
+import { type Route, routeText } from './routes-record.ts';
 
 export interface BgpCheck {
-  /** Routes that are not invalid now, and would be. */
-  readonly invalid: readonly Pick<BgpEntry, 'asn' | 'prefix'>[];
+  readonly invalid: readonly Route[];
   /** Why; null if Krill has compared. */
   readonly notChecked: string | null;
 }
@@ -17,32 +17,60 @@ const maxRoas = 20_000;
 /** With each ROA, Krill copies its whole object, which may have all prefixes of that AS. */
 const maxCopiedPrefixes = 1_000_000;
 
-/** Lets Krill validate the announced routes with the present ROAs, and with the planned ones. */
+const tooLarge = notChecked("too many ROAs for Krill's comparison");
+
+type Api = Pick<KrillApi, 'analyseRoas'>;
+
+/** The routes that are not invalid with the present ROAs, and would be with the planned ones. */
 export async function checkBgp(
   { ca, added, removed }: Pick<RoaStep, 'ca' | 'added' | 'removed'>,
   { present, holds }: ObservedCa,
-  api: Pick<KrillApi, 'analyseRoas'>,
+  api: Api,
 ): Promise<BgpCheck> {
-  const tooLarge = notChecked("too many ROAs for Krill's comparison");
   if (present.length + added.length > maxRoas) return tooLarge;
   const before = overlapping(present, [...added, ...removed]).filter(({ prefix }) => holds(prefix));
-  const byAsn = Map.groupBy(present, ({ asn }) => asn);
-  const copied = before.reduce((sum, { asn }) => sum + (byAsn.get(asn)?.length ?? 0), 0);
-  if (copied > maxCopiedPrefixes) return tooLarge;
+  if (copiedPrefixes(present, before) > maxCopiedPrefixes) return tooLarge;
   const gone = new Set(removed.map(roaText));
   const after = [...before.filter((roa) => !gone.has(roaText(roa))), ...added];
+  const now = await analyse(ca, present, before, api);
+  if (now.notChecked !== null) return now;
+  const then = await analyse(ca, present, after, api);
+  const known = new Set(now.invalid.map(routeText));
+  return { ...then, invalid: then.invalid.filter((route) => !known.has(routeText(route))) };
+}
+
+/** The routes that are invalid with the present ROAs, whatever their origin. */
+export async function checkPresentRoutes(
+  ca: string,
+  { present, holds }: ObservedCa,
+  api: Api,
+): Promise<BgpCheck> {
+  if (present.length > maxRoas) return tooLarge;
+  const held = present.filter(({ prefix }) => holds(prefix));
+  if (held.length === 0) return { invalid: [], notChecked: null };
+  if (copiedPrefixes(present, held) > maxCopiedPrefixes) return tooLarge;
+  return analyse(ca, present, held, api);
+}
+
+function copiedPrefixes(present: readonly Roa[], asked: readonly Roa[]): number {
+  const byAsn = Map.groupBy(present, ({ asn }) => asn);
+  return asked.reduce((sum, { asn }) => sum + (byAsn.get(asn)?.length ?? 0), 0);
+}
+
+/** The routes that are invalid if `roas` replace the present ones. */
+async function analyse(
+  ca: string,
+  present: readonly Roa[],
+  roas: readonly Roa[],
+  api: Api,
+): Promise<BgpCheck> {
   // Asked for the bare difference, Krill would overlook less specific ROAs that stay.
-  const analyse = (roas: readonly Roa[]) =>
-    api.analyseRoas(ca, { removed: present.map(payloadOf), added: roas.map(payloadOf) });
-  const lacksData = ({ state }: BgpEntry): boolean => state === 'roa_no_announcement_info';
+  const update = { removed: present.map(payloadOf), added: roas.map(payloadOf) };
   try {
-    const [now, then] = [await analyse(before), await analyse(after)];
-    if (now.some(lacksData) || then.some(lacksData)) return notChecked('Krill has no BGP data');
-    const known = new Set(invalidRoutes(now).map(routeText));
-    return {
-      invalid: invalidRoutes(then).filter((route) => !known.has(routeText(route))),
-      notChecked: null,
-    };
+    const entries = await api.analyseRoas(ca, update);
+    return entries.some(({ state }) => state === 'roa_no_announcement_info')
+      ? notChecked('Krill has no BGP data')
+      : { invalid: invalidRoutes(entries), notChecked: null };
   } catch (error) {
     return notChecked(messageOf(error));
   }
@@ -60,9 +88,6 @@ const invalidRoutes = (entries: readonly BgpEntry[]): BgpCheck['invalid'] =>
   entries
     .filter(({ state }) => /^announcement_(invalid|disallowed)/.test(state))
     .map(({ asn, prefix }) => ({ asn, prefix }));
-
-const routeText = ({ asn, prefix }: BgpCheck['invalid'][number]): string =>
-  `${prefix} from AS${asn}`;
 
 export function describeBgp({ invalid, notChecked: why }: BgpCheck): readonly string[] {
   if (why !== null) return [`not checked: ${why}`];

@@ -13,7 +13,8 @@ const random: readonly string[] = [
 
 /** Tasks write these as time passes, whatever a command does. */
 const isLasting = ([path]: readonly [string, unknown]): boolean =>
-  path !== onVolume.audit && !/\/(history|compared|served|witnesses)\.json$|\/events\//.test(path);
+  path !== onVolume.audit &&
+  !/\/(history|compared|routes|served|witnesses)\.json$|\/events\//.test(path);
 
 /** Everything that lasts, without random names. So equal results give equal text. */
 export async function snapshot(world: FakeWorld, master: Ip): Promise<string> {

@@ -30,7 +30,7 @@ export function scheduler<View extends NodeView>(
     look: async (view: View): Promise<void> => {
       await Promise.all(all.map((each) => each.look(view)));
     },
-    findings: (): Required<Findings> => {
+    findings: (): Required<Omit<Findings, 'metrics'>> => {
       const found = all.flatMap((each) => each.findings());
       return {
         faults: found.flatMap(({ faults = [] }) => faults),
@@ -44,6 +44,7 @@ export function scheduler<View extends NodeView>(
         help: 'When a task of the agent last succeeded. Absent before that, and while it is not needed.',
         samples: all.map((each) => [{ task: each.name }, each.succeededAtSeconds()]),
       },
+      ...all.flatMap((each) => each.findings()).flatMap(({ metrics = [] }) => metrics),
     ],
   };
 }

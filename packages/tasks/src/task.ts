@@ -1,4 +1,4 @@
-import type { Fault, FaultCode, NodeStatus, Role } from '@krillmanager/core';
+import type { Fault, FaultCode, Metric, NodeStatus, Role } from '@krillmanager/core';
 import { fault, messageOf } from '@krillmanager/core';
 import type { RunsOn } from './choose-node.ts';
 import type { NodeView } from './node-view.ts';
@@ -11,6 +11,7 @@ export interface Findings {
   readonly notes?: readonly string[];
   /** Fields of the node's status. */
   readonly status?: Partial<NodeStatus>;
+  readonly metrics?: readonly Metric[];
 }
 
 /** Runs that have failed in a row. */

@@ -5,6 +5,7 @@ import { backupTasks } from '@krillmanager/backup/tasks/backups';
 import type { NodeStatus } from '@krillmanager/core';
 import { isPauseOn } from '@krillmanager/core';
 import { copyLogs, countRequests, rotateLogs } from '@krillmanager/logs/tasks';
+import { routeTasks } from '@krillmanager/roas/tasks/routes';
 import { absentBrickTasks } from '@krillmanager/storage/tasks/absent-brick';
 import { reportAdmission } from '@krillmanager/storage/tasks/admission';
 import { comparisonTasks } from '@krillmanager/storage/tasks/comparison';
@@ -95,6 +96,7 @@ const allTasks: readonly ((ports: TaskPorts) => Task<View> | readonly Task<View>
   revertTasks,
   comparisonTasks,
   auditTasks,
+  routeTasks,
   watchHold,
   watchPublishers,
   checkRsyncTree,

@@ -22,6 +22,7 @@ import {
   proxyExceptions,
   proxyUrl,
   remote,
+  route,
   rrdpPath,
   rsyncModule,
   tokenFile,
@@ -36,6 +37,13 @@ const anyKrill = {
     .optional()
     .describe(
       'let Krill compare your ROAs with BGP, using a RIS dump that it downloads from RIPE NCC; if not set, on in a new cluster, unless `krill.mode` is `testbed` or `repository`',
+    ),
+  ignoredRoutes: z
+    .array(route)
+    .meta({ title: 'a list of routes' })
+    .optional()
+    .describe(
+      'own routes that are meant to be invalid, such as `192.0.2.0/25 => 64496`. The comparison with BGP does not report them',
     ),
   removeRefusedObjects: z
     .boolean()

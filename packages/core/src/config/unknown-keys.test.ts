@@ -26,6 +26,7 @@ const settingsOf = (keys: object) => ({
 
 test.each<[object, readonly string[]]>([
   [{}, []],
+  [{ krill: { bgp: false, ignoredRoutes: ['10.0.0.0/8 => 1'] } }, []],
   [{ krill: { bgp: false, settings: {} }, hold: { percent: 20 } }, []],
   [{ hold: { percent: 30, enabled: false } }, ['hold.enabled', 'hold.percent']],
   [{ krill: { bgp: true, settings: { a: 1 } } }, ['krill.bgp', 'krill.settings']],

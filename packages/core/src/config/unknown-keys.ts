@@ -54,7 +54,8 @@ function keysInUse(value: unknown, path: Path): readonly string[] {
  */
 export function ignoredSettings(settings: ClusterSettings, schema: SchemaNode): readonly string[] {
   // The comparison with BGP may be on without its key.
-  const krill = { ...settings.krill, bgp: comparesWithBgp(settings) };
+  // A release that cannot ignore routes does not report them either.
+  const { ignoredRoutes: _i, ...krill } = { ...settings.krill, bgp: comparesWithBgp(settings) };
   // Without this limit, a hold still ends before manifests expire. That is no reason to refuse.
   // Nor is it one that an earlier release holds fewer updates.
   const { maxDelayMinutes: _, emptiedCas: _e, ...hold } = settings.hold;

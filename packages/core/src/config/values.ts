@@ -68,6 +68,14 @@ export const networks = z
   .max(64)
   .meta({ title: 'a list of addresses and networks' });
 
+/** As krillc writes it. The spaces are optional, because they separate the items in a variable. */
+export const route = z
+  .string()
+  .refine((text) =>
+    isNetwork(/^([\dA-Fa-f.:]+\/\d+) ?=> ?(?:AS)?[1-9]\d{0,9}$/.exec(text)?.[1] ?? ''),
+  )
+  .meta({ title: 'a route such as "192.0.2.0/25 => 64496"' });
+
 /**
  * A remote of rclone's configuration. The form with parameters, which may contain secrets, is
  * refused, because settings and arguments of programs are readable.

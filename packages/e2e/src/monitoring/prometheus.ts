@@ -47,7 +47,7 @@ export class Prometheus {
    * @param nodes addresses of nodes that know the others
    * @param speed alerts that wait for up to five minutes fire this many times sooner
    */
-  start(nodes: readonly string[], speed: 1 | 5): void {
+  start(nodes: readonly string[], speed: 1 | 5 | 100): void {
     const program = join(prometheusPrograms, 'prometheus');
     if (!existsSync(program)) throw new Error(`no ${program}: run scripts/bootstrap`);
     const discovery = nodes.map((ip) => ({
@@ -55,10 +55,13 @@ export class Prometheus {
       refresh_interval: '10s',
     }));
     const rules = join(this.#at, 'alerts.yml');
-    const shorten = (_: string, minutes: string) => `for: ${(60 * Number(minutes)) / speed}s`;
+    const shorten = (_: string, minutes: string) => `for: ${(60_000 * Number(minutes)) / speed}ms`;
     writeFileSync(rules, readFileSync(alertRules, 'utf8').replaceAll(/for: ([1-5])m$/gm, shorten));
     const configuration = {
-      global: { scrape_interval: '10s', evaluation_interval: `${10 / speed}s` },
+      global: {
+        scrape_interval: speed === 100 ? '1s' : '10s',
+        evaluation_interval: `${10_000 / speed}ms`,
+      },
       rule_files: [rules],
       scrape_configs: [{ job_name: 'krillmanager', http_sd_configs: discovery }],
     };

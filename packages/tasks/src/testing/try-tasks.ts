@@ -5,7 +5,7 @@ import { answerJob, type Job, jobRunner } from '../job.ts';
 import type { NodeView } from '../node-view.ts';
 import { reading, subjectReadings } from '../readings.ts';
 import { scheduler } from '../scheduler.ts';
-import type { Findings, Task } from '../task.ts';
+import type { Task } from '../task.ts';
 import type { TaskPorts } from '../task-ports.ts';
 import { settledView } from './settled-view.ts';
 
@@ -60,7 +60,7 @@ export function tryTasks<Ports, View extends NodeView>(
     /** One look of the agent. @param view how the node differs from `settledView` */
     look: (view: object = {}) => look({ ...settledView, ...view } as View),
     /** The same, after this time. */
-    after: async (ms: number, view: object = {}): Promise<Required<Findings>> => {
+    after: async (ms: number, view: object = {}): Promise<ReturnType<typeof findings>> => {
       time.nowMs += ms;
       await tried.look(view);
       return findings();

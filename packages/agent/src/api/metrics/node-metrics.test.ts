@@ -12,6 +12,7 @@ import {
 import { auditedCa, lackingCa } from '@krillmanager/core/testing/ca-audit';
 import { metricsText } from '@krillmanager/host/files/metrics-text';
 import { requestCounts } from '@krillmanager/logs/request-counts';
+import { invalidRoutesMetric } from '@krillmanager/roas/tasks/routes';
 import { FakeHostFiles } from '@krillmanager/testkit/fakes/fake-host-files';
 import { openAutomation } from '../../events/automation.ts';
 import { publisherMetrics } from '../../status/publisher-metrics.ts';
@@ -91,6 +92,7 @@ test.each(['alerts.yml', 'dashboard.json'])(
       ...actions.metrics(),
       ...nodeMetrics(found),
       ...publisherMetrics([]),
+      invalidRoutesMetric(0),
       ...requestCounts(clock, tmpdir()).metrics(),
     ];
     const names = new Set(all.map(({ name }) => name));

@@ -1,0 +1,59 @@
+/*
+ * Finds the operator's own routes that their ROAs make invalid.
+ *
+ * A route is "own" if the CA that makes it invalid also authorises its origin AS for some prefix. Any
+ * other origin is meant to be invalid. Krill compares each CA alone, so it also calls routes invalid that
+ * another CA of this Krill, or a child, may authorise. Those are left out.
+ */
+import { messageOf, prefixBits, withinResources } from '@krillmanager/core';
+import type { KrillApi } from '@krillmanager/krill-api';
+import { checkPresentRoutes } from './check-bgp.ts';
+import { observeCa } from './observe-ca.ts';
+import type { ObservedCa } from './plan-roas.ts';
+import type { Route, RoutesCheck } from './routes-record.ts';
+
+/** @param data Krill's data directory */
+export async function findInvalidRoutes(api: KrillApi, data: string): Promise<RoutesCheck> {
+  const invalid: RoutesCheck['invalid'][number][] = [];
+  const notChecked: RoutesCheck['notChecked'][number][] = [];
+  const skip = (ca: string) => (error: unknown) =>
+    void notChecked.push({ ca, why: messageOf(error) });
+  const observed = new Map<string, ObservedCa>();
+  for (const ca of (await api.cas()).toSorted()) {
+    const found = await observeCa(api, data, ca).catch(skip(ca));
+    if (found !== undefined) observed.set(ca, found);
+  }
+  const all = [...observed.values()];
+  for (const [ca, own] of observed) {
+    const routes = await invalidRoutesOf(ca, own, api).catch(skip(ca));
+    for (const route of routes ?? [])
+      if (!all.some((other) => authorises(other, route))) invalid.push({ ca, ...route });
+  }
+  return { invalid, notChecked };
+}
+
+/** @throws Error with the reason if they cannot be checked */
+async function invalidRoutesOf(ca: string, own: ObservedCa, api: KrillApi) {
+  const { invalid, notChecked } = await checkPresentRoutes(ca, own, api);
+  if (notChecked !== null) throw new Error(notChecked);
+  const origins = new Set(own.present.map(({ asn }) => asn));
+  let routes = invalid.filter(({ asn }) => asn !== 0 && origins.has(asn));
+  if (routes.length === 0) return routes;
+  for (const child of (await api.ca(ca)).children) {
+    const { state, entitled_resources: resources } = await api.child(ca, child);
+    // A suspended child has no certificate, so its ROAs authorise nothing.
+    if (state !== 'active') continue;
+    const holds = withinResources(`${resources.ipv4},${resources.ipv6}`);
+    routes = routes.filter(({ prefix }) => !holds(prefix));
+  }
+  return routes;
+}
+
+const authorises = ({ present, holds }: ObservedCa, { asn, prefix }: Route): boolean =>
+  present.some(
+    (roa) =>
+      roa.asn === asn &&
+      Number(prefix.split('/')[1]) <= roa.max_length &&
+      prefixBits(prefix).startsWith(prefixBits(roa.prefix)) &&
+      holds(roa.prefix),
+  );
