@@ -1,5 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { encodingOf, messageOf, printable, usageError } from '@krillmanager/core';
+import { readAspas } from './listed-aspas.ts';
 import { readCsvTable } from './roa-csv.ts';
 import { readJsonTable } from './roa-json.ts';
 import { formHint, parseRows, type RoaFile } from './roa-rows.ts';
@@ -17,7 +18,8 @@ export function parseRoaList(bytes: Uint8Array, ca?: string): RoaFile {
   const json = /^\s*[[{]/.test(text) ? parseJson(text) : null;
   // The title of a CSV file may begin like JSON.
   const table = json && 'value' in json ? readJsonTable(json.value) : readCsvTable(text);
-  if (table !== null) return parseRows(table, ca);
+  const aspas = json && 'value' in json ? readAspas(json.value) : [];
+  if (table !== null) return { ...parseRows(table, ca), ...(aspas.length > 0 && { aspas }) };
   refuseForms(textForms, text.slice(0, 4096));
   if (json && 'error' in json)
     throw usageError(

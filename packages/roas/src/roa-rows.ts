@@ -1,5 +1,6 @@
 import { isIP } from 'node:net';
 import { canonicalAddress, prefixBits, printable, typedWord, usageError } from '@krillmanager/core';
+import type { Aspa } from './listed-aspas.ts';
 import { type Roa, roaText } from './roa.ts';
 
 /** Ours, and those of validators and RIRs, without case and punctuation. */
@@ -37,6 +38,8 @@ export interface RoaFile extends Pick<RoaTable, 'unit' | 'commentLines'> {
   readonly wrong: readonly { readonly line: number; readonly why: string }[];
   /** It has the column. */
   readonly hasComments: boolean;
+  /** Of a validator's JSON. */
+  readonly aspas?: readonly Aspa[];
 }
 
 /**

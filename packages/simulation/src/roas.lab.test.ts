@@ -239,6 +239,29 @@ test('after a lost answer, the same command finishes the removal', async () => {
   expect(vrps()).toHaveLength(25);
 });
 
+// From here on, CA testbed keeps its ROAs.
+test.each([
+  ['Routinator', { customer: 'AS64496', providers: ['AS64500', 'AS64501'] }, 'AS64500, AS64501'],
+  ['rpki-client', { customer_asid: 64_496, providers: [64_502] }, 'AS64502'],
+  ['an AS without providers', { customer_asid: 64_496, providers: [] }, 'AS0'],
+])('an own ASPA is a warning until its command has run: %s', async (_, aspa, providers) => {
+  const roas = [{ asn: 1, prefix: '2001:db8::/32', maxLength: 32 }];
+  const file = [
+    JSON.stringify({ roas, aspas: [null, { customer: '$(id)', providers: [] }, aspa] }),
+  ];
+  const definition = `AS64496 => ${providers}`;
+  const command = `krillc aspas add --ca testbed --aspa "${definition}"`;
+  expect((await apply(file, '--ca testbed --yes --json')).json.notes).toEqual([
+    expect.stringContaining(command),
+  ]);
+  // Without a change, it warns, and asks nothing.
+  expect((await apply(file, '--ca testbed --no-input')).stderr).toContain(command);
+  krillc('aspas add --ca testbed --aspa', definition);
+  expect((await apply(file, '--ca testbed --json')).json.notes).toEqual([]);
+  const ofOthers = [JSON.stringify({ ...(await run('roas export --json')).json, aspas: [aspa] })];
+  expect((await apply(ofOthers, `--ca ${a} --json`)).json.notes).toEqual([]);
+});
+
 test('10,000 rows work, and their dry run takes seconds', async () => {
   const rows = Array.from(
     { length: 10_000 },

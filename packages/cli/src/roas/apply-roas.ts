@@ -8,6 +8,7 @@ import {
 } from '@krillmanager/core';
 import { checkRoutes, observeCas, requireOneCall, updateCa } from '@krillmanager/roas/change-cas';
 import { describeBgp } from '@krillmanager/roas/check-bgp';
+import { warnOfAspas } from '@krillmanager/roas/listed-aspas';
 import { warnOfOwnAddresses } from '@krillmanager/roas/own-addresses';
 import { describeComments, describeStep, planRoas, stepTitle } from '@krillmanager/roas/plan-roas';
 import type { RoaFile } from '@krillmanager/roas/roa-rows';
@@ -35,20 +36,25 @@ export async function applyRoas(
   const { surplus, differing, elsewhere, removal } = await compareServed(context, wanted);
   const bgp = await checkRoutes(context, steps, wanted);
   const here = steps.filter(({ ca }) => !elsewhere.includes(ca));
-  const notes = await warnOfOwnAddresses(here, settings, machine.network.resolve);
+  const notes = [
+    ...(await warnOfOwnAddresses(here, settings, machine.network.resolve)),
+    ...(await warnOfAspas(file.aspas ?? [], [...observed.keys()], machine)),
+  ];
   const plan = { version: 1, steps, bgp, removal, notes, commentLines: file.commentLines };
   const emptied =
     removal.emptiedCas.length > 0 ? `, with all ROAs of ${listNames(removal.emptiedCas)}` : '';
   const loss = `relying parties would lose ${removal.lost} of ${removal.of} payloads${emptied}, which is above the hold's limits`;
   const comments = describeComments(file);
+  const warnings = notes.map((note) => `! ${note}`);
   const effects = [
     ...(steps.length > 0 ? comments : []),
     ...bgp.flatMap((check) => describeBgp(check).map((line) => `BGP, CA ${check.ca}: ${line}`)),
-    ...notes.map((note) => `! ${note}`),
+    ...(steps.length > 0 ? warnings : []),
     ...(removal.aboveLimits ? [`! ${loss}: --yes needs --allow-removal`] : []),
   ];
   const text = [...steps.flatMap(describeStep), ...effects].join('\n');
-  if (steps.length === 0) for (const line of comments) say(line);
+  // Without a change, these are no reason to ask.
+  if (steps.length === 0) for (const line of [...comments, ...warnings]) say(line);
   if (options.dryRun) return print(plan, `${text || 'nothing to do'}\n`);
   if (text !== '') {
     say(text);
