@@ -16,6 +16,7 @@ unpack_test_programs() {
   # From Debian 13 on, promtool is a package of its own.
   # shellcheck disable=SC2046
   [[ -d $cache/prometheus ]] || unpack prometheus prometheus $(apt-cache pkgnames promtool | grep -x promtool)
+  unpack monitoring-plugins monitoring-plugins-basic
   unpack rsyslog rsyslog libestr0 libfastjson4
   unpack softhsm softhsm2 libsofthsm2
   unpack tinyproxy tinyproxy-bin
