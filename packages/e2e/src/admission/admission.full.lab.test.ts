@@ -150,7 +150,7 @@ test('a barred brick that knows nothing of its bar is not used, also after reboo
   await awaitFault('brick-barred');
 });
 
-test('the bar ends with the brick, and init fills a new one', async () => {
+test('init refuses to run beside the barred brick', async () => {
   await lab.sh('h3', 'systemctl start krillmanager-agent');
   await eventually(() => lab.sh('h3', `cat ${paths.bars}`), Boolean, minuteMs);
   // Until its agent answers, init takes the node for absent.
@@ -159,7 +159,9 @@ test('the bar ends with the brick, and init fills a new one', async () => {
     ({ stderr }) => stderr.includes(`the brick on ${subject} is barred`),
     minuteMs,
   );
+});
 
+test('the bar ends with the brick, and init fills a new one', async () => {
   await withoutGlusterd(`mv ${brick} ${brick}.old`);
   await eventually(
     () => countBricks('h3'),
