@@ -93,7 +93,7 @@ test('bricks that blame each other are left alone, until the operator chooses on
 
   for (const host of ['h1', 'h2'] as const)
     expect(fault?.what).toContain(
-      `${cluster.ip(host)} has 1 file that another brick lacks, most recently krill/lost/on-${host}`,
+      `${cluster.ip(host)} has one file that another brick lacks, most recently krill/lost/on-${host}`,
     );
 
   const [advice = ''] = /krillmanager compare-copies [^"]+/.exec(fault?.todo ?? '') ?? [];
