@@ -279,4 +279,7 @@ test('a barred brick is refused while its server is up with it', () => {
   expect(refusals({ ...factsOf(h3), brick: 'used' })).toHaveLength(1);
   expect(refusals({ ...factsOf(h3), brick: 'absent' })).toEqual([]);
   expect(refusals(null)).toEqual([]);
+  // The facts of a node without the volume may come too late.
+  status.set(h3, { ...statusOf(h3), brick: { complete: true, aheadOf: [] } });
+  expect(refusals(null)).toHaveLength(1);
 });

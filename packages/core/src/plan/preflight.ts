@@ -107,8 +107,8 @@ const checkIncompleteBricks: Check = (observed) => {
 
 /** The firewalls keep GlusterFS away from such a brick, so no step could repair or remove it. */
 const checkBarredBricks: Check = ({ facts, status }) =>
-  [...facts].flatMap(([ip, { brick }]) =>
-    brick === 'used' && hasBarredBrick(ip, status)
+  [...status].flatMap(([ip, { brick }]) =>
+    (brick || facts.get(ip)?.brick === 'used') && hasBarredBrick(ip, status)
       ? finding(`the brick on ${ip} is barred, and cannot return to the volume`, {
           hint: 'move it away as docs/runbooks/brick-barred.md shows, or switch that server off. Then run this command again',
         })
