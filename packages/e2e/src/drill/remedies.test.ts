@@ -25,9 +25,19 @@ test.each([
 
 test('the brick with the most recent file is chosen', () => {
   const holdings = [
-    { node: '10.0.0.1' as Ip, fileCount: 0, newest: null },
-    { node: '10.0.0.2' as Ip, fileCount: 9, newest: { path: 'krill/a', modifiedMs: 1 } },
-    { node: '10.0.0.3' as Ip, fileCount: 1, newest: { path: 'krill/b', modifiedMs: 2 } },
+    { node: '10.0.0.1' as Ip, isUnblamed: false, fileCount: 0, newest: null },
+    {
+      node: '10.0.0.2' as Ip,
+      isUnblamed: false,
+      fileCount: 9,
+      newest: { path: 'krill/a', modifiedMs: 1 },
+    },
+    {
+      node: '10.0.0.3' as Ip,
+      isUnblamed: false,
+      fileCount: 1,
+      newest: { path: 'krill/b', modifiedMs: 2 },
+    },
   ];
   const advice = describeDoubts({ doubts: [{ path: 'krill/a', cause: 'corrupt' }], holdings });
   const faults = [{ code: 'survivors-differ', nodes: ['10.0.0.2'], ...advice }];

@@ -21,7 +21,12 @@ export function describeDoubts({ doubts, holdings }: Pick<RepairPlan, 'doubts' |
       : 'If you cannot, choose a brick as "krillmanager explain survivors-differ" describes, and run "krillmanager compare-copies --from ADDRESS", which says what is lost and asks';
   const problem = `a brick is absent, and the running ones differ in ${count(doubts.length, 'name')}, such as ${doubt.path}: ${causes[doubt.cause]}`;
   return {
-    what: [problem, ...holdings.map(describeHolding)].join('. '),
+    what: [
+      problem,
+      ...holdings.map(
+        (each) => describeHolding(each) + (each.isUnblamed ? ', and has missed no change' : ''),
+      ),
+    ].join('. '),
     todo: `start the absent node. ${lastResort}`,
   };
 }

@@ -9,8 +9,8 @@ const anyOf = (...patterns: readonly string[]): RegExp => new RegExp(`^(?:${patt
 
 const data = onVolume.krillData;
 
-/** Krill's private keys, and their directory. An extra one harms nobody, and its name follows from its content. */
-export const isKey = (path: string): boolean => `${path}/`.startsWith(`${onVolume.krillKeys}/`);
+/** The private keys in Krill's present or former data, and their directory. An extra one harms nobody, and its name follows from its content. */
+export const isKey = (path: string): boolean => /^krill\/data[^/]*\/keys(?:\/|$)/.test(path);
 
 const scratchAreas = [onVolume.barrier, onVolume.status, dirname(onVolume.lock)];
 
@@ -26,6 +26,8 @@ const expendableNames = anyOf(
   `${onVolume.krillGuard}/(?!(?:cluster|settings|state)\\.json$|admin-token$|secrets\\.toml$).+`,
   `(?:${onVolume.seed}|${onVolume.releases}|trial)(?:/.+)?`,
   `(?:${onVolume.join}|${onVolume.requests}|${onVolume.nodes})/.+`,
+  // The patched Krill renames this to a command, or drops it after a crash.
+  `${data}/[^/]+/pending-[^/]+\\.cmd`,
   onVolume.acmeNextKey,
   onVolume.formerSecrets,
   // Temporary files of atomic writes.

@@ -110,6 +110,16 @@ test('a directory that was lost and made again does not replace the full one', (
   expect(summary(bricks)).toEqual(['krill/data/keys: back from b to a']);
 });
 
+test("a reboot removes no key from Krill's former data, but that data may go as a whole", () => {
+  const former = {
+    'krill/data-1': { isDirectory: true },
+    'krill/data-1/keys': { isDirectory: true },
+  };
+  const b = brick('b', { ...former, 'krill/data-1/keys/K': {} }, rebooted);
+  expect(summary([brick('a', former), b])).toEqual(['krill/data-1/keys/K: back from b to a']);
+  expect(summary([brick('a'), b])).toEqual(['krill/data-1: a to b']);
+});
+
 test('an old command whose heal broke off has its size, and is copied all the same', () => {
   const complete = { 'krill/command': blames('b') };
   const halfHealed = { 'krill/command': { hash: 'zeros' } };

@@ -40,6 +40,8 @@ export interface Doubt {
 /** The files that a complete brick with content has in the doubtful areas, and another brick lacks. */
 export interface Holding {
   readonly node: Ip;
+  /** No survivor blames it, so it has missed no change. Its disk may still have lost a file. */
+  readonly isUnblamed: boolean;
   readonly fileCount: number;
   readonly newest: { readonly path: string; readonly modifiedMs: number } | null;
 }
@@ -212,5 +214,6 @@ function holdingOf(brick: Survivor, survivors: readonly Survivor[], paths: reado
     return isKept && survivors.some(isLacking) ? { path, modifiedMs } : [];
   });
   const [newest = null] = files.toSorted((a, b) => b.modifiedMs - a.modifiedMs);
-  return { node: brick.node, fileCount: files.length, newest };
+  const isUnblamed = !['.', ...paths].some((path) => isBlamedFor(survivors, brick, path));
+  return { node: brick.node, isUnblamed, fileCount: files.length, newest };
 }

@@ -63,6 +63,11 @@ test("the operator's choice ends the same, wherever it is interrupted", async ()
   }
 });
 
+test('a command that Krill has dropped at its start needs no operator', async () => {
+  const history = 'crash roa 2, wait, kill 2, start, roa, kill 3, back 2';
+  expect(await runRepair(await after(history))).toMatchObject({ doubts: [], isSettled: true });
+});
+
 describe('a brick returns, and blames one that was repaired in its absence', () => {
   const repaired = 'kill 2, roa, cut 3, back 2, repair, roa';
 

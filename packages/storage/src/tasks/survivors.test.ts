@@ -66,15 +66,15 @@ test('they are compared again when the quorum is back, and not without it', asyn
 test('a doubt is a fault with the file, the cause, what each brick has, and a command', async () => {
   const doubts = [{ path: 'krill/a', cause: 'each-lacks-changes' }] as const;
   const holdings = [
-    { node: h1, fileCount: 2, newest: { path: 'krill/b', modifiedMs: 0 } },
-    { node: h2, fileCount: 0, newest: null },
+    { node: h1, isUnblamed: false, fileCount: 2, newest: { path: 'krill/b', modifiedMs: 0 } },
+    { node: h2, isUnblamed: true, fileCount: 0, newest: null },
   ];
   const { faults } = await watchSurvivors({ doubts, holdings }).settle();
   expect(faults).toEqual([
     {
       code: 'survivors-differ',
       what: expect.stringContaining(
-        `such as krill/a: each of them has missed changes that another has. ${h1} has 2 files that another brick lacks, most recently krill/b of 1970-01-01T00:00:00.000Z. ${h2} has no file that another brick lacks`,
+        `such as krill/a: each of them has missed changes that another has. ${h1} has 2 files that another brick lacks, most recently krill/b of 1970-01-01T00:00:00.000Z. ${h2} has no file that another brick lacks, and has missed no change`,
       ),
       todo: expect.stringContaining('"krillmanager compare-copies --from ADDRESS"'),
     },

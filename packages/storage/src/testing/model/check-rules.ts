@@ -18,7 +18,7 @@ export class Violation extends Error {
 const isKey = (path: string): boolean => path.startsWith(`${data}/keys/`);
 
 /** Their writers make them again. */
-const isExpendable = (path: string): boolean => /^status|\/\.tmp\/|\/tasks\//.test(path);
+const isExpendable = (path: string): boolean => /^status|\/\.tmp\/|\/tasks\/|\.cmd$/.test(path);
 
 const isLost = ({ lostPath }: Cluster, path: string): boolean =>
   lostPath !== null && isBelow(path, lostPath);

@@ -31,6 +31,8 @@ export interface Cluster {
 export interface Step {
   readonly put?: string;
   readonly remove?: string;
+  /** The file gets its new name by a rename of this one. */
+  readonly from?: string;
   readonly isUnsynced?: true;
 }
 
@@ -98,12 +100,18 @@ export function takeStep(cluster: Cluster, step: Step, reachedBricks?: readonly 
   if (step.remove !== undefined && !accepted.has(path)) return true;
 
   const atMs = cluster.nowMs + cluster.clockErrorMs;
-  const entry = step.put === undefined ? null : newEntry(cluster, name.endsWith('/'), atMs);
+  const { from } = step;
+  const made = step.put === undefined ? null : newEntry(cluster, name.endsWith('/'), atMs);
+  const entry = (from && accepted.get(from)) || made;
   const takers = runningOf(cluster).filter((brick) => agrees(brick, dirname(path)));
+  const change = (all: readonly Brick[], some: readonly Brick[]): void => {
+    if (from !== undefined) changeName(all, some, { path: from, entry: null, atMs });
+    changeName(all, some, { path, entry, atMs });
+  };
   if (reachedBricks !== undefined) {
     // The marks against the absent bricks are set before the change, those against the others after it.
     const marked = bricks.filter((brick) => !takers.includes(brick));
-    changeName([...marked, ...reachedBricks], reachedBricks, { path, entry, atMs });
+    change([...marked, ...reachedBricks], reachedBricks);
     reachedBricks.forEach(sync);
     cluster.openPaths = new Set([...cluster.openPaths, path]);
     return true;
@@ -111,7 +119,8 @@ export function takeStep(cluster: Cluster, step: Step, reachedBricks?: readonly 
   // Krill writes each file in this directory first.
   if (entry && isBelow(path, data) && accepted.has(`${data}/.tmp`))
     changeName(bricks, takers, { path: `${data}/.tmp/file`, entry: null, atMs });
-  changeName(bricks, takers, { path, entry, atMs });
+  change(bricks, takers);
+  accepted.delete(from ?? '');
   if (!step.isUnsynced) takers.forEach(sync);
   for (const each of accepted.keys()) if (isBelow(each, path)) accepted.delete(each);
   if (entry) accepted.set(path, entry);
@@ -142,7 +151,15 @@ function publication(cluster: Cluster): Step {
 
 /** What the writers of the volume do, with Krill's order and syncs. */
 export const changes = {
-  roa: (cluster) => [{ put: `${data}/ca_objects/ca.json` }, command(cluster), publication(cluster)],
+  roa: (cluster) => {
+    const pending = `${data}/cas/pending-${cluster.serial}.cmd`;
+    return [
+      { put: pending },
+      { put: `${data}/ca_objects/ca.json` },
+      { ...command(cluster), from: pending },
+      publication(cluster),
+    ];
+  },
   'new-key': (cluster) => [{ put: `${data}/keys/K${cluster.serial}` }, command(cluster)],
   'delete-key': (cluster) => [command(cluster), { remove: `${data}/keys/K0` }],
   'delete-ca': (cluster) => [
@@ -161,6 +178,9 @@ export const changes = {
       .filter((path) => path.includes('wal-'))
       .map((remove): Step => ({ remove, isUnsynced: true })),
   ],
+  /** Krill drops a command that a crash has interrupted early. */
+  start: (cluster) =>
+    namesIn(cluster, 'cas').flatMap((remove) => (remove.endsWith('.cmd') ? { remove } : [])),
   settings: () => [{ put: 'config/settings.json' }],
 } satisfies Record<string, (cluster: Cluster) => readonly Step[]>;
 

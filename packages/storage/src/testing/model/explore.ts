@@ -29,7 +29,7 @@ export async function exploreAll(layout: Layout, start: readonly string[], depth
     ...['roa', 'new-key', 'delete-key', 'delete-ca', 'task', 'compaction', 'wait'],
     ...['repair', 'repair 2', 'from 1', 'from 2 3', 'stumble 1'],
     ...['kill 2, back 2', 'kill 1 2, back 1 2', 'kill 1 2, back 2 1'],
-    ...['cut 1, back 3', 'kill 2, back 3', 'crash roa 2 1', 'crash delete-ca 3 2'],
+    ...['cut 1, back 3', 'kill 2, back 3', 'crash roa 3 1', 'crash delete-ca 3 2'],
     ...losable.slice(0, 4).map((path) => `lose 1 ${path}`),
     `empty 1 ${losable[0]}`,
   ];
@@ -75,7 +75,7 @@ export function randomHistory(layout: Layout, seed: string, length: number): rea
     () => [
       `${random.pick(['lose', 'lose', 'empty'])} ${random.pick(numbers)} ${random.pick(losable)}`,
     ],
-    () => [`crash ${change()} ${random.between(1, 3)} ${someRunning().slice(1).join(' ')}`],
+    () => [`crash ${change()} ${random.between(1, 4)} ${someRunning().slice(1).join(' ')}`],
     () => {
       const struck = someRunning().slice(0, random.between(1, 3)).join(' ');
       return [change(), `kill ${struck}`, `back ${struck}`];
