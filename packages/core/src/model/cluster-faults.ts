@@ -1,3 +1,4 @@
+import { hasBarredBrick } from './copy-state.ts';
 import { count } from './count.ts';
 import { type Fault, fault } from './fault.ts';
 import type { FaultCode } from './fault-codes.ts';
@@ -99,7 +100,7 @@ function outsideSwarm(answers: Answers): Fault | null {
 
 function wayOut({ arbiter }: NodeStatus, answers: Answers): string {
   const complete = [...answers.keys()].filter(
-    (ip) => ip !== arbiter && answers.get(ip)?.brick?.complete,
+    (ip) => ip !== arbiter && answers.get(ip)?.brick?.complete && !hasBarredBrick(ip, answers),
   );
   if (complete.length > 0) return `run "krillmanager recover" on ${complete.join(' or ')}`;
   return [...answers.values()].every(({ brick }) => brick !== undefined)

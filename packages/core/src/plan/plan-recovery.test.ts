@@ -25,6 +25,21 @@ const alone: Observed = {
 const readable: Observed = { ...alone, mounted: true, contents: formed.contents };
 const kinds = (observed: Observed) => scope.plan(observed, wanted).steps.map(({ kind }) => kind);
 
+test('a barred brick whose server is up is not kept', () => {
+  const faults = [{ code: 'brick-barred', what: '', todo: '', about: [h3] }];
+  const status = new Map([
+    [h1, { ...statusOf(h1), faults }],
+    [h3, statusOf(h3, { brick: { complete: true, aheadOf: [] } })],
+  ]);
+  const errors = recovery({ lost: [h2], epoch: 2 }).check(
+    { ...alone, status },
+    { ...desired, nodes: [h1, h3] },
+  );
+  expect(errors.map(({ message }) => message)).toEqual([
+    expect.stringContaining(`${h3} is barred`),
+  ]);
+});
+
 describe('a cluster that lost two of three servers', () => {
   test('first removes the lost bricks', () => {
     expect(scope.plan(alone, wanted).steps).toMatchObject([

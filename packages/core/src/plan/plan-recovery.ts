@@ -33,6 +33,7 @@ import { checkDaemons } from './check-node-server.ts';
 import type { CommandScope } from './command-scope.ts';
 import { planInit } from './plan-init.ts';
 import { planBrickRemoval } from './plan-storage.ts';
+import { checkBarredBricks } from './preflight.ts';
 import type { Plan, Step } from './step.ts';
 
 export interface Recovery {
@@ -115,6 +116,8 @@ function checkRecovery(
       },
     );
   }
+  const barredErrors = checkBarredBricks(observed);
+  if (barredErrors.length > 0) return barredErrors;
   const brickErrors = checkOwnBrick(observed, desired, request);
   return brickErrors.length > 0 ? brickErrors : checkSurvivors(observed, desired);
 }

@@ -96,7 +96,9 @@ const checkIncompleteBricks: Check = (observed) => {
   const isStuck =
     isVolumeUnreadable(observed) && unreachableNodes.length > 0 && incompleteNodes.length > 0;
   if (!isStuck) return [];
-  const completeNodes = brickNodes.filter((ip) => status.get(ip)?.brick?.complete);
+  const completeNodes = brickNodes.filter(
+    (ip) => status.get(ip)?.brick?.complete && !hasBarredBrick(ip, status),
+  );
   return finding(
     `the volume lacks its quorum: ${unreachableNodes.join(', ')} does not answer, and the brick on ${incompleteNodes.join(', ')} is not complete`,
     {
@@ -106,11 +108,11 @@ const checkIncompleteBricks: Check = (observed) => {
 };
 
 /** The firewalls keep GlusterFS away from such a brick, so no step could repair or remove it. */
-const checkBarredBricks: Check = ({ facts, status }) =>
+export const checkBarredBricks = ({ facts, status }: Observed): readonly UserError[] =>
   [...status].flatMap(([ip, { brick }]) =>
     (brick || facts.get(ip)?.brick === 'used') && hasBarredBrick(ip, status)
       ? finding(`the brick on ${ip} is barred, and cannot return to the volume`, {
-          hint: 'move it away as docs/runbooks/brick-barred.md shows, or switch that server off. Then run this command again',
+          hint: 'see docs/runbooks/brick-barred.md. Unless it is the last brick with data, move it away, or switch that server off. Then run this command again',
         })
       : [],
   );

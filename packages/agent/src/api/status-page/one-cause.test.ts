@@ -109,6 +109,14 @@ describe('a volume without its quorum', () => {
     ]);
   });
 
+  test('recover is not advised on a barred brick', async () => {
+    const seen = { ...cut, sources: { brick: { complete: true, aheadOf: [] } } };
+    const [own, barred] = [await report(first, seen), await report(third, seen)];
+    const bar = { code: 'brick-barred', what: 'barred', todo: '', about: [third] };
+    const problems = problemsOf({ ...own, faults: [...(own.faults ?? []), bar] }, barred);
+    expect(problems.map(({ todo }) => todo).join()).toMatch(/recover" on 10.0.0.1\./);
+  });
+
   test('recover is not advised on an arbiter', async () => {
     const storage = { ...settings.storage, arbiter: third };
     const memory = { ...settled.memory, settings: { ...settings, nodes: ips, krill, storage } };
