@@ -82,6 +82,42 @@ test('a pasted AS number with full-width letters is refused, and Krill keeps run
   expect(await krill.rests()).toBe(true);
 });
 
+const damaged = {
+  id_cert: '!',
+  tag: null,
+  service_uri: 'http://127.0.0.1:1/',
+  publisher_handle: 'a',
+};
+
+test.each([
+  ['testbed/publishers', damaged],
+  [
+    'api/v1/cas/benchmark-0/parents',
+    { handle: 'odd', response: { ...damaged, parent_handle: 'odd', child_handle: 'a' } },
+  ],
+  [
+    'api/v1/cas/benchmark-0/repo',
+    { repository_response: { ...damaged, repo_info: { sia_base: 'rsync://odd.lab/repo/a/' } } },
+  ],
+])('a certificate that is no Base64 is refused at %s', async (path, request) => {
+  expect(String((await post(path, JSON.stringify(request))).body)).toContain('Invalid TA cert');
+});
+
+test.each([
+  { asn: 'AS9-AS1', ipv4: '', ipv6: '' },
+  { asn: '', ipv4: '10.0.0.9-10.0.0.1', ipv6: '' },
+  { asn: '', ipv4: '10.0.0.0-10.0.9.0, 10.0.1.0/24, 10.0.5.0-10.0.20.0', ipv6: '' },
+  { asn: '', ipv4: '', ipv6: 'ffff::-::1' },
+])(
+  'a child with the ranges %j asks for its certificate, and Krill keeps running',
+  async (resources) => {
+    const path = 'api/v1/cas/testbed/children/benchmark-0';
+    expect((await post(path, JSON.stringify({ resources }))).status).toBe(200);
+    await post('api/v1/bulk/cas/sync/parent', '');
+    expect(await krill.rests()).toBe(true);
+  },
+);
+
 describe('a tag with 100,000 attributes is refused', () => {
   const attributes = Array.from({ length: 100_000 }, (_, n) => `xmlns:a${n}="x"`).join(' ');
   const query = signedMessage(queryOf(`<publish ${attributes}/>`));
