@@ -11,7 +11,7 @@ export * from './config/risk.ts';
 export type { Configuration } from './config/schema.ts';
 export { configurationJsonSchema } from './config/schema-tree.ts';
 export * from './config/service-settings.ts';
-export { letsEncrypt } from './config/values.ts';
+export { letsEncrypt, routePattern } from './config/values.ts';
 export * from './degraded/decide-shut-out.ts';
 export * from './degraded/degraded-faults.ts';
 export * from './degraded/health-report.ts';

@@ -5,7 +5,7 @@
  * other origin is meant to be invalid. Krill compares each CA alone, so it also calls routes invalid that
  * another CA of this Krill, or a child, may authorise. Those are left out.
  */
-import { messageOf, prefixBits, withinResources } from '@krillmanager/core';
+import { coveringPrefixes, messageOf, prefixBits, withinResources } from '@krillmanager/core';
 import type { KrillApi } from '@krillmanager/krill-api';
 import { checkPresentRoutes } from './check-bgp.ts';
 import { observeCa } from './observe-ca.ts';
@@ -23,11 +23,10 @@ export async function findInvalidRoutes(api: KrillApi, data: string): Promise<Ro
     const found = await observeCa(api, data, ca).catch(skip(ca));
     if (found !== undefined) observed.set(ca, found);
   }
-  const all = [...observed.values()];
+  const isAuthorised = authorisedBy([...observed.values()]);
   for (const [ca, own] of observed) {
     const routes = await invalidRoutesOf(ca, own, api).catch(skip(ca));
-    for (const route of routes ?? [])
-      if (!all.some((other) => authorises(other, route))) invalid.push({ ca, ...route });
+    for (const route of routes ?? []) if (!isAuthorised(route)) invalid.push({ ca, ...route });
   }
   return { invalid, notChecked };
 }
@@ -49,11 +48,18 @@ async function invalidRoutesOf(ca: string, own: ObservedCa, api: KrillApi) {
   return routes;
 }
 
-const authorises = ({ present, holds }: ObservedCa, { asn, prefix }: Route): boolean =>
-  present.some(
-    (roa) =>
-      roa.asn === asn &&
-      Number(prefix.split('/')[1]) <= roa.max_length &&
-      prefixBits(prefix).startsWith(prefixBits(roa.prefix)) &&
-      holds(roa.prefix),
-  );
+/** The ROAs of all CAs are indexed once, because each invalid route is looked up in them. */
+function authorisedBy(cas: readonly ObservedCa[]): (route: Route) => boolean {
+  const roas = cas.flatMap(({ present, holds }) => present.map((roa) => ({ ...roa, holds })));
+  const coveringOf = coveringPrefixes(roas);
+  const byBits = Map.groupBy(roas, ({ prefix }) => prefixBits(prefix));
+  return ({ asn, prefix }) =>
+    coveringOf(prefix)
+      .flatMap((covering) => byBits.get(prefixBits(covering)) ?? [])
+      .some(
+        (roa) =>
+          roa.asn === asn &&
+          Number(prefix.split('/')[1]) <= roa.max_length &&
+          roa.holds(roa.prefix),
+      );
+}

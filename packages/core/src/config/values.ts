@@ -68,12 +68,12 @@ export const networks = z
   .max(64)
   .meta({ title: 'a list of addresses and networks' });
 
-/** As krillc writes it. The spaces are optional, because they separate the items in a variable. */
+/** As krillc or `status` writes it. The spaces are optional, because they separate the items in a variable. */
+export const routePattern = /^\s*([\da-f.:]+\/\d+)\s*(?:=>|from)\s*(?:AS ?)?([1-9]\d{0,9})\s*$/i;
+
 export const route = z
   .string()
-  .refine((text) =>
-    isNetwork(/^([\dA-Fa-f.:]+\/\d+) ?=> ?(?:AS)?[1-9]\d{0,9}$/.exec(text)?.[1] ?? ''),
-  )
+  .refine((text) => isNetwork(routePattern.exec(text)?.[1] ?? ''))
   .meta({ title: 'a route such as "192.0.2.0/25 => 64496"' });
 
 /**

@@ -64,7 +64,20 @@ test('an ignored route needs no new check, in any spelling', async () => {
   const ignoring = (text: string) => pass(10 * minuteMs, { ignoredRoutes: [text] });
   expect((await ignoring('2001:db8::/48 => 1')).count).toBe(1);
   expect((await ignoring('2001:db8::/32 => 64496')).count).toBe(1);
-  expect(await ignoring('2001:DB8:0::/48=>AS64496')).toEqual({ notes: [], count: 0 });
+  for (const text of [
+    '2001:DB8:0::/48=>AS64496',
+    '2001:db8::/48 from AS64496',
+    ' 2001:db8::/48  => as 64496',
+  ])
+    expect(await ignoring(text)).toEqual({ notes: [], count: 0 });
+});
+
+test('an invalid route outlasts one failed check, but not two', async () => {
+  const { job, pass } = agent(oneInvalid);
+  await pass(10 * minuteMs);
+  job.mockRejectedValue(new Error('no answer'));
+  expect((await pass(hourMs)).count).toBe(1);
+  expect(await pass(hourMs)).toEqual(unchecked('no answer'));
 });
 
 test('a CA that is not checked is never zero, and hides no other', async () => {

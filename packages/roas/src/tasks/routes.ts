@@ -15,6 +15,7 @@ import {
   parseOrNull,
   prefixBits,
   readableToAll,
+  routePattern,
   single,
 } from '@krillmanager/core';
 import type { Findings, NodeView, Task, TaskPorts } from '@krillmanager/tasks';
@@ -70,12 +71,21 @@ export function routeTasks({
       const check = await jobs
         .run(checkRoutesJob, undefined)
         .catch((error: unknown) => noCheck(messageOf(error)));
-      await files.write(onVolume.routes, JSON.stringify({ ...check, atMs }), readableToAll);
+      const invalid = [...check.invalid, ...stillAssumed(record, check)];
+      const text = JSON.stringify({ ...check, invalid, atMs });
+      await files.write(onVolume.routes, text, readableToAll);
       return {};
     },
     explain: ({ error }) => ({ notes: uncheckedNotes(noCheck(messageOf(error))) }),
   };
   return [reportTask, checkTask];
+}
+
+/** One check may fail, as during a failover. That must not end the alert for a route that is still invalid. */
+function stillAssumed(former: RoutesCheck | null, check: RoutesCheck): RoutesCheck['invalid'] {
+  const misses = ({ notChecked }: RoutesCheck, ca: string): boolean =>
+    notChecked.some((each) => each.ca === null || each.ca === ca);
+  return former?.invalid.filter(({ ca }) => misses(check, ca) && !misses(former, ca)) ?? [];
 }
 
 export const invalidRoutesMetric = (count: number | undefined) =>
@@ -89,7 +99,9 @@ export const invalidRoutesMetric = (count: number | undefined) =>
 const routeKey = (prefix = '', asn: number | string = ''): string => `${prefixBits(prefix)} ${asn}`;
 
 function report(check: RoutesCheck, ignored: readonly string[]): Findings {
-  const ignoredKeys = new Set(ignored.map((text) => routeKey(...text.split(/ ?=> ?(?:AS)?/))));
+  const ignoredKeys = new Set(
+    ignored.map((text) => routeKey(...(routePattern.exec(text)?.slice(1) ?? []))),
+  );
   const invalid = check.invalid.filter(
     ({ prefix, asn }) => !ignoredKeys.has(routeKey(prefix, asn)),
   );
