@@ -85,7 +85,7 @@ const askedFor = ['nodes', 'tls.dnsHook'];
 
 /** They name no address, file or device of a server. A mirror or a cache has no backup. */
 const ofNoServer =
-  /^(?:domains|uris|publication|publishers)\b|^(?:krill\.ca|tls\.email|tls\.eabKeyId)$/;
+  /^(?:domains|uris|publication|publishers)\b|^(?:krill\.(?:ca|ignoredRoutes)|tls\.email|tls\.eabKeyId)$/;
 
 type SchemaNode = ReturnType<typeof configurationJsonSchema>;
 

@@ -24,6 +24,7 @@ async function wait(step: Step, fromMs: number, volume = formed.volume) {
       onlineBricks: async () => late(desired.volume.bricks),
       healPending: async () => late(0),
     },
+    local: { read: async () => null },
     clock: {
       now: () => ms,
       sleep: async (passed: number) => {
