@@ -98,9 +98,9 @@ export function testSurvivorBehind(context: SurvivorLab): void {
 export function testLostChanges(context: SurvivorLab): void {
   const { lab, steady, victim, onBrick, addRoa, expectAllServed, expectEqual } = context;
   test('a mkdir, an unlink, a rename and a write that a power cut has lost are repaired', async () => {
-    const { session, serial } = JSON.parse(
-      await lab.sh(steady, 'krillmanager status --json || true'),
-    ).nodes.find((node: { serial?: string }) => node.serial);
+    // The nodes may still serve an earlier serial than Krill has.
+    const notification = await onBrick(steady, 'cat krill/data/repo/rrdp/notification.xml');
+    const [, session, serial] = /session_id="(.+?)".*?serial="(\d+)"/s.exec(notification) ?? [];
     const nextSerial = `krill/data/repo/rrdp/${session}/${Number(serial) + 1}`;
     await lab.sh(
       steady,
