@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import { withSystemPath } from '@krillmanager/host/system/system-path';
 import { endProcess } from '@krillmanager/krillsync/end-process';
 import { onClosedOutput, outliveTerminal } from './hang-up.ts';
 
@@ -164,6 +165,9 @@ const isOnlyShowing = onlyShow.includes(commandName ?? '');
 onClosedOutput(() => {
   if (isOnlyShowing) process.exit(0);
 });
+
+// Set here, because every program that a command starts inherits it, and passes it on.
+process.env['PATH'] = withSystemPath(process.env['PATH']);
 
 const argv = process.argv.slice(2);
 const endFailed = async (error: unknown): Promise<never> => endProcess(await failed(error, argv));

@@ -77,7 +77,14 @@ export { runTar } from './programs/tar.ts';
 export { changeFile, changeUnit, changeUnitFile, changeUnitText } from './release/change-unit.ts';
 export { installationOf } from './release/installation.ts';
 export { type InstalledRelease, installedRelease } from './release/installed-release.ts';
-export { type Argv, CommandTimeoutError, requireRoot, runCommand, within } from './run.ts';
+export {
+  type Argv,
+  CommandTimeoutError,
+  MissingProgramError,
+  requireRoot,
+  runCommand,
+  within,
+} from './run.ts';
 export type { ServedFiles } from './served-files.ts';
 export {
   readHeldUpdate,

@@ -33,6 +33,18 @@ export class CommandTimeoutError extends UserError {
   }
 }
 
+/** The program is not in PATH, to which the executable has added the system's directories. */
+export class MissingProgramError extends UserError {
+  readonly program: string;
+
+  constructor(program: string) {
+    super(`${program} is not installed`, {
+      hint: `install the package that has "${program}" and run the command again`,
+    });
+    this.program = program;
+  }
+}
+
 const commandTimeoutMs = 30_000;
 const quotedLines = 5;
 
@@ -85,12 +97,7 @@ function abandon([program]: Argv, timeoutMs: number, running: Running): CommandT
 }
 
 function failure([program]: Argv, result: Finished): UserError {
-  if (result.code === 'ENOENT') {
-    return new UserError(`${program} is not installed`, {
-      hint: `install the package that has "${program}" and run the command again`,
-      cause: result,
-    });
-  }
+  if (result.code === 'ENOENT') return new MissingProgramError(program);
   const end =
     result.exitCode === undefined ? `was killed by ${result.signal}` : `exit ${result.exitCode}`;
   const said = result.stderr.trimEnd().split('\n').slice(-quotedLines).join('\n');

@@ -1,11 +1,9 @@
 import { readFile } from 'node:fs/promises';
 import { runCommand } from '../run.ts';
+import { systemPath } from './system-path.ts';
 
 /** systemd gives a unit no home directory, and many programs look for their settings there. */
-const usual = {
-  PATH: '/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin',
-  HOME: '/root',
-};
+const usual = { PATH: systemPath, HOME: '/root' };
 
 /** By these, another program would speak to systemd in the unit's name. */
 const ofSystemd = /^(NOTIFY_SOCKET|WATCHDOG_\w+|JOURNAL_STREAM|INVOCATION_ID|SYSTEMD_EXEC_PID)$/;

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { exitCodes, UserError } from '@krillmanager/core';
+import { MissingProgramError } from '@krillmanager/host';
 import { execa } from 'execa';
 import { type CliOutput, type Element, errnos, parseCliOutput } from './parse-answers.ts';
 import { busyJitterMs, busyPauseMs, busyTimeoutMs, killMarginMs } from './policy.ts';
@@ -12,7 +13,7 @@ export type RunGluster = (
 
 /** Runs this machine's gluster. The C locale keeps the numbers readable for the parser. */
 export const runGluster: RunGluster = async ([program = '', ...argv], { timeoutMs }) => {
-  const { stdout, exitCode } = await execa(program, argv, {
+  const { stdout, exitCode, code } = await execa(program, argv, {
     env: { LC_ALL: 'C' },
     stdin: 'ignore',
     timeout: timeoutMs,
@@ -21,6 +22,7 @@ export const runGluster: RunGluster = async ([program = '', ...argv], { timeoutM
     killDescendants: true,
     reject: false,
   });
+  if (code === 'ENOENT') throw new MissingProgramError(program);
   return { stdout, exitCode: exitCode ?? -1 };
 };
 
