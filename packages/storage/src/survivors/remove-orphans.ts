@@ -11,7 +11,7 @@ import type { JobContext } from '@krillmanager/tasks';
 import type { Entries, Entry } from '../brick/brick-tree.ts';
 import type { MarkChange } from '../brick/change-marks.ts';
 import { settleMs } from '../brick/run-listing.ts';
-import { isExpendable } from './name-kinds.ts';
+import { isExpendable, isKey } from './name-kinds.ts';
 import type { SurvivorPorts } from './running-bricks.ts';
 
 export type OrphanContext = JobContext<{
@@ -33,7 +33,7 @@ export function findMissing(
       ({ entries }) => !entries.has(path) && entries.get(dirname(path))?.gfid === parent?.gfid,
     );
     const witnessCount = lacking.filter(({ isComplete }) => isComplete).length;
-    const hasKeys = `${onVolume.krillKeys}/`.startsWith(`${path}/`);
+    const hasKeys = isKey(path) || onVolume.krillKeys.startsWith(`${path}/`);
     const isDeleted = witnessCount >= (isExpendable(path) ? 1 : 2) && !hasKeys;
     const isMarked = Object.keys(parent?.marks ?? {}).some((key) => key !== 'dirty');
     const isOrphan = lacking.length === others.length && isDeleted && !isMarked;

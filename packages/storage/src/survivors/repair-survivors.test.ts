@@ -292,6 +292,7 @@ test.each([
   ['krill/data/cas/ca', 2, true],
   ['krill/data/keys', 2, false],
   ['krill/data', 2, false],
+  ['krill/data-20270101/keys', 2, false],
 ])('%s, which %i complete bricks lack, is an orphan: %s', (path, completeCount, isOrphan) => {
   const entriesOf = (...names: string[]) =>
     new Map(names.map((name) => [name, { gfid: name, marks: {} }])) as unknown as Entries;
