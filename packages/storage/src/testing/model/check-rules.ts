@@ -29,12 +29,23 @@ const mayComeBack = (cluster: Cluster, path: string): boolean =>
 
 const [objects, commands] = [`${data}/ca_objects/other.json`, `${data}/cas/other`];
 
+const snapshot = `${data}/pubd_objects/0/snapshot.json`;
+
+/** A snapshot that was under way at a crash counts if each brick with content has it. */
+function compactionMsOf({ accepted, openPaths, bricks }: Cluster): number {
+  const acceptedMs = accepted.get(snapshot)?.modifiedMs ?? 0;
+  if (!openPaths.has(snapshot)) return acceptedMs;
+  const times = bricks.flatMap(({ entries, isArbiter }) =>
+    isArbiter ? [] : (entries.get(snapshot)?.modifiedMs ?? 0),
+  );
+  return Math.max(acceptedMs, Math.min(...times));
+}
+
 /** Krill has begun to delete it. */
-function isObsolete({ accepted, openPaths }: Cluster, path: string): boolean {
-  const snapshot = accepted.get(`${data}/pubd_objects/0/snapshot.json`);
-  const isCompacted = (accepted.get(path)?.modifiedMs ?? Number.NaN) < (snapshot?.modifiedMs ?? 0);
+function isObsolete(cluster: Cluster, path: string): boolean {
+  const { accepted, openPaths } = cluster;
   return path.includes('/wal-')
-    ? isCompacted
+    ? (accepted.get(path)?.modifiedMs ?? Number.NaN) < compactionMsOf(cluster)
     : isBelow(path, commands) &&
         accepted.has(commands) &&
         (!accepted.has(objects) || openPaths.has(objects));

@@ -18,6 +18,8 @@ export interface Cluster {
   accepted: Map<string, Entry>;
   /** Changes of these were under way at a crash. Either state is right. */
   openPaths: ReadonlySet<string>;
+  /** The GFIDs of the commands after which Krill no longer needs the key that it deletes. */
+  retiringGfids: readonly string[];
   /** The one name that a brick has lost, as after fsck. */
   lostPath: string | null;
   /** Agents exchange stamps, unless one is dead. */
@@ -34,9 +36,11 @@ export interface Step {
   /** The file gets its new name by a rename of this one. */
   readonly from?: string;
   readonly isUnsynced?: true;
+  readonly retiresKey?: true;
 }
 
 export const data = 'krill/data';
+export const retiredKey = `${data}/keys/K0`;
 
 const firstNames = [
   ...['./', 'status/', 'status/storage.json', 'config/', 'config/settings.json'],
@@ -60,6 +64,7 @@ export function newCluster(layout: Layout): Cluster {
       revision: 1,
       accepted: new Map(),
       openPaths: new Set(),
+      retiringGfids: [],
       lostPath: null,
     },
     ...{ hasDeadAgent: false, clockErrorMs: 0, isReissueOrdered: false },
@@ -103,6 +108,7 @@ export function takeStep(cluster: Cluster, step: Step, reachedBricks?: readonly 
   const { from } = step;
   const made = step.put === undefined ? null : newEntry(cluster, name.endsWith('/'), atMs);
   const entry = (from && accepted.get(from)) || made;
+  if (step.retiresKey && made) cluster.retiringGfids = [...cluster.retiringGfids, made.gfid];
   const takers = runningOf(cluster).filter((brick) => agrees(brick, dirname(path)));
   const change = (all: readonly Brick[], some: readonly Brick[]): void => {
     if (from !== undefined) changeName(all, some, { path: from, entry: null, atMs });
@@ -161,7 +167,7 @@ export const changes = {
     ];
   },
   'new-key': (cluster) => [{ put: `${data}/keys/K${cluster.serial}` }, command(cluster)],
-  'delete-key': (cluster) => [command(cluster), { remove: `${data}/keys/K0` }],
+  'delete-key': (cluster) => [{ ...command(cluster), retiresKey: true }, { remove: retiredKey }],
   'delete-ca': (cluster) => [
     publication(cluster),
     { remove: `${data}/ca_objects/other.json` },

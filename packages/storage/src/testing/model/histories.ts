@@ -36,6 +36,7 @@ import {
   data,
   isMajority,
   newEntry,
+  retiredKey,
   runningOf,
   takeStep,
 } from './cluster.ts';
@@ -179,6 +180,11 @@ function adoptState(cluster: Cluster, isConfirmed: boolean): void {
   const source = runningOf(cluster).find(({ isArbiter }) => !isArbiter) as Brick;
   const lacks = new Set(lackedBy(cluster, source));
   const paths = new Set([...cluster.accepted.keys(), ...source.entries.keys()]);
+  // A repair gives a deleted key back. Krill needs it again only if it continues from before the deletion.
+  const isRetired = [...source.entries.values()].some(({ gfid }) =>
+    cluster.retiringGfids.includes(gfid),
+  );
+  if (isRetired && !cluster.accepted.has(retiredKey)) paths.delete(retiredKey);
   for (const path of paths) {
     // Only the absent brick has it. That stays its last copy, unless the operator has given it up.
     if (lacks.has(path) && !isConfirmed) continue;
