@@ -27,50 +27,49 @@ validation:
 # Pages that are not listed here, such as the decisions, are built and searched, too.
 nav:
   - Index: docs/README.md
-  - Start:
+  - Main path:
       - docs/install.md
-      - docs/ansible.md
-      - docs/packages.md
-      - docs/moving-in.md
       - docs/first-roa.md
-      - docs/repository-alone.md
-      - docs/which-krill.md
       - docs/certificates.md
-      - docs/krill-settings.md
-      - docs/logins.md
-      - docs/hsm.md
-  - Operate:
       - docs/concepts.md
       - docs/operations.md
-      - docs/roas.md
-      - docs/tasks-in-krill.md
-      - docs/host-a-customer.md
-      - docs/publishers.md
       - docs/monitoring.md
-      - docs/audit.md
-      - docs/events.md
-      - docs/logs.md
-      - docs/upgrading.md
-  - Repair:
-      - docs/troubleshooting.md
       - docs/holds.md
       - docs/backup-and-restore.md
-      - docs/snapshots-and-clocks.md
-      - docs/after-a-theft.md
-  - Scale:
-      - docs/sizing.md
-      - docs/performance.md
-      - docs/service-address.md
-      - docs/serving.md
-      - docs/requests-to-krill.md
-      - docs/mirrors.md
-      - docs/cdn.md
-      - docs/caching.md
-      - docs/krillsync.md
+      - docs/upgrading.md
+      - docs/troubleshooting.md
+  - Guides:
+      - Set up:
+          - docs/sizing.md
+          - docs/packages.md
+          - docs/ansible.md
+          - docs/moving-in.md
+          - docs/service-address.md
+          - docs/which-krill.md
+          - docs/krill-settings.md
+          - docs/logins.md
+          - docs/hsm.md
+      - ROAs and CAs:
+          - docs/roas.md
+          - docs/audit.md
+          - docs/tasks-in-krill.md
+          - docs/host-a-customer.md
+      - Investigate and repair:
+          - docs/events.md
+          - docs/logs.md
+          - docs/snapshots-and-clocks.md
+          - docs/after-a-theft.md
+      - Serve from more servers:
+          - docs/mirrors.md
+          - docs/krillsync.md
+          - docs/caching.md
+          - docs/cdn.md
   - Reference:
       - docs/commands.md
       - docs/configuration.md
       - docs/reference.md
+      - docs/requests-to-krill.md
+      - docs/performance.md
       - docs/security.md
       - docs/best-practice.md
       - docs/glossary.md

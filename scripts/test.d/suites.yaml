@@ -351,7 +351,7 @@ repository:
   paths:
     - packages/core/src/model/next-steps
     - packages/supervisor/src/{initialise,guard,watch-ca}
-    - docs/repository-alone.md
+    - docs/host-a-customer.md
 third-party:
   needs: [hosts, routinator]
   minutes: 3
@@ -424,7 +424,7 @@ clients:
     - packages/krillsync/src/{barrier,update}
     - packages/agent/src/reconcile/{next-serving,reload-nginx,serving-files}
     - packages/{core/src/services/serving-,docker/src/named-containers}
-    - "{templates/nginx.conf,docker/rsyncd,docs/serving.md}"
+    - "{templates/nginx.conf,docker/rsyncd,docs/service-address.md}"
     - packages/{core/src/plan/plan-serving,core/src/plan/steps/serving,krillsync/src/main}
 debian13:
   needs: [hosts, routinator]
@@ -539,7 +539,7 @@ own-settings:
     - packages/trial
     - packages/core/src/{config/krill-,plan/plan-custom-settings,plan/steps/custom-settings}
     - packages/core/src/services/{krill,proxy,nginx-directives}
-    - docs/{serving,logins,hsm,krill-settings}.md
+    - docs/{configuration,logins,hsm,krill-settings}.md
     - "{templates/nginx.conf,docker/krill}"
 public-certificate:
   needs: [hosts, routinator, pebble]

@@ -31,7 +31,7 @@ export interface RrdpResult extends AddressResult {
 
 const notificationMaxBytes = 16 * mebibyte;
 
-/** Caches may keep the notification for a minute (docs/serving.md). */
+/** Caches may keep the notification for a minute (docs/reference.md, "RRDP files"). */
 const cacheSeconds = 60;
 /** Nodes and caches may show a new serial this late: all nodes switch some seconds after Krill. */
 export const lateSeconds = cacheSeconds + 30;

@@ -48,7 +48,7 @@ test('the next step of a repository alone is its first publisher', () => {
   };
   const withPublishers = (publishers: number) =>
     summaryText({ desired, done: 3, ca: null, publishers, requests: null });
-  expect(withPublishers(0)).toMatch(/RRDP.*krillc pubserver publishers add.*repository-alone.md/s);
+  expect(withPublishers(0)).toMatch(/RRDP.*krillc pubserver publishers add.*#add-a-publisher/s);
   expect(withPublishers(0)).not.toMatch(/parent|ROA/);
   expect(withPublishers(1)).not.toContain('Next');
 });

@@ -62,7 +62,7 @@ function next(summary: Summary): readonly string[] {
     'Next:',
     ...steps.flatMap(([what, how]) => [what, `  ${how}`, texts.get(how)?.trim() ?? []].flat()),
     '"krillmanager status" shows each next step. This page explains them:',
-    `  ${paths.release}/docs/${ca === null ? 'repository-alone.md' : 'first-roa.md'}`,
+    `  ${paths.release}/docs/${ca === null ? 'host-a-customer.md#add-a-publisher' : 'first-roa.md'}`,
   ];
 }
 

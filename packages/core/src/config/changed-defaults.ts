@@ -68,7 +68,7 @@ export const changedDefaults = {
       'krill.settings.rrdp_delta_files_max_seconds',
     ],
     effect: 'Deltas stay for four hours',
-    page: 'serving.md#deltas',
+    page: 'reference.md#deltas',
     exceptModes: ['third-party'],
   },
   holdDelayMinutes: {
@@ -108,7 +108,7 @@ export const changedDefaults = {
     ...switchedOn,
     keys: ['serving.stayCurrent'],
     effect: 'A node without the volume follows its peers, or refuses clients',
-    page: 'serving.md#a-node-without-the-volume',
+    page: 'reference.md#a-node-without-the-volume',
     exceptModes: ['third-party'],
   },
   fastHeal: {
@@ -151,7 +151,7 @@ export const changedDefaults = {
     ...switchedOn,
     keys: ['publishers.independent'],
     effect: "A third party's withdrawal is not held, and its expiry raises no alert",
-    page: 'publishers.md#third-parties',
+    page: 'host-a-customer.md#third-parties',
     exceptModes: ['third-party'],
   },
   holdEmptiedCas: {

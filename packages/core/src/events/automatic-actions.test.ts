@@ -4,7 +4,7 @@ import { describeBudget } from './actions.ts';
 import { automaticActions, isActionName } from './automatic-actions.ts';
 
 const names = Object.keys(automaticActions).filter(isActionName);
-const file = 'docs/events.md';
+const file = 'docs/reference.md';
 const [begin, end] = ['<!-- actions -->', '<!-- end of actions -->'];
 
 /** With KRILLMANAGER_WRITE=1, the test writes the table instead of comparing it. */

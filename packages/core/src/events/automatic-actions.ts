@@ -1,6 +1,6 @@
 /**
  * All that the cluster does by itself, except routine work: renewals, rotation, and rewriting files
- * that have drifted. The table of docs/events.md is made from this one.
+ * that have drifted. The table in docs/reference.md is made from this one.
  *
  * A pause must not stop what keeps Krill single, its data sound, or its manifests valid.
  */

@@ -211,7 +211,7 @@ export class Drill {
 
   /** Validators over rsync, and the one that keeps running, have to follow, too. */
   async finish(): Promise<void> {
-    // FORT 1.5 may have skipped serials (docs/serving.md). A later one repairs that.
+    // FORT 1.5 may have skipped serials (docs/reference.md, "Deltas"). A later one repairs that.
     if (!(await this.#validators.fortFinds(this.#payloads))) {
       const api = this.#apiOf();
       await this.#writer.changeRoa(api, await api.get('cas/benchmark-0'));

@@ -7,8 +7,8 @@ import { runProgram } from '@krillmanager/testkit/run-program';
 import { eventually } from '@krillmanager/testkit/until';
 import type { Cluster } from '../harness/cluster.ts';
 
-const manual = fileURLToPath(new URL('../../../../docs/serving.md', import.meta.url));
-const chapter = '### HAProxy before the nodes\n';
+const manual = fileURLToPath(new URL('../../../../docs/service-address.md', import.meta.url));
+const chapter = '### HAProxy\n';
 const certificate = ['server.pem', 'server.key'].map(
   (name) => `/var/lib/krillmanager/serving/tls/${name}`,
 );

@@ -41,7 +41,7 @@ const configuration = ({ krill, ...others }: Record<string, unknown>): string =>
 const first = {
   krill: { settings: { timing_publish_next_hours: 72, timing_publish_hours_before_next: 24 } },
   access: { monitoring: [outside] },
-  ...parse(blocksOf('serving.md', 'yaml').find((block) => block.includes('nginx:')) ?? ''),
+  ...parse(blocksOf('configuration.md', 'yaml', 'Your own lines')[0] ?? ''),
 };
 
 beforeAll(async () => {

@@ -117,7 +117,9 @@ const vrps = (isWanted: (found: readonly string[]) => boolean) =>
 const own = '10.0.0.0/16 => AS64496';
 
 test('a customer gets a CA, manages only its ROAs, and leaves', async () => {
-  const [publish = '', adopt = '', roa, end] = blocksOf('host-a-customer.md', 'sh');
+  const page = 'host-a-customer.md';
+  const [publish = '', adopt = '', roa] = blocksOf(page, 'sh', 'The CA runs in your Krill');
+  const [end] = blocksOf(page, 'sh', 'Remove the customer');
   // The page begins with a CA that has resources.
   const ours = (publish + adopt).replaceAll('example', 'testbed').replaceAll('customer', 'example');
   await run(ours.replace('10.1.0.0/16', '10.0.0.0/8 --asn AS64496'));
@@ -129,7 +131,7 @@ test('a customer gets a CA, manages only its ROAs, and leaves', async () => {
   await run(roa);
   await vrps((found) => found.includes('10.1.0.0/16 => AS64500'));
 
-  const [role = ''] = blocksOf('host-a-customer.md', 'yaml');
+  const [role = ''] = blocksOf(page, 'yaml', 'The CA runs in your Krill');
   const testbed = role.replace('krill:\n', 'krill:\n  mode: testbed\n  cas: 2\n  roas: 5\n');
   await lab.sh('h1', `cat > ${paths.configuration}`, {
     stdin: configuration.replace(/^krill:.*\n/m, testbed),

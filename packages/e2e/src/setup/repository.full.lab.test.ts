@@ -148,7 +148,7 @@ test('a plain Krill publishes there as the manual says, and rpki-client gets its
 
   await atCustomer('krillc add --ca customer');
   const request = await atCustomer('krillc repo request --ca customer');
-  const [addPublisher] = blocksOf('repository-alone.md', 'sh');
+  const [addPublisher] = blocksOf('host-a-customer.md', 'sh', 'Add a publisher');
   const response = await lab.sh(
     'h2',
     `cd /root; cat >publisher.xml\n${addPublisher}cat repository.xml`,

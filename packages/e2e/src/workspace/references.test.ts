@@ -47,7 +47,9 @@ test.each(pages)('the links of %s lead to files and headings', (page) => {
 
 /** Runbooks and decisions have their own lists, which the index and the site lead to. */
 const lists = { 'docs/runbooks': 'docs/troubleshooting.md', 'docs/adr': 'docs/adr/README.md' };
-const manual = pages.filter((page) => page.startsWith('docs/'));
+/** These only forward the links of earlier releases. */
+const movedPages = pages.filter((page) => read(page).startsWith('# Moved: '));
+const manual = pages.filter((page) => page.startsWith('docs/') && !movedPages.includes(page));
 const isInOwnList = (page: string): boolean =>
   dirname(page) in lists && !Object.values(lists).includes(page);
 
@@ -61,6 +63,14 @@ test.each([
   expect(expected.filter((page) => page !== index && !linked.includes(page))).toEqual([]);
 });
 
+test('each page of the main path ends with a link to the next one', () => {
+  const rows = [...read('docs/README.md').matchAll(/^\| \d+ \| \[[^\]]+\]\(([^)]+)\)/gm)];
+  const path = rows.map(([, page]) => page);
+  const next = path.map((page) => /\*\*Next:\*\* [^(]+\(([^)]+)\).*\n$/.exec(read(`docs/${page}`)));
+  expect(path).toHaveLength(10);
+  expect(next.map((match) => match?.[1])).toEqual([...path.slice(1), 'README.md#guides']);
+});
+
 test("each page of the manual is in the site's navigation", () => {
   // The file has a tag of Python, of which the parser would warn.
   const { nav } = parse(read('site/mkdocs.yml'), { logLevel: 'error' });
@@ -68,17 +78,27 @@ test("each page of the manual is in the site's navigation", () => {
   expect(manual.filter((page) => !isInOwnList(page) && !listed.includes(`"${page}"`))).toEqual([]);
 });
 
-/** Operators keep their copies of alerts, and agents of earlier releases run during an upgrade. */
-test('each link that a released alert or fault has still leads to a heading', () => {
-  const links = read('packages/e2e/src/workspace/released-links.txt').trim().split('\n');
-  const broken = links.filter((link) => {
-    const [page, to = ''] = link.split('#');
-    return !anchors(`docs/${page}`).includes(to);
-  });
-  expect(broken).toEqual([]);
+/**
+ * Operators keep their bookmarks and their copies of alerts, and agents of earlier releases run
+ * during an upgrade. Each line of the file has a page of a release, and then its anchors.
+ */
+const released = read('packages/e2e/src/workspace/released-links.txt')
+  .trim()
+  .split('\n')
+  .map((line) => line.split(' '))
+  .map(([page = '', ...ids]) => ({ page, ids }));
+
+test.each(released)('$page still has the anchors that were released', ({ page, ids }) => {
+  const present = anchors(page);
+  expect(ids.filter((id) => !present.includes(id))).toEqual([]);
 });
 
-/** What the alerts and messages of 9a20383 and 85a6ef85 name. Operators keep their copies of alerts. */
+test.each(movedPages)('each anchor of %s leads on, and no page links to it', (moved) => {
+  expect(read(moved).match(/<a id="[^"]+"><\/a>(?!\[[^\]]+\]\([\w-]+\.md#)/g)).toBeNull();
+  expect(pages.filter((page) => linksOf(page).some(({ file }) => file === moved))).toEqual([]);
+});
+
+/** What the alerts and messages of 1.0.0 name by title. */
 const releasedHeadings = [
   'A CA does not reach its parent or repository',
   'A clock is wrong',
@@ -126,6 +146,16 @@ test('the pages and headings that the sources name exist', () => {
       })
       .map(([reference]) => `${source}: ${reference}`),
   );
+  expect(broken).toEqual([]);
+});
+
+test('each link that the product or an alert prints leads to a page and its anchor', () => {
+  const printing = [...sources, ...files.filter((file) => /^docs\/.*\.(yml|json|1)$/.test(file))];
+  const broken = printing
+    .filter((file) => !/\.test\.ts|\/fixtures\/|released-links/.test(file))
+    .flatMap((file) => [...read(file).matchAll(/(?:docs\/|')([a-z][\w/-]*\.md)\b(?:#([\w-]+))?/g)])
+    .map(([, path = '', to]) => ({ page: `docs/${path.replace(/^docs\//, '')}`, to }))
+    .filter(({ page, to }) => !manual.includes(page) || (to && !anchors(page).includes(to)));
   expect(broken).toEqual([]);
 });
 
