@@ -264,6 +264,15 @@ test('an address that stays silent ends with the probe', async () => {
   );
 });
 
+test('a node suspects NAT only if an address that is no node gives no answer', async () => {
+  const natNotes = async (nodes: readonly string[]) =>
+    (await run({ nodes: nodes.map(parseIp) })).notes.filter((note) => note.includes('NAT'));
+  expect(await natNotes(['10.0.0.1'])).toEqual([]);
+  await replaceThird((asked) => asked.socket.destroy());
+  expect(await natNotes(['10.0.0.1'])).toEqual([expect.stringContaining(` ${third} to your`)]);
+  expect([await natNotes(addresses), await natNotes([])]).toEqual([[], []]);
+});
+
 test('a node that DNS forgot is named, but not behind a balancer', async () => {
   const nodes = addresses.map(parseIp);
   expect(await run({ nodes }, [first, second])).toMatchObject({

@@ -77,6 +77,7 @@ export async function probe(
       ...content.notes,
       ...(place === undefined ? [noRsync] : []),
       ...new Set(names.flatMap(missingFamilies)),
+      ...natNotes(overRrdp, nodes),
     ],
   };
 }
@@ -86,6 +87,17 @@ const noRsync = 'rsync is not checked, because no manifest names its server: giv
 /** This machine has no route to it, which is no fault of the address. */
 const isUnreachable = ({ ms, problems }: AddressResult): boolean =>
   ms === null && problems.length === 0;
+
+/** A node that asks for the public address of a node needs hairpin NAT, which many providers lack. */
+function natNotes(results: readonly AddressResult[], nodes: readonly string[]): readonly string[] {
+  const silentAddresses = results
+    .filter(({ address, ms, problems }) => ms === null && problems[0] && !nodes.includes(address))
+    .map(({ address }) => address);
+  if (nodes.length === 0 || silentAddresses.length === 0) return [];
+  return [
+    `if NAT translates ${silentAddresses.join(', ')} to your nodes, it may lack hairpinning, so that only clients outside get an answer: run "krillmanager probe URL" on a machine outside`,
+  ];
+}
 
 async function lookUp(name: string, resolve: typeof resolveName) {
   const began = performance.now();
