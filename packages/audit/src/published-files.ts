@@ -107,7 +107,7 @@ export function openPublished(
 
 function readOwn(uri: string, own: OwnRepository): Buffer | null {
   if (uri === own.anchor?.uri) return readRegularFile(own.anchor.file);
-  if (own.tree === null) throw new Unverifiable('this node serves nothing');
+  if (own.tree === null) throw new Unverifiable('the node that audits has no rsync tree');
   return readRegularFile(join(own.tree, uri.slice(own.uri.length)));
 }
 

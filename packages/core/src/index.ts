@@ -55,6 +55,7 @@ export type * from './model/node-facts.ts';
 export * from './model/node-status.ts';
 export * from './model/notification.ts';
 export * from './model/one-at-a-time.ts';
+export { withPlainErrors } from './model/plain-errors.ts';
 export * from './model/prefixes.ts';
 export * from './model/publishers.ts';
 export * from './model/release-change.ts';

@@ -39,6 +39,15 @@ test.each<readonly [string, Partial<ReadyPorts>, number, readonly RegExp[]]>([
   ['Docker or the volume hang', { status: never, faults: () => [silent] }, 200, [/the volume/]],
   ['its status fails', { status: () => Promise.reject(new Error('no')) }, 200, []],
   ['NGINX fails meanwhile', { status: never, serving: looking(refused) }, 503, [/NGINX: refused/]],
+  [
+    'TLS fails',
+    {
+      status: never,
+      serving: looking(served('NGINX: error:0480006C:PEM routines::no start line')),
+    },
+    503,
+    [/^NGINX: TLS error \(no start line\)$/],
+  ],
   ['NGINX is late', { serving: { look: never, last: () => served(null) } }, 200, []],
   ['NGINX is late again', { serving: { look: never, last: () => refused } }, 503, [/refused/]],
   ['nothing is known', { status: never, serving: { look: never, last: () => null } }, 503, [/yet/]],

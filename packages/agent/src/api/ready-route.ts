@@ -1,5 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Clock, describeFault, type Fault, type NodeStatus } from '@krillmanager/core';
+import {
+  type Clock,
+  describeFault,
+  type Fault,
+  type NodeStatus,
+  withPlainErrors,
+} from '@krillmanager/core';
 import { sharedAnswer } from '@krillmanager/peers/limit-answers';
 import { isDrained } from '@krillmanager/tasks';
 import type { View } from '../reconcile/view.ts';
@@ -89,7 +95,7 @@ const reasons = (sample: Serving | null): readonly string[] =>
 /** @param flags for templates/service-address, which gives way by them */
 const answer = (ready: boolean, problems: readonly string[], flags = {}): Answer => ({
   status: ready ? 200 : 503,
-  body: { ready, ...flags, problems: problems.map(shortIds) },
+  body: { ready, ...flags, problems: problems.map(withPlainErrors).map(shortIds) },
 });
 
 /** Any machine can read these texts, and the cluster's full id gives access to more. */

@@ -15,7 +15,7 @@ export async function awaitTree(
   readTree: () => Promise<Version>,
   clock: Clock,
 ): Promise<string | null> {
-  if (rrdp === null) return 'this node serves no RRDP';
+  if (rrdp === null) return 'the node that audits has no RRDP files';
   const isCurrent = async (): Promise<boolean> => {
     const tree = await readTree();
     return tree?.session === rrdp.session && tree.serial >= rrdp.serial;

@@ -13,17 +13,18 @@ import { jobDoes, tryTasks } from '@krillmanager/tasks/testing/try-tasks';
 import { auditJob } from '../jobs.ts';
 import { auditTasks } from './audit.ts';
 
-const view = { volume: {}, memory: { serving: {}, settings: {} } } as NodeView;
+const view = { volume: {}, memory: { serving: {}, settings: { krill: {}, uris: {} } } } as NodeView;
 
 function keeperOf(change: Partial<AuditRecord> = {}, cas: readonly CaAudit[] = []) {
   const scene = { nowMs: dayMs, serial: 1, isChosen: true, seconds: [] as number[] };
   const krill = { isAway: false, asked: [] as string[] };
   let record: string | null = null;
+  const version = async () => (scene.serial > 0 ? { session: 's', serial: scene.serial } : null);
   const keeper = tryTasks(auditTasks, {
     files: { read: async () => record } as never,
     clock: { now: () => scene.nowMs },
     release: () => 'r',
-    served: { rsync: async () => ({ session: 's', serial: scene.serial }) },
+    served: { rsync: version, rrdp: version },
     isChosen: () => scene.isChosen,
     refreshParents: async (ca: string) => {
       if (krill.isAway) throw new Error('no answer');
@@ -78,6 +79,37 @@ test('an audit that fails is a note at first, and a problem after half an hour',
   ]);
   await pass(2);
   expect(keeper.faults).toMatchObject([{ code: 'audit-fails' }]);
+});
+
+test('the first audit waits until the node serves, but not for ever', async () => {
+  const [late, never] = [keeperOf(), keeperOf()];
+  late.scene.serial = 0;
+  never.scene.serial = 0;
+  await late.pass(1);
+  late.scene.serial = 1;
+  await late.pass(1);
+  await never.pass(11);
+  expect([late.scene.seconds, never.scene.seconds]).toEqual([[65], [600]]);
+});
+
+test('an audit that an outage has interrupted is repeated soon, and leaves no note', async () => {
+  const change: { failure?: AuditRecord['failure'] } = {
+    failure: { sinceMs: dayMs + 20_000, why: 'no volume' },
+  };
+  const { keeper, scene, pass } = keeperOf(change);
+  await pass(0.5);
+  expect(keeper.notes).toEqual([]);
+  change.failure = null;
+  await pass(5);
+  expect([scene.seconds, keeper.notes]).toEqual([[20, 35], []]);
+});
+
+test('a failure that lasts is a note, and its attempts become rare', async () => {
+  const { keeper, scene, pass } = keeperOf({ failure: { sinceMs: dayMs + 20_000, why: 'no' } });
+  await pass(0.75);
+  expect(keeper.notes).toHaveLength(1);
+  await pass(6);
+  expect(scene.seconds).toEqual([20, 35, 50, 80, 140, 260, 380]);
 });
 
 const shrunk = [

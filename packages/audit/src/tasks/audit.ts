@@ -19,8 +19,10 @@ import {
   messageOf,
   minuteMs,
   noAudit,
+  notificationName,
   onVolume,
   readRecord,
+  uncheckedForMs,
 } from '@krillmanager/core';
 import type { NodeView, Task } from '@krillmanager/tasks';
 import { isRunning as areServicesStarted } from '@krillmanager/tasks';
@@ -37,13 +39,17 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
   const { files, clock, jobs, served, release, setKeysSinceMs } = ports;
   let record = noAudit;
   let hasInputChanged = false;
+  let hasContent = false;
 
   const reportTask: Task = {
     name: 'audit-result',
     roles: membersOnly,
     everyMs: 1000,
     timeoutMs: 5 * minuteMs,
-    run: async ({ volume }) => {
+    run: async ({ volume, memory: { settings } }) => {
+      hasContent ||=
+        settings?.krill.mode === 'third-party' ||
+        (await served.rrdp(notificationName(settings))) !== null;
       // While the volume is unavailable, the last result is reported, with its age.
       if (volume !== null)
         record = (await readRecord(files, onVolume.audit, auditSchema)) ?? noAudit;
@@ -62,8 +68,10 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
     const isSettled = record.summary?.pending === 0;
     const isAllWell = record.failure === null && isSettled && record.faults.length === 0;
     const usualMs = isAllWell ? auditEveryMs : 2 * minuteMs;
+    // The cause of unchecked ROAs is often gone within seconds. So the pauses begin short, and double.
+    const pauseMs = hasInputChanged ? 0 : Math.min(usualMs, uncheckedForMs(record));
     // `auditRestMs` is the minimum pause. It grows with the CPU time of the last audit.
-    return Math.max(auditRestMs(record), hasInputChanged ? 0 : usualMs);
+    return Math.max(auditRestMs(record), pauseMs);
   };
 
   const canAudit = (view: NodeView) => view.volume !== null && areServicesStarted(view);
@@ -75,8 +83,8 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
     everyMs,
     timeoutMs: 2 * hourMs,
     isNeeded: canAudit,
-    // Krill and krillsync get some time after a start.
-    firstAfterMs: 20_000,
+    // Krill and krillsync get some time after a start, and more for a new node's first copy.
+    firstAfterMs: () => (hasContent ? 20_000 : auditEveryMs),
     doneAtMs: () => record.triedAtMs,
     retryMs: () => auditRestMs(record),
     // The job stores its result or failure on the volume, where `reportTask` reads it.

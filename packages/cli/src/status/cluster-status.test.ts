@@ -104,6 +104,21 @@ describe('the status of a cluster', () => {
     expect(summarise(own, all({ 1: { storage: 'client' } })).copiesWhole).toBe(true);
   });
 
+  test('calls the brick of an agent that has just started neither absent nor healing', () => {
+    const text = statusText(summarise(own, all({ 1: { storage: 'absent' } })));
+    expect(text).toMatch(/^✓ all is served, and a brick is not checked yet: stop no other/);
+    expect(text).toMatch(/10\.0\.0\.2 .* storage not checked yet/);
+    const joining = all({ 1: { storage: 'absent', swarm: 'absent' } });
+    expect(statusText(summarise(own, joining))).toContain('storage absent');
+  });
+
+  test('has no raw error and no internal path, also from an older agent', () => {
+    const raw = "ENOTCONN: socket is not connected, stat '/proc/7877/fd/26/krill/data'";
+    const status = summarise(own, all({ 0: { notes: [raw] }, 1: { problems: [raw] } }));
+    expect(JSON.stringify(status)).not.toMatch(/ENOTCONN|\/proc\//);
+    expect(statusText(status).match(/not connected to enough bricks/g)).toHaveLength(2);
+  });
+
   test('finds Krill while only its Docker hangs', () => {
     const status = summarise(own, all({ 1: { parts: [], runsUnlistedKrill: true } }));
     expect(status.krill.node).toBe(ips[1]);

@@ -88,7 +88,15 @@ const drift = ({ file, keys }: ConfigurationDrift): string =>
 const nodeNotes = (nodes: ClusterStatus['nodes']): readonly string[] =>
   foldNotes(nodes).map(({ where, text }) => `  ! ${where === '' ? '' : `${where}: `}${text}`);
 
-function storageText({ storage, copy, syncing }: ClusterStatus['nodes'][number]): string {
+type NodeRow = ClusterStatus['nodes'][number];
+
+/** An agent that has just started says `absent` until GlusterFS has answered it. */
+const isStorageUnknown = ({ storage, swarm }: NodeRow): boolean =>
+  storage === 'absent' && swarm !== 'absent';
+
+function storageText(node: NodeRow): string {
+  if (isStorageUnknown(node)) return 'storage not checked yet';
+  const { storage, copy, syncing } = node;
   const health = brickHealth({ storage, copy });
   // Too few other bricks answer to tell which one lacks changes. This may be the only good one.
   if (health === 'healing' && copy === 'unknown') return 'storage up (not compared)';
@@ -103,6 +111,9 @@ function headline({ ok, stopped, copiesWhole, cluster, nodes, origins }: Cluster
   if (copiesWhole || origins) return '✓ all is well';
   if (nodes.some(({ online }) => !online)) {
     return '✓ all is served, and a drained server is off: stop no other server yet';
+  }
+  if (nodes.some(isStorageUnknown)) {
+    return '✓ all is served, and a brick is not checked yet: stop no other server yet';
   }
   return '✓ all is served, and bricks are healing: stop no other server yet';
 }

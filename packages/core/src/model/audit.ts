@@ -95,16 +95,26 @@ export const auditEveryMs = 10 * minuteMs;
  * So audits take a hundredth of a core. A problem is looked at sooner, so that it ends soon. But it may
  * last for months, so that gains two minutes at most.
  */
-export const auditRestMs = ({ cpuMs, faults }: AuditRecord): number =>
-  faults.length > 0
+export function auditRestMs(record: AuditRecord): number {
+  const { cpuMs, faults } = record;
+  return faults.length > 0 || uncheckedForMs(record) < minuteMs
     ? Math.max(15_000, 20 * cpuMs, 100 * cpuMs - 2 * minuteMs)
     : Math.max(minuteMs, 100 * cpuMs);
+}
+
+/** From the first attempt that left ROAs unchecked to the last one. Infinite if that checked all. */
+export function uncheckedForMs({ failure, summary, triedAtMs }: AuditRecord): number {
+  if (failure !== null) return triedAtMs - failure.sinceMs;
+  return summary?.uncheckedSince ? triedAtMs - Date.parse(summary.uncheckedSince) : Infinity;
+}
 
 /** The problems and the notes of `status`. */
 export function judgeAudit(record: AuditRecord, nowMs: number) {
   const { faults, failure, summary, unchecked } = record;
   const since = (atMs: number) => `ROAs are not checked since ${timeText(atMs)}`;
-  if (failure !== null) {
+  // An audit that an outage has interrupted is repeated at once. Its error says nothing of the present.
+  const awaitsRetry = uncheckedForMs(record) === 0 && nowMs - record.triedAtMs < minuteMs;
+  if (failure !== null && !awaitsRetry) {
     const what = `${since(failure.sinceMs)}: ${failure.why}`;
     return nowMs - failure.sinceMs < 3 * auditEveryMs
       ? { faults, note: what }

@@ -8,6 +8,7 @@ import type { Ip } from './ip.ts';
 import type { SetupProgress } from './next-steps.ts';
 import { answersOfCluster, isSpared, nodeRows } from './node-rows.ts';
 import { describeRefusal, faultsOf, hasPart, type NodeStatus } from './node-status.ts';
+import { withPlainErrors } from './plain-errors.ts';
 import { notificationUri, repositoryUris, type UriSettings } from './repository-uris.ts';
 import type { Answers } from './status-of-all.ts';
 
@@ -19,7 +20,7 @@ export type ClusterSummary = ReturnType<typeof summarise>;
  * @param agent the node whose agent asks. It runs, even if its answer is missing
  */
 export function summarise(own: NodeStatus, given: Answers, agent: Ip | null = null) {
-  const all = withoutOldRefusals(own, given);
+  const all = inPlainWords(withoutOldRefusals(own, given));
   const answers = answersOfCluster(own, all);
   const rows = nodeRows(own, all, agent);
   const nodes = rows.map(({ faults: _, ...node }) => node);
@@ -149,6 +150,20 @@ function withoutOldRefusals(own: NodeStatus, found: Answers): Answers {
     }),
   );
 }
+
+/** Here, and not in the agent, it also covers the texts of older releases. */
+const inPlainWords = (answers: Answers): Answers =>
+  new Map(
+    [...answers].map(([ip, status]) => [
+      ip,
+      {
+        ...status,
+        problems: status.problems.map(withPlainErrors),
+        faults: faultsOf(status).map((each) => ({ ...each, what: withPlainErrors(each.what) })),
+        notes: (status.notes ?? []).map(withPlainErrors),
+      },
+    ]),
+  );
 
 /** A node that ran Krill a moment ago may still have its report. */
 export function setupProgressIn(answers: Answers): SetupProgress {

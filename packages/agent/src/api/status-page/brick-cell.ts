@@ -16,7 +16,7 @@ export function brickCell(
     healing: { text: `${name} is healing`, tone: 'note' },
     down: { text: `${name} is down`, tone: 'bad' },
     rejected: { text: 'rejected', tone: 'bad' },
-    absent: { text: 'none yet', tone: 'note' },
+    absent: { text: brick ? 'not checked yet' : 'none yet', tone: 'note' },
     client: { text: 'mounted, no brick', tone: 'ok' },
   } as const;
   const health = brickHealth({ storage, copy });
