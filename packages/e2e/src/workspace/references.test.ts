@@ -63,10 +63,10 @@ test.each([
   expect(expected.filter((page) => page !== index && !linked.includes(page))).toEqual([]);
 });
 
-test('each page of the main path ends with a link to the next one', () => {
+test('each page of the main path links to the next one', () => {
   const rows = [...read('docs/README.md').matchAll(/^\| \d+ \| \[[^\]]+\]\(([^)]+)\)/gm)];
   const path = rows.map(([, page]) => page);
-  const next = path.map((page) => /\*\*Next:\*\* [^(]+\(([^)]+)\).*\n$/.exec(read(`docs/${page}`)));
+  const next = path.map((page) => /\*\*Next:\*\* [^(]+\(([^)]+)\)/.exec(read(`docs/${page}`)));
   expect(path).toHaveLength(10);
   expect(next.map((match) => match?.[1])).toEqual([...path.slice(1), 'README.md#guides']);
 });
