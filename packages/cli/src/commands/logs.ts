@@ -124,7 +124,7 @@ async function* entriesOf(
   query: LogQuery,
 ): AsyncIterable<readonly NodeEntry[]> {
   if (entries === null) return;
-  // An agent of release 9a20383 also sends lines outside the requested time.
+  // An agent of the first build of 1.0.0 also sends lines outside the requested time.
   for await (const batch of withinTime(entries, query)) {
     yield batch.map((entry) => ({ ...entry, node: ip }));
   }

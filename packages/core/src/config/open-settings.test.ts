@@ -3,7 +3,7 @@ import { settings } from '../testing/three-nodes.ts';
 import { parseConfiguration } from './parse-configuration.ts';
 import { openSettings, serviceSettings, servicesOf } from './service-settings.ts';
 
-/** The settings that `init` of release 9a20383 wrote to the volume. */
+/** The settings that the first build of 1.0.0 wrote to the volume. */
 const format1 = {
   domains: { krill: 'k.example', rrdp: 'r.example', rsync: 's.example' },
   krill: { mode: 'own', ca: 'ca' },
@@ -36,7 +36,7 @@ ports: { https: 8443 }
 `;
 
 describe('settings on disk', () => {
-  test('written by release 9a20383 equal those that the same configuration gives today', () => {
+  test('of the first build of 1.0.0 equal those that the same configuration gives today', () => {
     const { release, nodes, stopped, restarts } = format1;
     const file = { name: 'km.yaml', text: configuration };
     expect(openSettings(format1)).toEqual({

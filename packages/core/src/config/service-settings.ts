@@ -41,7 +41,7 @@ export function openSettings(stored: object): ClusterSettings {
   return { ...settings, ...Object.fromEntries(usual) } as ClusterSettings;
 }
 
-/** The format that release 9a20383 writes. */
+/** The format that the first build of 1.0.0 writes. */
 interface Format1 {
   readonly tls: { readonly mode: string; readonly files?: Section };
   readonly rsyncMaxConnections: number;

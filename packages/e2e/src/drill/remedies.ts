@@ -75,7 +75,7 @@ export function problemsIn(status: StatusJson | string, exceptCode?: string): re
   const { ok, copiesWhole, nodes } = status;
   const faults = status.faults?.filter(({ code }) => code !== exceptCode);
   const drained = nodes.filter(({ notes }) => notes.some((note) => note.startsWith('drained')));
-  // Release 85a6ef85 has no `faults`.
+  // The second build of 1.0.0 has no `faults`.
   const told = faults?.map(({ nodes, what, todo }) => `${nodes}: ${what}; ${todo}`) ?? [
     ...status.problems,
     ...nodes.flatMap(({ problems }) => problems),

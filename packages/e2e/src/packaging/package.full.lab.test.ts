@@ -84,7 +84,7 @@ test('krillsync comes with its manual and its daemon, and goes', async () => {
   expect(await h1("find /usr/bin /etc -name 'krillsync*'")).toBe('');
 });
 
-test('an agent of release 9a20383 goes on with the package', async () => {
+test('an agent of the first build of 1.0.0 goes on with the package', async () => {
   await lab.push('h1', await earlierRelease('9a20383'), '/root/first.tar.gz');
   await h1('tar -xzf /root/first.tar.gz -C /root; /root/krillmanager-*/install');
   await h1('rm -r /root/krillmanager-*; systemctl enable --now krillmanager-agent');

@@ -160,7 +160,7 @@ describe('a new cluster with settings of its own', () => {
     await apply(first);
   });
 
-  test('does not go back to release 85a6ef85', async () => {
+  test('does not go back to the second build of 1.0.0', async () => {
     await lab.push('h1', await earlierRelease('85a6ef85'), '/root/earlier.tar.gz');
     const upgrade = ['krillmanager', 'upgrade', '/root/earlier.tar.gz'];
     expect(await lab.tryExec('h1', upgrade, slow)).toMatchObject({

@@ -6,12 +6,12 @@ import { runProgram } from '@krillmanager/testkit/run-program';
 export const lastRelease = 'd81d9430';
 /** The releases whose volumes, files and commands later ones have to go on with. */
 export type EarlierRelease =
-  | '9a20383'
-  | '85a6ef85'
-  | '5c30b340'
-  | '9de533c8'
-  | '89c7cb31'
-  | '33609a9a'
+  | '9a20383' // the first build of 1.0.0
+  | '85a6ef85' // the second build of 1.0.0
+  | '5c30b340' // the third and last build of 1.0.0
+  | '9de533c8' // 1.1.0
+  | '89c7cb31' // 1.2.0
+  | '33609a9a' // 1.3.0
   | typeof lastRelease;
 const root = fileURLToPath(new URL('../../../..', import.meta.url));
 
