@@ -1,12 +1,12 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
-import { writeTerms } from '@krillmanager/agent/machine/recruitment';
+import { readTerms, writeTerms } from '@krillmanager/agent/machine/recruitment';
 import { type Ip, Secret } from '@krillmanager/core';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { addresses, freshWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
-import { initWith } from './run-command.ts';
+import { initWith, krillmanager } from './run-command.ts';
 import type { Conditions } from './simulated-machine.ts';
 
 const [h1, h2, h3] = addresses(3) as unknown as [Ip, Ip, Ip];
@@ -64,6 +64,47 @@ describe('a slave with a join secret', () => {
     expect((await world.factsAt(h2)).cluster).toBeNull();
     await init(world, ours);
     expect(await swarmOf(world)).toEqual([h1, h2, h3]);
+  });
+});
+
+describe('"--slave=1 init" on a node that has joined', () => {
+  const withSecret = async (secret: Secret): Promise<string> => {
+    const file = join(temporaryDirectory(), 'secret');
+    await writeFile(file, secret.reveal(), { mode: 0o600 });
+    return `--join-secret-file=${file}`;
+  };
+
+  test('succeeds and keeps its terms, if the options agree with the cluster', async () => {
+    const world = await guarded();
+    await init(world, ours);
+    const run = (options: string) => krillmanager(world, h2, `--slave=1 ${options}`);
+    const same = `--master=${h1} ${await withSecret(ours)} --wait=60`;
+    for (const options of ['init', `${same} init`, `--master=${h3} init`])
+      expect(await run(options)).toMatchObject({
+        code: 0,
+        stdout: expect.stringContaining('Slave initialized: it is already a member'),
+      });
+    expect((await run('init --json')).json).toEqual({ initialized: true, member: true });
+    expect((await run('init --json --dry-run')).json.steps).toEqual([]);
+    const terms = await readTerms(world.at(h2).local);
+    expect([terms?.master, terms?.secret?.reveal()]).toEqual([h1, ours.reveal()]);
+  });
+
+  test('says what differs otherwise', async () => {
+    const world = await guarded();
+    await writeTerms(world.at(h3).local, { master: null, secret: null });
+    await init(world, ours);
+    for (const [ip, options, difference] of [
+      [h2, '--master=192.0.2.9', '--master=192.0.2.9 is none of its other nodes'],
+      [h2, `--master=${h2}`, 'none of its other nodes'],
+      [h2, await withSecret(another), 'joined with another secret'],
+      [h3, await withSecret(ours), 'joined without --join-secret-file'],
+      [h1, '--dry-run', 'it is its master'],
+    ] as const)
+      await expect(krillmanager(world, ip, `--slave=1 ${options} init`)).rejects.toMatchObject({
+        exitCode: 1,
+        message: expect.stringContaining(difference),
+      });
   });
 });
 

@@ -1,5 +1,4 @@
-import type { Machine } from '@krillmanager/agent/machine/machine';
-import { writeTerms } from '@krillmanager/agent/machine/recruitment';
+import { readTerms, writeTerms } from '@krillmanager/agent/machine/recruitment';
 import {
   type Agents,
   agentUnit,
@@ -39,14 +38,15 @@ interface SlaveTerms {
 }
 
 /** Makes this server ready to join a cluster: its agent runs, now and after every boot. */
-export async function initSlave({ machine, options, say, print }: Context): Promise<number> {
+export async function initSlave(context: Context): Promise<number> {
+  const { machine, options, say, print } = context;
   const terms = await termsOf(options);
   requireRole(machine, membersOnly, '--slave=1 init', 'run "krillmanager leave" first');
-  await refuseMember(machine);
+  const store = localStore(machine.local);
+  const { outlived, settings } = await store.recall();
+  if (settings !== null) return stayMember(context, terms, settings.nodes);
   // The release contains the agent. If it is missing, nothing is changed.
   await machine.release();
-  const store = localStore(machine.local);
-  const { outlived } = await store.recall();
   if (outlived && (terms.master !== null || terms.secret !== null)) {
     throw new UserError('this server still has the files and keys of its former cluster', {
       hint: 'to add it as a new server, run "krillmanager leave" first',
@@ -64,6 +64,13 @@ export async function initSlave({ machine, options, say, print }: Context): Prom
   print({ initialized: true }, 'Slave initialized\n');
   const warning = outlived ? returning : terms.secret === null && withoutSecret(terms);
   if (warning && !options.json) say(warning);
+  return finish(context, terms);
+}
+
+async function finish(
+  { machine, options, say, print }: Context,
+  terms: SlaveTerms,
+): Promise<number> {
   if (terms.waitSeconds === null) return exitCodes.ok;
   if (!options.json) say('Waiting for the master to add this server …');
   await awaitMembership(machine, terms.waitSeconds);
@@ -117,12 +124,50 @@ function stepsOf({ master, secret }: SlaveTerms, closed: boolean) {
   return [...steps, ['agent.enable', `start ${agentUnit}`] as const];
 }
 
-/** A member stays a member, because the master's list decides which nodes belong to the cluster. */
-async function refuseMember({ local }: Machine): Promise<void> {
-  if ((await localStore(local).recall()).settings === null) return;
-  throw new UserError('this server is already a member of a cluster', {
-    hint: 'see "krillmanager status"',
-  });
+/**
+ * Changes nothing, because the master's list decides which nodes belong to the cluster.
+ * @throws UserError if the options describe another cluster
+ */
+async function stayMember(
+  context: Context,
+  terms: SlaveTerms,
+  nodes: readonly Ip[],
+): Promise<number> {
+  const { machine, options, print } = context;
+  const membership = `already a member of a cluster (${nodes.join(', ')})`;
+  const differences = await differencesOf(terms, nodes, machine);
+  if (differences.length > 0) {
+    throw new UserError(`this server is ${membership}, but ${differences.join(', and ')}`, {
+      hint: 'nothing was changed. If "krillmanager status" shows the right cluster, correct or omit the option: a member does not need it',
+    });
+  }
+  if (options.dryRun) {
+    print({ version: 1, steps: [] }, 'nothing to do\n');
+    return exitCodes.ok;
+  }
+  print({ initialized: true, member: true }, `Slave initialized: it is ${membership}\n`);
+  return finish(context, terms);
+}
+
+/** An option that is left out agrees. Any other node counts as the master, which has no lasting role. */
+async function differencesOf(
+  { master, secret }: SlaveTerms,
+  nodes: readonly Ip[],
+  { local, addresses }: Context['machine'],
+): Promise<readonly string[]> {
+  const joined = await readTerms(local);
+  const others = nodes.filter((ip) => !addresses().includes(ip));
+  const differences: string[] = [];
+  // Otherwise a server that has formed a cluster by mistake would seem to wait for a master.
+  if (joined === null && others[0] !== nodes[0])
+    differences.push('it is its master, and never ran with --slave');
+  if (master !== null && !others.includes(master))
+    differences.push(`--master=${master} is none of its other nodes`);
+  if (secret !== null && secret.reveal() !== joined?.secret?.reveal()) {
+    const how = joined?.secret ? 'with another secret than that of' : 'without';
+    differences.push(`it has joined ${how} --join-secret-file`);
+  }
+  return differences;
 }
 
 /** @throws UserError (exit 5) if no master takes this server in within the time */

@@ -222,9 +222,10 @@ describe('two at once', () => {
     );
   });
 
-  test('a member is nobody to be recruited', async () => {
-    const asked = await lab.tryExec('h2', ['krillmanager', '--slave=1', 'init']);
-    expect(asked).toMatchObject({
+  test('a slave that has joined takes its command again, but no other master', async () => {
+    await lab.exec('h2', ['krillmanager', '--slave=1', 'init']);
+    const other = ['krillmanager', '--slave=1', `--master=${cluster.outside}`, 'init'];
+    expect(await lab.tryExec('h2', other)).toMatchObject({
       code: 1,
       stderr: expect.stringContaining('already a member of a cluster'),
     });
