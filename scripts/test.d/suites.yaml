@@ -363,9 +363,9 @@ third-party:
 wizard:
   needs: [hosts, optimised, routinator]
   minutes: 2
-  proves: The package and the wizard take a fresh server to a running Krill. Ctrl-C leaves nothing. `edit` applies a changed text
+  proves: The package and the wizard take a fresh server to a running Krill. Ctrl-C leaves nothing. `edit` applies a changed text. `open-cluster-ports`, `--slave=1 init` and `--slave-ips=… init`, typed on a terminal, form a cluster of three, add a server and remove one
   paths:
-    - packages/cli/src/{wizard,ask,configuration,commands/edit,init/apply-draft}
+    - packages/cli/src/{wizard,ask,configuration,commands/edit,commands/init,init/apply-draft,init/init-slave}
     - packages/trial/src/refuse-risks
     - scripts/package
 

@@ -88,7 +88,10 @@ const ofInit = [
     '--wait-slaves <seconds>',
     'how long to wait for slaves that are not ready (default: 600)',
   ),
-  new Option('--wizard', 'ask for everything; without a configuration this is the default'),
+  new Option(
+    '--wizard',
+    'ask for all that the other options leave open; on a terminal without a configuration, this is the default',
+  ),
 ];
 const ofCluster = [...ofInit, dryRun, yes, noInput, json];
 

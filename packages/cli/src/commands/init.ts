@@ -4,7 +4,7 @@ import { initMaster } from '../init/init-master.ts';
 import { initSlave, parseMaster } from '../init/init-slave.ts';
 import { parseSeconds, parseSlaveIps, requireOneFamily } from '../init/parse-options.ts';
 import type { Context } from '../run/context.ts';
-import { needsWizard, runWizard } from '../wizard/run-wizard.ts';
+import { forbiddingQuestions, needsWizard, runWizard } from '../wizard/run-wizard.ts';
 
 export async function initCommand(context: Context): Promise<number> {
   const { machine, options } = context;
@@ -25,8 +25,6 @@ const ofMasters = [
   'config',
   'wizard',
 ] as const;
-/** The wizard asks for these, or they forbid questions. */
-const notOfWizard = ['slaveIps', 'private', 'yes', 'input', 'json'] as const;
 
 /** Runs before all other checks, for every user. @throws UserError (usage) */
 function checkUsage(options: Options): void {
@@ -45,7 +43,7 @@ function checkUsage(options: Options): void {
 }
 
 function refuseBesideWizard(options: Options): void {
-  const given = notOfWizard.filter((name) => options[name] !== undefined);
+  const given = forbiddingQuestions(options);
   if (given.length === 0) return;
   const flags = given.map((name) => (name === 'input' ? '--no-input' : flag(name)));
   throw usageError(`--wizard cannot be used with ${flags.join(', ')}`, 'omit one of them');

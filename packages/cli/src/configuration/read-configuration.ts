@@ -83,7 +83,10 @@ async function ownName(hostName: () => Promise<string>): Promise<string> {
   const name = await hostName().catch(() => '');
   if (isPublicName(name)) return name;
   const said = name === '' ? 'has no answer' : `is "${name}", which is not a public name`;
-  throw usageError(`\`hostname -f\` ${said}`, `write ${paths.configuration}; ${smallestOne}`);
+  throw usageError(
+    `\`hostname -f\` ${said}`,
+    `add --wizard to be asked for the names, or write ${paths.configuration}; ${smallestOne}`,
+  );
 }
 
 const staging = 'https://acme-staging-v02.api.letsencrypt.org/directory';

@@ -20,6 +20,7 @@ const ofCommands: Readonly<Record<string, readonly string[]>> = {
   init: [
     'krillmanager init --wizard',
     'krillmanager init --slave=1',
+    'krillmanager init --slave-ips=10.0.0.2,10.0.0.3',
     'krillmanager init --slave=1 --master=10.0.0.1 --join-secret-file=/etc/krillmanager/join-secret --wait=600',
     'krillmanager init --join-secret-file=/etc/krillmanager/join-secret --slave-ips=10.0.0.2,10.0.0.3',
     'krillmanager init --slave-ips=10.0.0.2,10.0.0.3 --private',

@@ -2,7 +2,7 @@ import { parseConfiguration, parseIp, Secret, UserError } from '@krillmanager/co
 import { reportError } from '../render/report-error.ts';
 import { fileOf, firstAnswers } from '../wizard/answers.ts';
 import { askPages } from '../wizard/ask-pages.ts';
-import { pagesFor } from '../wizard/pages.ts';
+import { afterServers, pagesFor } from '../wizard/pages.ts';
 import type { BackupOrigin } from '../wizard/read-origin.ts';
 
 /** Shows the wizard's pages on a server that exists only here, and prints the configuration. */
@@ -77,7 +77,15 @@ const pages = pagesFor({
   hostName: 'rpki.example.net',
   isInitialised: false,
   resolve: async (name) => known[name] ?? [],
-  isReady: async (ip) => ip !== '192.0.2.9',
+  isPrivate: process.env['PRIVATE'] !== undefined,
+  slaveState: async (ip, secret) => {
+    if (ip === '192.0.2.5') return secret.reveal().includes('right') ? 'answers' : 'otherSecret';
+    return ip === '192.0.2.9' ? 'silent' : 'answers';
+  },
+  readSecret: async (file) => {
+    if (file.startsWith('/root/')) return new Secret(`secret_${file.slice('/root/'.length)}`);
+    throw new UserError(`${file} cannot be read`, { hint: 'write it' });
+  },
   addressTowards: async () => parseIp('192.0.2.1'),
   certificateFault: async ({ tls }) =>
     tls.mode === 'own' && tls.key === '/wrong.key' ? 'it is not the key of the certificate' : null,
@@ -87,7 +95,9 @@ try {
   const file = process.argv[2];
   const text = file === undefined ? null : file;
   const present = text === null ? null : parseConfiguration({ file: { name: 'km.yaml', text } });
-  const answers = await askPages(pages, firstAnswers(present, []));
+  const told = process.env['SLAVES']?.split(',').map(parseIp);
+  const first = told ? afterServers : 0;
+  const answers = await askPages(pages, firstAnswers(present, told ?? []), first);
   process.stdout.write(`others: ${answers.others.join()}\n${fileOf(answers, present, text)}`);
 } catch (error) {
   process.exitCode = reportError(error, { stderr: process.stderr });

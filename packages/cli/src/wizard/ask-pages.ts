@@ -2,7 +2,7 @@ import { AskAgain, WentBack } from '../ask.ts';
 
 export interface Page<Answers> {
   /** Left out: the page is always shown. */
-  readonly when?: (answers: Answers) => boolean;
+  readonly when?: (answers: Answers) => boolean | Promise<boolean>;
   /** @throws WentBack if the operator wants to see the page before */
   readonly ask: (answers: Answers) => Promise<Answers>;
 }
@@ -17,21 +17,21 @@ export async function askPages<Answers>(
   first = 0,
 ): Promise<Answers> {
   let known = answers;
-  const next = (from: number, step: 1 | -1): number => {
+  const next = async (from: number, step: 1 | -1): Promise<number> => {
     let at = from;
-    while (pages[at]?.when?.(known) === false) at += step;
+    while ((await pages[at]?.when?.(known)) === false) at += step;
     return at;
   };
-  const start = next(0, 1);
-  let at = first === -1 ? next(pages.length - 1, -1) : next(first, 1);
+  let at = await (first === -1 ? next(pages.length - 1, -1) : next(first, 1));
   for (let page = pages[at]; page !== undefined; page = pages[at]) {
     try {
       known = await page.ask(known);
-      at = next(at + 1, 1);
+      at = await next(at + 1, 1);
     } catch (error) {
       if (error instanceof AskAgain) continue;
       if (!(error instanceof WentBack)) throw error;
-      at = Math.max(next(at - 1, -1), start);
+      const before = await next(at - 1, -1);
+      if (before >= 0) at = before;
     }
   }
   return known;

@@ -6,6 +6,7 @@ import {
   durationText,
   type Ip,
   isIp,
+  matchesJoinSecret,
   messageOf,
   parseConfiguration,
   parseIp,
@@ -22,9 +23,21 @@ import { readAppliedText } from '../configuration/applied-text.ts';
 import { differenceFrom } from '../configuration/draft.ts';
 import { withStandIns } from '../configuration/given-files.ts';
 import { presentSettings } from '../configuration/present-settings.ts';
-import { isPublicName } from '../configuration/read-configuration.ts';
+import {
+  isPublicName,
+  readConfiguration,
+  surroundingsOf,
+} from '../configuration/read-configuration.ts';
+import type { Options } from '../given-options.ts';
 import { applyDraft } from '../init/apply-draft.ts';
-import { ownClusterAddress } from '../init/parse-options.ts';
+import {
+  ownClusterAddress,
+  ownListed,
+  parseSlaveIps,
+  refuseServiceAddress,
+  requireOneFamily,
+  requireQuorum,
+} from '../init/parse-options.ts';
 import { fitTerminal } from '../render/fit-terminal.ts';
 import { restoreData } from '../restore/restore-data.ts';
 import { type Context, contextOf } from '../run/context.ts';
@@ -32,20 +45,22 @@ import type { CommandMachine } from '../run/machine.ts';
 import { type Answers, fileOf, filesOf, firstAnswers } from './answers.ts';
 import { askPages } from './ask-pages.ts';
 import type { Surroundings } from './pages/surroundings.ts';
-import { pagesFor } from './pages.ts';
+import { afterServers, pagesFor } from './pages.ts';
 import { type BackupOrigin, readOrigin } from './read-origin.ts';
 
-/**
- * Whether `init` has to ask, because nothing says what to do: no option, no variable, no file and
- * no cluster. Without a terminal it never asks.
- */
+/** The given options that promise a run without questions. */
+export const forbiddingQuestions = (options: Options) =>
+  (['yes', 'input', 'json'] as const).filter((name) => options[name] !== undefined);
+
+/** Whether `init` may ask, and would otherwise fail because there is no configuration. */
 export async function needsWizard({ machine, options }: Context): Promise<boolean> {
-  const isTold = Object.keys(options).length > 0 || ownVariables(machine).length > 0;
-  if (isTold || !isTerminal()) return false;
-  const text = await machine
-    .readFile(paths.configuration)
-    .catch((error) => error.code !== 'ENOENT');
-  return text === false && (await presentSettings(machine)).settings === null;
+  if (!isTerminal() || forbiddingQuestions(options).length > 0) return false;
+  const present = async () => (await presentSettings(machine)).settings;
+  // `init` itself reports a configuration that is wrong, or was named and is missing.
+  return readConfiguration(options, { ...surroundingsOf(machine), present }).then(
+    (found) => found === null,
+    () => false,
+  );
 }
 
 const ownVariables = ({ environment }: CommandMachine): readonly string[] =>
@@ -70,19 +85,32 @@ export async function runWizard({ machine, options, say }: Context): Promise<num
   const secretFile = options.joinSecretFile ?? paths.joinSecret;
   const hasSecret = options.joinSecretFile !== undefined || (await textIn(secretFile)) !== null;
   const joinSecret = hasSecret ? await readJoinSecret(secretFile) : machine.randomToken();
-  const pages = pagesFor({ ...(await look(machine, settings?.nodes ?? [])), joinSecret });
-  const nodes = (settings?.nodes ?? []).filter((ip) => !machine.addresses().includes(ip));
+  const members = settings?.nodes ?? [];
+  const around = { ...(await look(machine, options, members)), joinSecret };
+  const pages = pagesFor(around);
+  const told = await toldServers(options, present, around);
   say(fitTerminal(welcome));
-  let answers = firstAnswers(present, nodes);
-  for (let first = 0; ; first = -1) {
+  if (told !== null)
+    say(`✔ Servers: this server ${told.length > 0 ? `and ${told.join(', ')}` : 'only'}`);
+  let answers = firstAnswers(
+    present,
+    told ?? members.filter((ip) => !around.addresses.includes(ip)),
+  );
+  for (let first = told === null ? 0 : afterServers; ; first = -1) {
     answers = await askPages(pages, answers, first);
     const text = fileOf(answers, present, before);
     say(`\n${await shown(file, text)}`);
+    for (const name of ownVariables(machine))
+      say(`! ${name} is not saved, and overrides the file: set it for each "init".`);
     const slaveIps = answers.isAlone ? 'none' : answers.others.join();
     const { backup } = answers;
     if (backup !== null) say(fitTerminal(restoreFollows(backup, machine.clock.now())));
     const files = filesOf(answers);
-    const context = contextOf(machine, { ...others, slaveIps });
+    const context = contextOf(machine, {
+      ...others,
+      slaveIps,
+      ...(answers.join && { joinSecretFile: answers.join.file }),
+    });
     const code = await applyDraft(
       context,
       { name: file, text },
@@ -91,11 +119,29 @@ export async function runWizard({ machine, options, say }: Context): Promise<num
     if (code === null) continue;
     if (backup !== null) await bringData(context, backup);
     if (!options.dryRun)
-      say(`\nThe same without questions:\n  ${repeating(file, secretFile, answers)}`);
-    for (const name of ownVariables(machine))
-      say(`! ${name} is not saved: set it for each "init".`);
+      say(`\nThe same without questions:\n  ${repeating(file, context.options, answers)}`);
     return code;
   }
+}
+
+/**
+ * The other servers; null without --slave-ips.
+ * @throws UserError (usage) for a list that `init` would refuse after the last question
+ */
+async function toldServers(
+  { slaveIps }: Options,
+  present: Configuration | null,
+  { addresses, serviceAddresses, addressTowards }: Surroundings,
+): Promise<readonly Ip[] | null> {
+  if (slaveIps === undefined) return null;
+  const slaves = parseSlaveIps(slaveIps, addresses);
+  refuseServiceAddress(slaves, serviceAddresses);
+  const [first] = slaves;
+  if (first === undefined) return slaves;
+  const nodes = [await addressTowards(first), ...slaves];
+  requireOneFamily(nodes);
+  requireQuorum(nodes, present?.storage ?? {});
+  return slaves;
 }
 
 const restoreFollows = ({ file, madeAtMs, others }: BackupOrigin, nowMs: number): string =>
@@ -124,12 +170,14 @@ async function shown(file: string, text: string): Promise<string> {
 
 const repeating = (
   file: string,
-  secretFile: string,
+  { joinSecretFile = paths.joinSecret, advertise, useLetsEncryptStaging }: Options,
   { isAlone, others, backup }: Answers,
 ): string =>
   [
     'krillmanager',
-    ...(isAlone ? [] : [`--slave-ips=${others.join()}`, `--join-secret-file=${secretFile}`]),
+    ...(isAlone ? [] : [`--slave-ips=${others.join()}`, `--join-secret-file=${joinSecretFile}`]),
+    ...(advertise === undefined ? [] : [`--advertise=${advertise}`]),
+    ...(useLetsEncryptStaging ? ['--use-lets-encrypt-staging'] : []),
     ...(file === paths.configuration ? [] : [`--config=${file}`]),
     'init',
     ...(backup === null ? [] : [`&& krillmanager restore ${backup.file}`]),
@@ -154,6 +202,7 @@ async function newestBackups(): Promise<readonly string[]> {
 
 async function look(
   machine: CommandMachine,
+  options: Options,
   members: readonly Ip[],
 ): Promise<Omit<Surroundings, 'joinSecret'>> {
   const addresses = machine.addresses();
@@ -171,8 +220,21 @@ async function look(
     readBackup: (file) =>
       machine.withWorkDirectory((work) => readOrigin(resolve(file), work, machine)),
     resolve: network.resolve,
-    isReady: async (ip: Ip) => (await agents.recruit(ip)) !== null,
-    addressTowards: (ip) => ownClusterAddress(undefined, ip, addresses, network),
+    isPrivate: options.private === true,
+    slaveState: async (ip, secret) => {
+      const facts = (await agents.recruit(ip))?.unverified;
+      // A node of a cluster must not be prepared anew. It refuses the request.
+      if (facts === undefined) return (await network.isForeign(ip)) ? 'answers' : 'silent';
+      return matchesJoinSecret(facts, secret, machine) ? 'answers' : 'otherSecret';
+    },
+    readSecret: readJoinSecret,
+    addressTowards: (ip) =>
+      ownClusterAddress(
+        options.advertise ?? ownListed([members], addresses),
+        ip,
+        addresses,
+        network,
+      ),
     certificateFault: async (answers) => {
       const { tls, domains } = answers;
       if (tls.mode !== 'own') return null;

@@ -69,7 +69,6 @@ test(
     await terminal.answer('server 2');
     await terminal.answer('server 3', '192.0.2.3');
     await terminal.answer('server 4');
-    await terminal.answer('Press Enter');
     await terminal.answer('Krill:');
     await choose('Repository:', 1);
     await terminal.answer('Name of your CA:', 'ta');
@@ -93,6 +92,53 @@ test(
     await choose('outage of:', 1);
     expect(await terminal.end()).toBe(0);
     expect(terminal.text).toMatchSnapshot();
+  },
+  timeoutMs,
+);
+
+test(
+  'slaves that wait and --private need no question, and Esc still leads to the servers',
+  async () => {
+    start(200, { SLAVES: '192.0.2.2,192.0.2.3', PRIVATE: '1' });
+    await terminal.shows('Krill:');
+    expect(terminal.written).not.toMatch(/Servers:|Address of/);
+    terminal.press('escape');
+    for (const page of [
+      '(192.0.2.2)',
+      '(192.0.2.3)',
+      'server 4',
+      'Krill:',
+      'Repository:',
+      'your CA:',
+      "Krill's interface",
+      'for RRDP',
+      'for rsync',
+      'Who may',
+      'Their addresses',
+      'outage of:',
+    ])
+      await terminal.answer(page);
+    expect(await terminal.end()).toBe(0);
+    expect(terminal.text).toContain('others: 192.0.2.2,192.0.2.3');
+    expect(terminal.text).not.toMatch(/Certificates|secret/);
+  },
+  timeoutMs,
+);
+
+test(
+  'the secret of a waiting slave is asked for and checked, and the other slave gets it',
+  async () => {
+    start(250, { SLAVES: '192.0.2.5,192.0.2.9' });
+    await terminal.shows('required by 192.0.2.5.');
+    await terminal.answer('File with the join secret');
+    await terminal.shows('join-secret cannot be read');
+    await terminal.answer('', `${eraseLine}/root/wrong`);
+    await terminal.shows('the secret on 192.0.2.5 is another one');
+    await terminal.answer('', `${eraseLine}/root/right`);
+    await terminal.shows('Press Enter');
+    terminal.press('interrupt');
+    await terminal.end();
+    expect(terminal.text).toMatch(/same package on 192.0.2.9, and.*echo secret_right \|/s);
   },
   timeoutMs,
 );
@@ -185,7 +231,6 @@ test(
     await terminal.answer('server 2', '192.0.2.7');
     await terminal.answer('server 3', '192.0.2.8');
     await terminal.answer('server 4');
-    await terminal.answer('Press Enter');
     await choose('Krill:', 2);
     await terminal.answer('data directory:', '/arbiter.tgz');
     await choose('The former arbiter was 192.0.2.3', 3);

@@ -243,7 +243,11 @@ async function observeFinish({ files, local, isAcmeDue }: Ports): Promise<Observ
 }
 
 /** Whether the server has proved that it has the same join secret, or requires none. */
-function matchesJoinSecret(facts: NodeFacts, secret: Secret | undefined, { seal }: Ports): boolean {
+export function matchesJoinSecret(
+  facts: NodeFacts,
+  secret: Secret | undefined,
+  { seal }: Pick<Ports, 'seal'>,
+): boolean {
   const proof = facts.recruit?.proof ?? null;
   const requiresSecret = proof !== null;
   if (!requiresSecret) return true;

@@ -55,7 +55,7 @@ const complaintsOf = ({ nodes, problems: all, services, krill }: StatusJson): st
 /** The wizard does not ask about BGP, and no Krill of a test may ask the Internet for a dump. */
 export const initWithoutBgp = ['env', 'KRILLMANAGER_KRILL_BGP=false', 'krillmanager', 'init'];
 
-/** With a variable, `init` asks only if it is told to. */
+/** It also asks if there is a configuration. */
 export const wizardWithoutBgp = [...initWithoutBgp, '--wizard'];
 
 /** The archive that scripts/build has made of this checkout. */

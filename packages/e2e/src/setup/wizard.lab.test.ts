@@ -1,6 +1,7 @@
-import { afterAll, afterEach, beforeAll, expect, jest, test } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import type { LabHost } from '@krillmanager/testkit/lab';
 import type { Terminal } from '@krillmanager/testkit/terminal';
-import { Cluster, initWithoutBgp, ownPackage, wizardWithoutBgp } from '../harness/cluster.ts';
+import { Cluster, initWithoutBgp, ownPackage } from '../harness/cluster.ts';
 
 const place = { dir: '/var/tmp/krillmanager-lab-wizard', net: '10.73.0', net6: 'fd73::' };
 const cluster = new Cluster(place);
@@ -10,33 +11,52 @@ const minutes = 60_000;
 
 jest.setTimeout(10 * minutes);
 
+let debianPackage: string;
 let terminal: Terminal | undefined;
 
-beforeAll(async () => {
+async function freshServers(hosts: readonly LabHost[]): Promise<void> {
   await lab.down();
-  await lab.up(1);
-  // As the README says.
-  await lab.push('h1', ownPackage(), '/root/krillmanager.deb');
-  await lab.exec('h1', ['dpkg', '--install', '/root/krillmanager.deb']);
+  await lab.up(hosts.length);
+  const install = async (host: LabHost) => {
+    await lab.push(host, debianPackage, '/root/krillmanager.deb');
+    await lab.exec(host, ['dpkg', '--install', '/root/krillmanager.deb']);
+  };
+  await Promise.all(hosts.map(install));
+}
+
+beforeAll(() => {
+  debianPackage = ownPackage();
+  return freshServers(['h1']);
 });
 afterEach(() => terminal?.kill());
 afterAll(() => lab.down());
 
-/** Answers the pages, up to the question about the plan. */
-async function answerPages(argv: readonly string[]): Promise<Terminal> {
-  const shown = lab.terminal('h1', argv, 80);
-  terminal = shown;
-  await shown.answer('Servers:');
+/** Types a command on a terminal. The variable keeps Krill from asking the Internet for BGP data. */
+function type(host: LabHost, command: string): Terminal {
+  terminal = lab.terminal(host, ['env', 'KRILLMANAGER_KRILL_BGP=false', ...command.split(' ')], 80);
+  return terminal;
+}
+
+/** @returns the screen as one line, after the command has ended with this exit code */
+async function ended(shown: Terminal, code = 0): Promise<string> {
+  expect({ code: await shown.end(), screen: shown.text }).toEqual({ code, screen: shown.text });
+  return shown.text.replaceAll(/\s+/g, ' ');
+}
+
+/** Answers the pages after the servers, up to the question about the plan. */
+async function answerPages(shown: Terminal, { isPrivate = false } = {}): Promise<void> {
   await shown.answer('Krill:');
   await shown.answer('Repository:');
   await shown.answer('Name of your CA', 'example');
   await shown.answer("Krill's interface", 'krill.lab');
   await shown.answer('for RRDP', 'rrdp.lab');
   await shown.answer('for rsync', 'rsync.lab');
-  await shown.shows('Certificates');
-  shown.press('down');
-  shown.press('down');
-  await shown.answer("from the cluster's own TLS CA");
+  if (!isPrivate) {
+    await shown.shows('Certificates');
+    shown.press('down');
+    shown.press('down');
+    await shown.answer("from the cluster's own TLS CA");
+  }
   await shown.answer('Who may');
   await shown.shows('only through an SSH tunnel');
   await shown.answer('Their addresses');
@@ -44,7 +64,6 @@ async function answerPages(argv: readonly string[]): Promise<Terminal> {
   shown.press('down');
   shown.press('enter');
   await shown.shows('Go on with this plan?');
-  return shown;
 }
 
 test('without a terminal there is no question', async () => {
@@ -54,7 +73,9 @@ test('without a terminal there is no question', async () => {
 });
 
 test('Ctrl-C before the plan is accepted leaves nothing behind', async () => {
-  const shown = await answerPages(['krillmanager', 'init']);
+  const shown = type('h1', 'krillmanager init');
+  await shown.answer('Servers:');
+  await answerPages(shown);
   shown.press('interrupt');
   expect(await shown.end()).toBe(3);
   expect(await lab.sh('h1', 'ls /etc/krillmanager 2>&1 || true')).not.toContain('yaml');
@@ -62,7 +83,9 @@ test('Ctrl-C before the plan is accepted leaves nothing behind', async () => {
 });
 
 test('the wizard takes a fresh server to a running Krill', async () => {
-  const shown = await answerPages(wizardWithoutBgp);
+  const shown = type('h1', 'krillmanager init');
+  await shown.answer('Servers:');
+  await answerPages(shown);
   shown.press('enter');
   await shown.shows('The same without questions', 5 * minutes);
   expect(await shown.end()).toBe(0);
@@ -94,4 +117,83 @@ test('the package does not go while the server is a member', async () => {
   const { code, stderr } = await lab.tryExec('h1', ['dpkg', '--remove', 'krillmanager']);
   expect([code, stderr]).toEqual([1, expect.stringContaining('member of a cluster')]);
   await cluster.awaitHealthy('h1');
+});
+
+describe('the three commands that form a cluster', () => {
+  const initWith = (...slaves: readonly LabHost[]): string =>
+    `krillmanager --slave-ips=${slaves.map((host) => cluster.ip(host)).join()} init`;
+
+  async function startSlave(host: LabHost): Promise<void> {
+    expect(await ended(type(host, 'open-cluster-ports'))).toContain('open to the WORLD');
+    const screen = await ended(type(host, 'krillmanager --slave=1 init'));
+    expect(screen).toMatch(/^Slave initialized.*It has no join secret/);
+  }
+
+  async function expectNodes(...hosts: readonly LabHost[]): Promise<void> {
+    const { nodes } = await cluster.awaitHealthy('h1', 5 * minutes);
+    expect(nodes.map(({ ip }) => cluster.hostOf(ip))).toEqual(hosts);
+  }
+
+  beforeAll(async () => {
+    await freshServers(['h1', 'h2', 'h3', 'h4']);
+    await startSlave('h2');
+    await startSlave('h3');
+    await ended(type('h1', 'open-cluster-ports'));
+  });
+
+  test.each([
+    ['--no-input', 'there is no configuration'],
+    ['--yes', 'there is no configuration'],
+    ['--json', 'there is no configuration'],
+    ['--config=/root/missing.yaml', 'there is no configuration'],
+    ['--private', 'add --wizard'],
+    ['--wizard --yes', 'cannot be used with --yes'],
+  ])('with %s, the master asks nothing', async (options, error) => {
+    expect(await ended(type('h1', `${initWith('h2', 'h3')} ${options}`), 2)).toContain(error);
+  });
+
+  test('a wrong list is refused before the first question', async () => {
+    expect(await ended(type('h1', initWith('h2')), 2)).toContain('at least three');
+    expect(await ended(type('h1', initWith('h1', 'h2')), 2)).toContain('this server itself');
+  });
+
+  test('the wizard asks for the join secret of a slave, and takes --private', async () => {
+    const secret = `echo ${'0123456789abcdef'.repeat(2)} | install -m 600 /dev/stdin /root/secret`;
+    await lab.sh('h1', secret);
+    await lab.sh('h4', `${secret}; krillmanager --slave=1 --join-secret-file=/root/secret init`);
+    const shown = type('h1', `${initWith('h2', 'h4')} --private --wizard`);
+    await shown.answer('File with the join secret', '/root/secret');
+    // A secret that does not reach the checks would end in their error, and not in a plan.
+    await answerPages(shown, { isPrivate: true });
+    shown.press('interrupt');
+    expect(await ended(shown, 3)).toContain('mode: private');
+  });
+
+  test('the master asks for all but the servers, and forms the cluster', async () => {
+    const shown = type('h1', initWith('h2', 'h3'));
+    await answerPages(shown);
+    shown.press('enter');
+    expect(await ended(shown)).toContain('Nothing proves');
+    await expectNodes('h1', 'h2', 'h3');
+  });
+
+  test('each command can be run again', async () => {
+    expect(await ended(type('h2', 'krillmanager --slave=1 init'))).toContain('already a member');
+    expect(await ended(type('h1', `${initWith('h2', 'h3')} --dry-run`))).toContain('nothing to do');
+  });
+
+  test('a longer list adds a server', async () => {
+    await startSlave('h4');
+    await ended(type('h1', initWith('h2', 'h3', 'h4')));
+    await expectNodes('h1', 'h2', 'h3', 'h4');
+  });
+
+  test('a shorter list removes one, which can then be terminated', async () => {
+    const shown = type('h1', initWith('h3', 'h4'));
+    await shown.answer('to go on:', `remove ${cluster.ip('h2')}`);
+    await ended(shown);
+    await lab.kill('h2');
+    await expectNodes('h1', 'h3', 'h4');
+    expect(await cluster.krillc('h4', 'list')).toContain('example');
+  });
 });

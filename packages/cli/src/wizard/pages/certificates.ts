@@ -25,8 +25,11 @@ const askPath = (key: 'certificate' | 'key', message: string, isLast: boolean): 
 };
 
 export const certificates: readonly Ask[] = [
-  () => ({
+  ({ isPrivate }) => ({
+    when: ({ tls }) => !isPrivate || tls.mode !== 'private',
     ask: async (answers) => {
+      // --private also overrides what a present file or a backup says.
+      if (isPrivate) return { ...answers, tls: emptyTls.private };
       const { tls } = answers;
       const ownFiles = {
         name: 'your own files',

@@ -1,5 +1,5 @@
-import { type Ip, keyFault, messageOf, parseIp, paths, wordsOfList } from '@krillmanager/core';
-import { askChoice, askText, say, WentBack } from '../../ask.ts';
+import { type Ip, keyFault, messageOf, parseIp, wordsOfList } from '@krillmanager/core';
+import { askChoice, askText, WentBack } from '../../ask.ts';
 import { parseSlaveIps, requireOneFamily } from '../../init/parse-options.ts';
 import type { Answers } from '../answers.ts';
 import type { Ask } from './surroundings.ts';
@@ -62,33 +62,4 @@ function addressFault(text: string, before: readonly Ip[], own: readonly Ip[]): 
   }
 }
 
-const quoted = (word: string): string =>
-  /^\w+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
-
-const preparation: Ask = ({ members, addressTowards, isReady, joinSecret }) => ({
-  when: ({ isAlone, others: ips }) => !isAlone && ips.some((ip) => !members.includes(ip)),
-  ask: async (answers) => {
-    const added = answers.others.filter((ip) => !members.includes(ip));
-    const [first = parseIp('127.0.0.1')] = answers.others;
-    const own = await addressTowards(first);
-    const file = paths.joinSecret;
-    say(`\nInstall the same package on ${added.join(', ')}, and run this there as root.`);
-    say('The secret in it lets the servers recognise each other.\n');
-    // echo is built into the shell, so the secret is in no process's arguments.
-    say(
-      `  echo ${quoted(joinSecret.reveal())} | install -D -m 600 /dev/stdin ${file} && krillmanager --slave=1 --master=${own} --join-secret-file=${file} init\n`,
-    );
-    await askText({
-      message: 'Press Enter when it says "Slave initialized" everywhere.',
-      fault: async () => {
-        const found = await Promise.all(added.map(isReady));
-        const silent = added.filter((_ip, at) => !found[at]);
-        if (silent.length === 0) return null;
-        return `${silent.join(', ')} does not answer on port 9655: run the command there, or press Esc to correct the address`;
-      },
-    });
-    return answers;
-  },
-});
-
-export const servers: readonly Ask[] = [isAlone, others, preparation];
+export const servers: readonly Ask[] = [isAlone, others];

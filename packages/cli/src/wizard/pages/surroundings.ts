@@ -3,6 +3,9 @@ import type { Answers } from '../answers.ts';
 import type { Page } from '../ask-pages.ts';
 import type { BackupOrigin } from '../read-origin.ts';
 
+/** `answers`: the checks of `init` decide whether it can join. */
+export type SlaveState = 'silent' | 'otherSecret' | 'answers';
+
 /** What the pages need to know of this server and others. */
 export interface Surroundings {
   readonly addresses: readonly Ip[];
@@ -23,8 +26,12 @@ export interface Surroundings {
   readonly joinSecret: Secret;
   /** The address from which the operator has logged in; null if that is not known. */
   readonly operator: Ip | null;
-  /** The agent of another server answers. */
-  readonly isReady: (ip: Ip) => Promise<boolean>;
+  /** --private has chosen the certificates. */
+  readonly isPrivate: boolean;
+  /** What a new server would make of a master with this secret. */
+  readonly slaveState: (ip: Ip, secret: Secret) => Promise<SlaveState>;
+  /** @throws UserError if the file has no secret, or others can read it */
+  readonly readSecret: (file: string) => Promise<Secret>;
   /** This server's address, as others reach it. */
   readonly addressTowards: (ip: Ip) => Promise<Ip>;
   /** Why clients or NGINX would refuse this certificate. */
