@@ -98,7 +98,7 @@ test.each(['bookworm', 'trixie'])(
       apt-get clean; apt-get update --error-on=any
     }
     refused() { why=$1; shift; if "$@" >said 2>&1; then exit 1; fi; grep -E "$why" said; }
-    ${readme.replace(/https:\S+/, `${url}/apt`).replace(/^open-cluster-ports.*/ms, '')}
+    ${readme.replace(/https:\S+/, `${url}/apt`)}
     runs ${version}
     former=$(apt-cache madison krillmanager | awk 'END { print $3 }')
     apt-get install --allow-downgrades "krillmanager=$former"
