@@ -81,6 +81,9 @@ importers:
       '@krillmanager/docker':
         specifier: workspace:*
         version: link:../docker
+      '@krillmanager/health':
+        specifier: workspace:*
+        version: link:../health
       '@krillmanager/host':
         specifier: workspace:*
         version: link:../host
@@ -344,6 +347,37 @@ importers:
       yaml:
         specifier: 2.9.1
         version: 2.9.1
+
+  packages/health:
+    dependencies:
+      '@krillmanager/core':
+        specifier: workspace:*
+        version: link:../core
+      '@krillmanager/host':
+        specifier: workspace:*
+        version: link:../host
+      '@krillmanager/peers':
+        specifier: workspace:*
+        version: link:../peers
+      '@krillmanager/storage':
+        specifier: workspace:*
+        version: link:../storage
+      '@krillmanager/supervisor':
+        specifier: workspace:*
+        version: link:../supervisor
+      '@krillmanager/tasks':
+        specifier: workspace:*
+        version: link:../tasks
+      pino:
+        specifier: 10.4.0
+        version: 10.4.0
+    devDependencies:
+      '@krillmanager/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+      '@krillmanager/tls':
+        specifier: workspace:*
+        version: link:../tls
 
   packages/host:
     dependencies:

@@ -17,6 +17,7 @@ export const allowedImports: Readonly<Record<string, string>> = {
   tls: 'core host tasks',
   peers: 'core host tls',
   storage: 'core host tasks peers',
+  health: 'core host tasks supervisor/majority peers storage',
   logs: 'core docker host tasks peers',
   trial: 'core host supervisor peers',
   backup: 'core host krill-data tasks supervisor peers',
@@ -25,7 +26,7 @@ export const allowedImports: Readonly<Record<string, string>> = {
   roas: 'core host krill-api krill-data tasks audit',
   restore: 'core docker host krill-api krill-data supervisor trial backup roas',
   agent:
-    'core docker host krill-api tasks supervisor tls peers storage logs trial backup audit roas/tasks',
+    'core docker host krill-api tasks supervisor tls peers storage health logs trial backup audit roas/tasks',
   cli: `core docker host krill-api krill-data tasks supervisor tls peers storage logs trial backup
     audit probe roas restore agent/machine`,
   simulation: '*',

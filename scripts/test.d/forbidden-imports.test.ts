@@ -14,7 +14,7 @@ test.each([
   ['cli/src/a.ts', '@krillmanager/agent/machinery', 'the row of cli'],
   ['core/src/a.ts', 'node:fs', 'core is pure'],
   ['agent/src/a.ts', 'dockerode', 'only docker'],
-  ['agent/src/cluster/degraded/a.ts', '../../status/b.ts', 'a higher layer'],
+  ['agent/src/reconcile/decide/a.ts', '../../status/b.ts', 'a higher layer'],
   ['new/src/a.ts', './b.ts', 'has no row'],
 ])('%s must not import %s', (file, specifier, reason) => {
   expect(check(file, specifier)).toEqual([expect.stringContaining(reason)]);

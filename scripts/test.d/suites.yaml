@@ -446,16 +446,16 @@ degraded:
   minutes: 8
   proves: The healthy nodes shut out a starved node, and keep out a stalled one whose agent has died. `drain`, `undrain` and a replacement work meanwhile
   paths:
-    - packages/agent/src/cluster/degraded
+    - packages/health/src/{shut-out,gauges}
     - packages/core/src/{degraded,plan/check-drain-safety,events/automatic-actions}
 drain:
   needs: [hosts, routinator]
   minutes: 5
   proves: The server that runs Krill is drained and rebooted. With `--full`, killed commands run again. No request fails, and no ROA is lost. A reboot without a drain keeps the session
   paths:
-    - packages/{agent/src/tasks/krill-seen,agent/src/tasks/witnesses,supervisor/src/reissue/await-witnesses}
+    - packages/{health/src/witnesses,supervisor/src/reissue/await-witnesses}
     - packages/core/src/{execute/observe-drain-safety,plan/check-drain-safety,plan/plan-node,plan/steps/node}
-    - packages/{cli/src/commands/drain,agent/src/cluster/label-keeper}
+    - packages/{cli/src/commands/drain,health/src/failover/label-keeper}
     - packages/agent/src/{api/ready-route,status/serving-watch}
 drill:
   needs: [hosts, routinator]
@@ -464,6 +464,7 @@ drill:
   paths:
     - packages/krillsync/src/objects/der
     - packages/agent/src/{cluster,reconcile,run-agent,wire-parts,api/agent-parts,api/all-routes,tasks/all-tasks,tasks/task-ports,tasks/docker,tasks/swarm-state}
+    - packages/health/src/{failover,gauges,heartbeats,lag,membership,peer-table,pulse,shut-out,watch-peers}
     - packages/storage/src/{brick,compare,glusterd/storage-tls,jobs,reverts,tasks,volume}
     - packages/{core/src/policy,host/src/files/confined-files,supervisor,tasks}
     - "{docker/krill,scripts/lab.d/power}"
@@ -499,8 +500,8 @@ ipv6:
   proves: A cluster of hosts with no IPv4 address but loopback's. Every validator over both transports on each host. Only nodes may mount the volume
   paths:
     - packages/host/src/{files/host-names,firewall,network/network}
-    - packages/{agent/src/cluster/heartbeats,cli/src/open-cluster-ports,core/src/model/ip,peers/src/cluster-port,storage/src/glusterd/glusterd-options}
-    - packages/agent/src/cluster/degraded
+    - packages/{health/src/heartbeats,cli/src/open-cluster-ports,core/src/model/ip,peers/src/cluster-port,storage/src/glusterd/glusterd-options}
+    - packages/health/src/{shut-out,gauges}
 killed-init:
   needs: [hosts, routinator]
   minutes: 10
@@ -517,7 +518,7 @@ monitoring:
   proves: A real Prometheus finds the nodes. Persistent faults raise their alerts. Those that the cluster repairs raise no critical one. Every panel of the dashboard has data. `--full` has the alerts' real waits, more faults, and a quiet hour
   paths:
     - packages/{core/src/model/fault-codes,host/src/files/metrics-text,krillsync/src/daemon}
-    - packages/agent/src/{api/metrics,status}
+    - packages/{agent/src/api/metrics,agent/src/status,health/src/step-aside}
     - packages/core/src/model/{cluster-faults,fold-faults}
     - docs/monitoring/{alerts.yml,dashboard.json}
 nodes:
@@ -527,7 +528,8 @@ nodes:
   paths:
     - packages/core/src/execute/{observe,peer-facts,read-volume-contents}
     - packages/core/src/plan/{plan-members,plan-leaving,plan-pool,plan-storage,check-removal,bricks,layout,steps/join,steps/leave}
-    - packages/agent/src/reconcile/{next-membership,next-swarm-join,membership-watch,membership-answers}
+    - packages/agent/src/reconcile/{next-membership,next-swarm-join}
+    - packages/health/src/membership
 own-settings:
   needs: [hosts, optimised, routinator, pebble]
   releases: ["85a6ef85"]
@@ -563,7 +565,8 @@ recover:
   proves: Two of four servers are lost for good, and the quorum with them. The others continue with every ROA, and clients notice nothing. The lost ones boot again and stop serving. New ones are added. With `--full`, a killed `recover` runs again
   paths:
     - packages/{cli/src/recover,cli/src/commands/recover,core/src/plan/plan-recovery}
-    - packages/agent/src/reconcile/{next-membership,next-swarm-join,membership-watch,membership-answers}
+    - packages/agent/src/reconcile/{next-membership,next-swarm-join}
+    - packages/health/src/membership
 swarm-revert:
   needs: [hosts]
   minutes: 7
@@ -642,14 +645,15 @@ security:
     - packages/agent/src/api/{admit-known,agent-routes,all-routes,caller,cluster-routes,listen,take-trust}
     - packages/core/src/{plan/plan-new-keys,plan/plan-storage-tls,plan/check-storage-tls,plan/steps/storage-tls,model/storage-trust}
     - docs/after-a-theft.md
-    - packages/agent/src/tasks/{firewall,closed-ports,krill-port,peers}
+    - packages/agent/src/tasks/{firewall,closed-ports,krill-port}
+    - packages/health/src/check-peers
 sequence:
   needs: [hosts, routinator]
   minutes: 11
   proves: "A cluster grows from one node to four, and shrinks again. Every validator works after each step"
   paths:
     - packages/core/src/plan/{plan-members,plan-leaving,plan-pool,plan-storage,plan-fast-heal,layout,steps/leave}
-    - packages/{cli/src/leave,agent/src/reconcile/membership-watch,agent/src/reconcile/membership-answers}
+    - packages/{cli/src/leave,health/src/membership}
     - packages/cli/src/commands/leave
 service-address:
   needs: [hosts, pebble]
@@ -664,7 +668,7 @@ step-aside:
   minutes: 9
   proves: A node with a frozen disk answers while it is current. One that stays behind or hangs refuses clients, and each validator takes the next address. The rule expires
   paths:
-    - packages/agent/src/status/{step-aside,watch-freshness}
+    - packages/{health/src/step-aside,agent/src/status/watch-freshness}
     - packages/host/src/firewall/step-aside-rules
     - docker/base/relay-logs
 to-debian13:
@@ -687,7 +691,7 @@ upgrade:
     - packages/{cli/src/upgrade,docker/src/load-images,peers,supervisor/src/records}
     - packages/core/src/{records,paths,config/schema.ts,model/node-status,plan/plan-release,plan/steps/release}
     - "{scripts/release,scripts/earlier-release,scripts/images.d/pins,templates/units,docker}"
-    - packages/agent/src/cluster/{heartbeats,degraded/health-frames}
+    - packages/health/src/{heartbeats,shut-out/health-frames}
 upgrade-all:
   needs: [hosts, routinator]
   releases: ["9a20383", "85a6ef85"]
@@ -722,7 +726,7 @@ writers:
   paths:
     - templates/nginx.conf
     - packages/supervisor/src/end-krill
-    - packages/{agent/src/cluster/krill-calls,host/src/network/krill-sockets}
+    - packages/{health/src/failover/krill-calls,host/src/network/krill-sockets}
 
 # With a kernel and a clock of their own
 

@@ -5,6 +5,7 @@
  * that both share: `state` from the loop, `readings` from tasks and timers, and the findings in `tasks`.
  */
 import { agentPort, paths } from '@krillmanager/core';
+import { noteRevert } from '@krillmanager/health/witnesses/krill-seen';
 import type { InstalledRelease } from '@krillmanager/host';
 import {
   keepMemorySmall,
@@ -30,7 +31,6 @@ import { WakeUp } from './reconcile/wake-up.ts';
 import { watchHeldUpdate } from './reconcile/watch-reports.ts';
 import { watchFreshness } from './status/watch-freshness.ts';
 import { openTasks, startTasks } from './tasks/all-tasks.ts';
-import { noteRevert } from './tasks/krill-seen.ts';
 import { openProbes } from './tasks/probes.ts';
 import { agentReadings } from './tasks/readings.ts';
 import { agentPorts, keepBarrierPeers, watchServing, watchSilentVolume } from './wire-parts.ts';

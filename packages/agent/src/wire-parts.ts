@@ -1,14 +1,14 @@
 /** Connects single parts of the agent to the real server. `runAgent` gives them their order. */
 import { agentReports, paths, usualSettings } from '@krillmanager/core';
+import { barrierPeers, keepPeerList } from '@krillmanager/health/heartbeats/barrier-peers';
+import { lagAfterMs } from '@krillmanager/health/lag/lag';
+import { membershipWatch } from '@krillmanager/health/membership/membership-watch';
 import { type InstalledRelease, monotonicMs } from '@krillmanager/host';
 import { keptContext } from '@krillmanager/tls/certificates/kept-context';
 import type { Logger } from 'pino';
 import type { AgentParts, AgentState } from './api/agent-parts.ts';
-import { barrierPeers, keepPeerList } from './cluster/barrier-peers.ts';
 import type { LinkPorts } from './cluster/cluster-link.ts';
 import type { Machine } from './machine/machine.ts';
-import { lagAfterMs } from './reconcile/lag.ts';
-import { membershipWatch } from './reconcile/membership-watch.ts';
 import type { NodePorts } from './reconcile/node-ports.ts';
 import { watchKrillKill } from './reconcile/watch-reports.ts';
 import { nginxHealth } from './status/ask-nginx.ts';

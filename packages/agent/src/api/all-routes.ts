@@ -1,14 +1,14 @@
 /** Connects the routes to the agent's parts, and says which caller gets which routes. */
 import { hostname } from 'node:os';
 import { agentPort, ownAddress } from '@krillmanager/core';
+import { barrierNameIn } from '@krillmanager/health/heartbeats/barrier-peers';
+import { reportSighting } from '@krillmanager/health/witnesses/krill-seen';
 import { floatingAddresses, monotonicMs, readServedVersion } from '@krillmanager/host';
 import { askPlain } from '@krillmanager/peers/plain-port';
 import { keptContext } from '@krillmanager/tls/certificates/kept-context';
 import { krillImagePath, krillImageRoute } from '@krillmanager/trial/try-image';
-import { barrierNameIn } from '../cluster/barrier-peers.ts';
 import { historySchema } from '../status/history.ts';
 import { readSyncHealth } from '../status/serving-watch.ts';
-import { reportSighting } from '../tasks/krill-seen.ts';
 import { admitKnown } from './admit-known.ts';
 import type { AgentParts } from './agent-parts.ts';
 import { agentRoutes, decisiveRoutes } from './agent-routes.ts';

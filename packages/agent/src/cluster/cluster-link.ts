@@ -6,6 +6,12 @@ import {
   type Membership,
   ownAddress,
 } from '@krillmanager/core';
+import { ownFitness, type SeenNode, sharesTime } from '@krillmanager/health/failover/fitness';
+import { type LabelPorts, labelKeeper } from '@krillmanager/health/failover/label-keeper';
+import { lastHeartbeats, seenPeer } from '@krillmanager/health/heartbeats/seen-nodes';
+import { healthProtocol } from '@krillmanager/health/shut-out/health-frames';
+import type { HealthPorts, HealthWatch } from '@krillmanager/health/shut-out/health-watch';
+import { type PeerWatch, watchPeers } from '@krillmanager/health/watch-peers';
 import { monotonicMs } from '@krillmanager/host';
 import {
   type ClusterPort,
@@ -20,15 +26,9 @@ import { keptContext } from '@krillmanager/tls/certificates/kept-context';
 import type { Logger } from 'pino';
 import { nodeListAge } from '../reconcile/node-list-age.ts';
 import type { View } from '../reconcile/view.ts';
-import { healthProtocol } from './degraded/health-frames.ts';
-import type { HealthPorts, HealthWatch } from './degraded/health-watch.ts';
-import { ownFitness, type SeenNode, sharesTime } from './fitness.ts';
 import { identityKeeper } from './identity-keeper.ts';
-import { type LabelPorts, labelKeeper } from './label-keeper.ts';
 import { leadership, requestAnswers } from './leadership.ts';
-import { lastHeartbeats, seenPeer } from './seen-nodes.ts';
 import { type RejoinPorts, swarmRejoin } from './swarm-rejoin.ts';
-import { type PeerWatch, watchPeers } from './watch-peers.ts';
 
 export type LinkPorts = IdentityPorts &
   LabelPorts &

@@ -1,8 +1,8 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { type Ip, onVolume, parseIp, type VolumeFiles } from '@krillmanager/core';
+import type { SeenNode } from '@krillmanager/health/failover/fitness';
 import type { NodeCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
 import type { View } from '../reconcile/view.ts';
-import type { SeenNode } from './fitness.ts';
 import { leadership, requestAnswers } from './leadership.ts';
 
 const h1 = parseIp('10.55.0.1');

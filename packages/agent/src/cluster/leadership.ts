@@ -7,6 +7,8 @@ import {
   Secret,
   type VolumeFiles,
 } from '@krillmanager/core';
+import { type SeenNode, sharesTime } from '@krillmanager/health/failover/fitness';
+import type { LabelKeeper } from '@krillmanager/health/failover/label-keeper';
 import { monotonicMs } from '@krillmanager/host';
 import {
   type NodeRequest,
@@ -15,8 +17,6 @@ import {
 } from '@krillmanager/peers/cluster-port/requests';
 import type { NodeView } from '@krillmanager/tasks';
 import type { NodeCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
-import { type SeenNode, sharesTime } from './fitness.ts';
-import type { LabelKeeper } from './label-keeper.ts';
 import type { SwarmRejoin } from './swarm-rejoin.ts';
 
 const clockDiffers =

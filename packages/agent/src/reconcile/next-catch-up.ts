@@ -1,6 +1,6 @@
 import { hourMs } from '@krillmanager/core';
+import { lagAfterMs } from '@krillmanager/health/lag/lag';
 import type { Action } from './action.ts';
-import { lagAfterMs } from './lag.ts';
 import type { View } from './view.ts';
 
 /** A krillsync that reads a large or slow repository catches up by itself. */

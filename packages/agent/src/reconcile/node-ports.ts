@@ -1,7 +1,7 @@
 import type { Actions, Agents, Ip, IpFamily, ServerPair, VolumeFiles } from '@krillmanager/core';
+import type { Lag } from '@krillmanager/health/lag/lag';
+import type { MembershipWatch } from '@krillmanager/health/membership/membership-watch';
 import type { Machine } from '../machine/machine.ts';
-import type { Lag } from './lag.ts';
-import type { MembershipWatch } from './membership-watch.ts';
 import type { ImageReload } from './view.ts';
 
 /** The adapters ("ports") through which the reconcile loop observes and changes its node. */

@@ -18,10 +18,10 @@ import type {
   StorageTrust,
   WantedServing,
 } from '@krillmanager/core';
+import type { Lag } from '@krillmanager/health/lag/lag';
+import type { Standing } from '@krillmanager/health/membership/membership-watch';
 import type { NodeView, VolumeRecords } from '@krillmanager/tasks';
 import type { Seal } from '../machine/recruitment.ts';
-import type { Lag } from './lag.ts';
-import type { Standing } from './membership-watch.ts';
 
 /** A file of the serving stack whose local copy is missing or outdated. */
 export interface FileChange {

@@ -1,4 +1,5 @@
 import { type Actions, messageOf, type RepositoryVersion } from '@krillmanager/core';
+import { stepAside, stepAsideEveryMs } from '@krillmanager/health/step-aside/step-aside';
 import { applyNftRules, monotonicMs } from '@krillmanager/host';
 import { lastIfLate } from '@krillmanager/peers/limit-answers';
 import { isDrained, selfOf } from '@krillmanager/tasks';
@@ -7,7 +8,6 @@ import type { View } from '../reconcile/view.ts';
 import { isReached, isReady } from './node-status.ts';
 import { isSyncAlive } from './service-health.ts';
 import { filesTimeoutMs, readSyncHealth, type ServingWatch } from './serving-watch.ts';
-import { stepAside, stepAsideEveryMs } from './step-aside.ts';
 
 interface FreshnessPorts extends Pick<Machine, 'peers' | 'served'> {
   readonly actions: Actions;

@@ -4,6 +4,9 @@ import { checkServing } from '@krillmanager/audit/tasks/self-probe';
 import { backupTasks } from '@krillmanager/backup/tasks/backups';
 import type { NodeStatus } from '@krillmanager/core';
 import { isPauseOn } from '@krillmanager/core';
+import { checkPeers } from '@krillmanager/health/check-peers';
+import { recallKrillSeen, recordKrillSeen } from '@krillmanager/health/witnesses/krill-seen';
+import { askWitnesses } from '@krillmanager/health/witnesses/witnesses';
 import { copyLogs, countRequests, rotateLogs } from '@krillmanager/logs/tasks';
 import { routeTasks } from '@krillmanager/roas/tasks/routes';
 import { absentBrickTasks } from '@krillmanager/storage/tasks/absent-brick';
@@ -43,11 +46,9 @@ import { checkKrillFiles } from './krill-files.ts';
 import { checkKrillMemory } from './krill-memory.ts';
 import { checkKrillPort } from './krill-port.ts';
 import { checkKrillReport } from './krill-report.ts';
-import { recallKrillSeen, recordKrillSeen } from './krill-seen.ts';
 import { keepLink } from './link.ts';
 import { resolveOrigins } from './origins.ts';
 import { fetchPeerCertificate } from './peer-certificate.ts';
-import { checkPeers } from './peers.ts';
 import { pruneRecords } from './prune.ts';
 import { watchPublishers } from './publishers.ts';
 import { followRelease, readInstallation } from './release.ts';
@@ -60,7 +61,6 @@ import { checkSwarmReplication } from './swarm-replication.ts';
 import { repairSwarmState } from './swarm-state.ts';
 import type { TaskPorts } from './task-ports.ts';
 import { limitUnsentData } from './unsent-data.ts';
-import { askWitnesses } from './witnesses.ts';
 
 /** All that the agent does beside its loop. `status` shows faults and notes in this order. */
 const allTasks: readonly ((ports: TaskPorts) => Task<View> | readonly Task<View>[])[] = [

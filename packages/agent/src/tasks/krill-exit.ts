@@ -1,6 +1,6 @@
 import { killedWithSupervisor, membersOnly, minuteMs } from '@krillmanager/core';
+import { phaseFile } from '@krillmanager/health/failover/krill-calls';
 import type { Task } from '@krillmanager/tasks';
-import { phaseFile } from '../cluster/krill-calls.ts';
 import type { TaskPorts } from './task-ports.ts';
 
 /** The supervisor records why Krill has exited, unless it was killed itself. */

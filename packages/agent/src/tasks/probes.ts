@@ -4,6 +4,7 @@ import { clusterOfArchive } from '@krillmanager/backup/retention/archive-origin'
 import { uploadBackups } from '@krillmanager/backup/retention/off-site';
 import type { Release, ServiceName } from '@krillmanager/core';
 import { capabilitiesOf, onVolume, paths } from '@krillmanager/core';
+import { readKrillPhase } from '@krillmanager/health/failover/krill-calls';
 import type { FirewallScope, FirewallWish } from '@krillmanager/host';
 import {
   allListeningPorts,
@@ -38,7 +39,6 @@ import { isPair } from '@krillmanager/tls/certificates/compare-certificates';
 import { judgeServer } from '@krillmanager/tls/certificates/judge-pair';
 import { missingFiles } from '@krillmanager/trial/missing-files';
 import { tryImage } from '@krillmanager/trial/try-image';
-import { readKrillPhase } from '../cluster/krill-calls.ts';
 import { stopKrill } from '../cluster/stop-krill.ts';
 import { readSupervisorActions } from '../events/collect-events.ts';
 import type { Machine } from '../machine/machine.ts';

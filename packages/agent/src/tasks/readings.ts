@@ -1,38 +1,12 @@
 import type { AssessedPublisher, Installation, ServerPair } from '@krillmanager/core';
+import { healthReadings } from '@krillmanager/health/readings';
 import type { DiskRoom } from '@krillmanager/host';
 import { reading, subjectReadings } from '@krillmanager/tasks';
-import type { Lag } from '../reconcile/lag.ts';
 import type { ImageReload } from '../reconcile/view.ts';
-import type { History, Hostnames } from '../status/history.ts';
-
-interface PeerState {
-  /** Null if this node is not behind the others. */
-  readonly lag: Lag | null;
-  /** Most servers of this node's list are in another epoch, by authenticated answers. */
-  readonly isForeign: boolean;
-  /** Another node claims a newer epoch of this cluster: it may have been recovered. */
-  readonly isOutdated: boolean;
-  /** Of the other nodes that answer. */
-  readonly hostnames: Hostnames;
-  /** The names of their markers at the barrier, by address. */
-  readonly barrierNames: Readonly<Record<string, string | undefined>>;
-}
-
-/** What this node itself has seen of Krill since its boot. */
-export interface KrillSighting {
-  readonly is: 'none' | 'seen' | 'lost';
-  /** Wall clock minus monotonic clock when Krill answered. Absent if only a former agent saw it. */
-  readonly offsetMs?: number;
-  /** The stamps of the bricks have shown a revert since. */
-  readonly hasFoundRevert?: true;
-}
-
-const noPeers = { lag: null, isForeign: false, isOutdated: false, hostnames: {}, barrierNames: {} };
+import type { History } from '../status/history.ts';
 
 /** All readings of one agent: those of the subjects, and those of its own tasks and timers. */
 export function agentReadings() {
-  const [peerState, setPeerState] = reading<PeerState>(noPeers);
-  const [krillSighting, setKrillSighting] = reading<KrillSighting>({ is: 'none' });
   const [isKrillPortTaken, setKrillPortTaken] = reading(false);
   const [isKrillImageDamaged, setKrillImageDamaged] = reading(false);
   /** The disk from which this node serves. */
@@ -48,7 +22,7 @@ export function agentReadings() {
   const [imageReload, setImageReload] = reading<ImageReload | null>(null);
   return {
     ...subjectReadings(),
-    ...{ peerState, setPeerState, krillSighting, setKrillSighting },
+    ...healthReadings(),
     ...{ isKrillPortTaken, setKrillPortTaken, isDiskStalled, setDiskStalled },
     ...{ isKrillImageDamaged, setKrillImageDamaged, publishers, setPublishers, disks, setDisks },
     ...{ installation, setInstallation, history, setHistory },

@@ -1,8 +1,8 @@
 import { allRoles, type Fault, fault, minuteMs, notificationName, paths } from '@krillmanager/core';
+import type { Lag } from '@krillmanager/health/lag/lag';
+import { lagTracker } from '@krillmanager/health/lag/lag';
 import type { Findings, Task } from '@krillmanager/tasks';
 import { hasSettings, settingsOf } from '@krillmanager/tasks';
-import type { Lag } from '../reconcile/lag.ts';
-import { lagTracker } from '../reconcile/lag.ts';
 import type { TaskPorts } from './task-ports.ts';
 
 /** krillsync switches the rsync tree at most twice a minute, and must build it first. */

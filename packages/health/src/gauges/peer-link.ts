@@ -7,7 +7,7 @@ import {
   healthProtocol,
   lineOf,
   readLines,
-} from './health-frames.ts';
+} from '../shut-out/health-frames.ts';
 import { type BrickPinger, type PeerGauge, peerGauge } from './peer-gauge.ts';
 
 /** The connection to one other agent, and what is measured on it. */

@@ -3,7 +3,7 @@ import type { PeerReport, Unverified } from '@krillmanager/core';
 import { type Ip, parseIp } from '@krillmanager/core';
 import type { NodeView } from '@krillmanager/tasks';
 import { problemIn } from '@krillmanager/tasks/testing/problem-in';
-import { checkPeers } from './peers.ts';
+import { checkPeers } from './check-peers.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 
 const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp);

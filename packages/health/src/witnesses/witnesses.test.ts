@@ -8,8 +8,8 @@ import {
   paths,
   usualSettings,
 } from '@krillmanager/core';
+import { tryTasks } from '../testing/try-tasks.ts';
 import { noteRevert, recallKrillSeen, recordKrillSeen, reportSighting } from './krill-seen.ts';
-import { tryTasks } from './testing/try-tasks.ts';
 import { askWitnesses } from './witnesses.ts';
 
 /** Servers with the agent's real tasks. Each has its own clocks, and loses its reports at a boot. */

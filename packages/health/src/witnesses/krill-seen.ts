@@ -14,8 +14,8 @@ import {
 } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
 import { hasSettings, type NodeView, settingsOf } from '@krillmanager/tasks';
-import type { KrillSighting } from './readings.ts';
-import type { TaskPorts } from './task-ports.ts';
+import type { KrillSighting } from '../readings.ts';
+import type { HealthTaskPorts } from '../task-ports.ts';
 
 /** Longer than a failover stalls the volume, and shorter than a revert of the nodes with bricks. */
 const lostAfterMs = 20_000;
@@ -40,13 +40,13 @@ export const reportSighting = (
 export const noteRevert = ({
   krillSighting,
   setKrillSighting,
-}: Pick<TaskPorts, 'krillSighting' | 'setKrillSighting'>): void =>
+}: Pick<HealthTaskPorts, 'krillSighting' | 'setKrillSighting'>): void =>
   setKrillSighting({ is: krillSighting().is, hasFoundRevert: true });
 
 export async function recallKrillSeen({
   local,
   setKrillSighting,
-}: Pick<TaskPorts, 'local' | 'setKrillSighting'>): Promise<void> {
+}: Pick<HealthTaskPorts, 'local' | 'setKrillSighting'>): Promise<void> {
   setKrillSighting({ is: (await local.read(file)) === null ? 'none' : 'seen' });
 }
 
@@ -61,7 +61,7 @@ export function recordKrillSeen({
   krillSighting,
   setKrillSighting,
 }: Pick<
-  TaskPorts,
+  HealthTaskPorts,
   | 'agents'
   | 'answers'
   | 'askPeer'

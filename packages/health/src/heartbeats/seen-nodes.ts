@@ -1,8 +1,8 @@
 import type { Ip } from '@krillmanager/core';
 import { monotonicMs } from '@krillmanager/host';
 import type { SeenByHeartbeats } from '@krillmanager/tasks';
-import type { SeenNode } from './fitness.ts';
-import type { PeerTable } from './peer-table.ts';
+import type { SeenNode } from '../failover/fitness.ts';
+import type { PeerTable } from '../peer-table.ts';
 
 /** Another node, by its last heartbeat. @param table undefined before the heartbeats start */
 export function seenPeer(ip: Ip, table: PeerTable | undefined): SeenNode {

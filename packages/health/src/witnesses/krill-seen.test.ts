@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import type { NodeStatus, PartStatus } from '@krillmanager/core';
 import { glusterdPort, usualSettings } from '@krillmanager/core';
+import { tryTasks } from '../testing/try-tasks.ts';
 import { recordKrillSeen } from './krill-seen.ts';
-import { tryTasks } from './testing/try-tasks.ts';
 
 test('a node that stays up forgets Krill after a long loss of the volume, but not at a failover', async () => {
   const files = new Set<string>();

@@ -1,6 +1,8 @@
 import type { RequestOptions } from 'node:https';
 import {
+  type Actions,
   type ClusterSettings,
+  type Containers,
   clusterPort,
   type Decision,
   degradedFaults,
@@ -20,22 +22,23 @@ import {
   shutOutRules,
   unacknowledgedPeers,
 } from '@krillmanager/host';
+import type { OwnBrick } from '@krillmanager/storage/brick/own-brick';
 import { brickPinger, connectToBrick } from '@krillmanager/storage/brick/ping-brick';
 import { readBrickWaits } from '@krillmanager/storage/volume/brick-waits';
 import type { NodeView } from '@krillmanager/tasks';
-import type { Automation } from '../../events/automation.ts';
-import type { Machine } from '../../machine/machine.ts';
+import { measureNode } from '../gauges/measure-node.ts';
+import { strainGauge, tickMs } from '../gauges/strain.ts';
 import { enforceShutOut } from './enforce-shut-out.ts';
 import { healthMetrics } from './health-metrics.ts';
-import { measureNode } from './measure-node.ts';
 import { shutOutVoter } from './shut-out-voter.ts';
-import { strainGauge, tickMs } from './strain.ts';
 
-export type HealthPorts = Pick<Machine, 'brick' | 'containers'> & {
-  readonly actions: Automation;
+export interface HealthPorts {
+  readonly brick: OwnBrick;
+  readonly containers: Pick<Containers, 'singletons'>;
+  readonly actions: Actions & { readonly isPauseAssumed: () => boolean };
   /** Takes the state of the disk from which this node serves, at each tick. */
   readonly setDiskStalled: (isStalled: boolean) => void;
-};
+}
 
 interface WatchOptions {
   readonly self: Ip;
@@ -69,7 +72,7 @@ export function watchHealth(ports: HealthPorts, options: WatchOptions) {
   let tickedAtMs = monotonicMs();
 
   const others = () => settings.nodes.filter((ip) => ip !== self);
-  const node = measureNode(ports, self);
+  const node = measureNode(ports.brick, self);
   const voter = shutOutVoter({
     self,
     way,

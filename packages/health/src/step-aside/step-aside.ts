@@ -23,7 +23,7 @@ import {
   staysCurrent,
 } from '@krillmanager/core';
 import { admitClientsRules, refuseClientsRules } from '@krillmanager/host';
-import { isBehind, type Lag, lagTracker } from '../reconcile/lag.ts';
+import { isBehind, type Lag, lagTracker } from '../lag/lag.ts';
 
 export const stepAsideEveryMs = 3000;
 const maxLagMs = 2 * minuteMs;

@@ -7,9 +7,8 @@ import {
   timeSyncedWrite,
 } from '@krillmanager/host';
 import { metaDirOf } from '@krillmanager/storage/brick/brick-layout';
-import { readBrickIds } from '@krillmanager/storage/brick/own-brick';
+import { type OwnBrick, readBrickIds } from '@krillmanager/storage/brick/own-brick';
 import { brickPinger, connectToBrick, readBrickPort } from '@krillmanager/storage/brick/ping-brick';
-import type { Machine } from '../../machine/machine.ts';
 import { strainGauge } from './strain.ts';
 
 /** Their median follows a lasting change after half of them, and ignores a burst. */
@@ -32,7 +31,7 @@ export function diskGauge(path: string, timeWrite: (sent: () => void) => Promise
 const lookEveryTicks = 5;
 
 /** Measures this node's disks and its brick. No answer waits for a disk. */
-export function measureNode({ brick }: Pick<Machine, 'brick'>, self: Ip) {
+export function measureNode(brick: OwnBrick, self: Ip) {
   // While the brick is shut out, its own address is rejected here, too.
   const loopback = self.includes(':') ? '::1' : '127.0.0.1';
   let port: number | undefined;

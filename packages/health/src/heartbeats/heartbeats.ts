@@ -10,9 +10,9 @@ import {
 } from '@krillmanager/peers/cluster-port/heartbeat-frame';
 import type { MajorityRecord } from '@krillmanager/supervisor/majority';
 import { heartbeatTimeoutMs } from '@krillmanager/tasks';
+import { type Layout, PeerTable } from '../peer-table.ts';
+import { type Pulse, pulse } from '../pulse.ts';
 import { extendMajority } from './majority-record.ts';
-import { type Layout, PeerTable } from './peer-table.ts';
-import { type Pulse, pulse } from './pulse.ts';
 
 const beatEveryMs = 500;
 /** Longer than a restart of the other agents. */

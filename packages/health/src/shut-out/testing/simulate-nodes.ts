@@ -8,10 +8,10 @@ import {
   usualSettings,
 } from '@krillmanager/core';
 import { shutOutExpiresSeconds } from '@krillmanager/host';
-import { type StepAside, stepAside, stepAsideEveryMs } from '../../../status/step-aside.ts';
+import { nextStrain, tickMs } from '../../gauges/strain.ts';
+import { type StepAside, stepAside, stepAsideEveryMs } from '../../step-aside/step-aside.ts';
 import { enforceShutOut } from '../enforce-shut-out.ts';
 import { shutOutVoter } from '../shut-out-voter.ts';
-import { nextStrain, tickMs } from '../strain.ts';
 
 export type LinkState = 'ok' | 'cut' | 'small' | 'lossy';
 

@@ -3,11 +3,11 @@ import { type ClusterSettings, type Ip, krillPortOf, paths } from '@krillmanager
 import { krillSockets, monotonicMs, rejectedPeer } from '@krillmanager/host';
 import type { MajorityRecord } from '@krillmanager/supervisor/majority';
 import type { Logger } from 'pino';
-import { type HealthPorts, watchHealth } from './degraded/health-watch.ts';
-import { startHeartbeats } from './heartbeats.ts';
-import { krillCallsEveryMs, krillCallsWatch, readKrillPhase } from './krill-calls.ts';
-import { writeMajority } from './majority-record.ts';
+import { krillCallsEveryMs, krillCallsWatch, readKrillPhase } from './failover/krill-calls.ts';
+import { startHeartbeats } from './heartbeats/heartbeats.ts';
+import { writeMajority } from './heartbeats/majority-record.ts';
 import { PeerTable } from './peer-table.ts';
+import { type HealthPorts, watchHealth } from './shut-out/health-watch.ts';
 
 interface PeerOptions {
   readonly self: Ip;

@@ -21,11 +21,11 @@ import {
 } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
 import { hasSettings, type NodeView, settingsOf } from '@krillmanager/tasks';
+import type { HealthTaskPorts } from '../task-ports.ts';
 import { allowsRevert } from './krill-seen.ts';
-import type { TaskPorts } from './task-ports.ts';
 
 type WitnessPorts = Pick<
-  TaskPorts,
+  HealthTaskPorts,
   'answers' | 'askPeer' | 'checkReverts' | 'clock' | 'krillSighting' | 'local' | 'monotonicMs'
 >;
 

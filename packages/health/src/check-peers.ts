@@ -14,9 +14,9 @@ import {
   type ServedVersions,
 } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
-import type { Lag } from '../reconcile/lag.ts';
-import { lagAfterMs, lagTracker } from '../reconcile/lag.ts';
-import type { TaskPorts } from './task-ports.ts';
+import type { Lag } from './lag/lag.ts';
+import { lagAfterMs, lagTracker } from './lag/lag.ts';
+import type { HealthTaskPorts } from './task-ports.ts';
 
 const servedFile = `${paths.heartbeats}/${agentReports.served}`;
 
@@ -30,7 +30,7 @@ export function checkPeers({
   local,
   clock,
 }: Pick<
-  TaskPorts,
+  HealthTaskPorts,
   'askPeer' | 'served' | 'monotonicMs' | 'setPeerState' | 'actions' | 'local' | 'clock'
 >): Task {
   const trackLag = lagTracker();
