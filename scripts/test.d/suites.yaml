@@ -303,7 +303,7 @@ crowd:
   paths:
     - templates/nginx.conf
     - packages/core/src/services/{download-limits,request-limits}
-    - packages/agent/src/{tasks/unsent-data,status/service-health}
+    - packages/agent/src/{tasks/serving/unsent-data,status/service-health}
     - packages/host/src/system/sysctl
 mirror:
   needs: [hosts, routinator]
@@ -314,7 +314,7 @@ mirror:
     - packages/probe
     - packages/audit/src/follow/probe-self
     - packages/core/src/{services/mirror,plan/plan-mirror}
-    - packages/{krillsync/src/source,agent/src/tasks/origins}
+    - packages/{krillsync/src/source,agent/src/tasks/serving/origins}
     - templates/nginx.conf
     - packages/audit/src/follow
 moved-krill:
@@ -406,14 +406,14 @@ broken-release:
   minutes: 12
   proves: "`upgrade` rolls back a release with a broken agent or NGINX by itself, under load. `--full` adds `--rollback` after that"
   paths:
-    - packages/{agent/src/tasks/release,cli/src/upgrade,core/src/plan/steps/release,docker/src/load-images,host/src/release}
+    - packages/{agent/src/tasks/server/release,cli/src/upgrade,core/src/plan/steps/release,docker/src/load-images,host/src/release}
     - scripts/release
 changed-servers:
   needs: [hosts]
   minutes: 7
   proves: "`status` reports a former resolver, a taken port, autolock and a reset Docker. Damaged images stop `drain`, and are loaded again. `restore` outlasts its terminal, and `logs` a damaged line"
   paths:
-    - packages/agent/src/{machine/resolvers,tasks/images,tasks/server-checks,tasks/serving-ports}
+    - packages/agent/src/{machine/resolvers,tasks/server/images,tasks/server/server-checks,tasks/serving/serving-ports}
     - packages/{core/src/model/server-checks,trial/src/try-image,docker/src/discard-images,docker/src/log-files}
     - packages/cli/src/{hang-up,run/on-interrupt,run/check-failover}
 clients:
@@ -422,7 +422,7 @@ clients:
   proves: "Clients notice nothing of several nodes, a load balancer, or parts that are replaced or down"
   paths:
     - packages/krillsync/src/{barrier,update}
-    - packages/agent/src/reconcile/{next-serving,reload-nginx,serving-files}
+    - packages/agent/src/reconcile/{decide/next-serving,reload-nginx,serving-files}
     - packages/{core/src/services/serving-,docker/src/named-containers}
     - "{templates/nginx.conf,docker/rsyncd,docs/service-address.md}"
     - packages/{core/src/plan/plan-serving,core/src/plan/steps/serving,krillsync/src/main}
@@ -463,7 +463,7 @@ drill:
   proves: Three minutes of [the drill](drill.md). Then an agent whose volume hangs, `drain`, and `recover` without two servers. With `--full` also a restore of damaged data
   paths:
     - packages/krillsync/src/objects/der
-    - packages/agent/src/{cluster,reconcile,run-agent,wire-parts,api/agent-parts,api/all-routes,tasks/all-tasks,tasks/task-ports,tasks/docker,tasks/swarm-state}
+    - packages/agent/src/{cluster,reconcile,run-agent,wire-parts,api/agent-parts,api/all-routes,tasks/all-tasks,tasks/task-ports,tasks/krill/docker,tasks/swarm/swarm-state}
     - packages/health/src/{failover,gauges,heartbeats,lag,membership,peer-table,pulse,shut-out,watch-peers}
     - packages/storage/src/{brick,compare,glusterd/storage-tls,jobs,reverts,tasks,volume}
     - packages/{core/src/policy,host/src/files/confined-files,supervisor,tasks}
@@ -483,7 +483,7 @@ freshness:
   proves: A node without the volume follows its peers, across a new session, a power cut and a hold. It returns to the volume, and no serial goes back
   paths:
     - packages/krillsync/src/{source,checks/hold,daemon/watch,daemon/health}
-    - packages/agent/src/reconcile/{follow-peers,next-serving,observe-node,observe-lag,read-volume-records}
+    - packages/agent/src/reconcile/{decide/follow-peers,decide/next-serving,observe-node,observe-lag,read-volume-records}
     - "{packages/core/src/services/serving-,templates/nginx.conf}"
 hold:
   needs: [hosts, routinator]
@@ -528,7 +528,7 @@ nodes:
   paths:
     - packages/core/src/execute/{observe,peer-facts,read-volume-contents}
     - packages/core/src/plan/{plan-members,plan-leaving,plan-pool,plan-storage,check-removal,bricks,layout,steps/join,steps/leave}
-    - packages/agent/src/reconcile/{next-membership,next-swarm-join}
+    - packages/agent/src/reconcile/{decide/next-membership,decide/next-swarm-join}
     - packages/health/src/membership
 own-settings:
   needs: [hosts, optimised, routinator, pebble]
@@ -565,14 +565,14 @@ recover:
   proves: Two of four servers are lost for good, and the quorum with them. The others continue with every ROA, and clients notice nothing. The lost ones boot again and stop serving. New ones are added. With `--full`, a killed `recover` runs again
   paths:
     - packages/{cli/src/recover,cli/src/commands/recover,core/src/plan/plan-recovery}
-    - packages/agent/src/reconcile/{next-membership,next-swarm-join}
+    - packages/agent/src/reconcile/{decide/next-membership,decide/next-swarm-join}
     - packages/health/src/membership
 swarm-revert:
   needs: [hosts]
   minutes: 7
   proves: Two managers lose entries of Raft that the third has committed. That one is reported and rejoins, and Krill still fails over. If another manager is lost first, `recover` helps
   paths:
-    - packages/agent/src/tasks/{swarm-replication,may-leave-swarm}
+    - packages/agent/src/tasks/{swarm/swarm-replication,swarm/may-leave-swarm}
     - packages/{docker/src/swarm-replication,core/src/plan/plan-recovery,core/src/events/automatic-actions}
 admission:
   needs: [hosts]
@@ -645,7 +645,7 @@ security:
     - packages/agent/src/api/{admit-known,agent-routes,all-routes,caller,cluster-routes,listen,take-trust}
     - packages/core/src/{plan/plan-new-keys,plan/plan-storage-tls,plan/check-storage-tls,plan/steps/storage-tls,model/storage-trust}
     - docs/after-a-theft.md
-    - packages/agent/src/tasks/{firewall,closed-ports,krill-port}
+    - packages/agent/src/tasks/{server/firewall,server/closed-ports,krill/krill-port}
     - packages/health/src/check-peers
 sequence:
   needs: [hosts, routinator]
@@ -677,7 +677,7 @@ to-debian13:
   proves: The servers of a cluster are upgraded from Debian 12 to 13, one by one. The others answer all requests, and no ROA is lost
   paths:
     - packages/storage/src/{pool,tasks/glusterd}
-    - packages/agent/src/tasks/accounts
+    - packages/agent/src/tasks/server/accounts
     - scripts/{lab-base,lab.d/base}
 upgrade:
   needs: [hosts, routinator]
@@ -741,5 +741,5 @@ vm-clock:
   minutes: 35
   proves: Krill, its supervisor and krillsync in that VM, without Docker and GlusterFS. Its clock is 2 hours and 100 days ahead, until systemd-timesyncd corrects it. rpki-client and Routinator follow with their caches
   paths:
-    - packages/{supervisor/src/reissue/clock,host/src/system/clock,agent/src/tasks/clock,e2e/src/vm}
+    - packages/{supervisor/src/reissue/clock,host/src/system/clock,agent/src/tasks/server/clock,e2e/src/vm}
     - scripts/vm

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { chmod, rm } from 'node:fs/promises';
 import type { Server } from 'node:http';
 import { type Fault, fault } from '@krillmanager/core';
-import { freePort } from '../tasks/krill-port.ts';
+import { freePort } from '../tasks/krill/krill-port.ts';
 
 /** Every account may ask there. Only root can answer, because the directory is root's. */
 export async function listenOnSocket(server: Server, path: string): Promise<void> {

@@ -7,7 +7,7 @@ import { placesBelow } from '@krillmanager/supervisor/paths';
 import { FakeHostFiles } from '@krillmanager/testkit/fakes/fake-host-files';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import fc from 'fast-check';
-import { repairSwarmState } from '../tasks/swarm-state.ts';
+import { repairSwarmState } from '../tasks/swarm/swarm-state.ts';
 import { tryTasks } from '../tasks/testing/try-tasks.ts';
 import { type Automation, openAutomation } from './automation.ts';
 import { eventCollector, readSupervisorActions } from './collect-events.ts';

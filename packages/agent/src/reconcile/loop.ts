@@ -12,7 +12,7 @@ import { monotonicMs } from '@krillmanager/host';
 import { type Action, describeAction, isIdle, perform } from './action.ts';
 import { eventOf, pausableActions } from './action-events.ts';
 import { type Attempts, describeFailure, failedAction, newAttempts } from './attempts.ts';
-import { nextAction } from './next-action.ts';
+import { nextAction } from './decide/next-action.ts';
 import type { NodePorts } from './node-ports.ts';
 import { observeNode } from './observe-node.ts';
 import type { FailedAction, View } from './view.ts';

@@ -23,7 +23,7 @@ import type { LocalStore, Memory } from '@krillmanager/host';
 import { isDrained, selfOf } from '@krillmanager/tasks';
 import { checkSeal, readTerms } from '../machine/recruitment.ts';
 import { drainedSpec, withBackupUpstreams, withoutIpv6 } from './adapt-spec.ts';
-import { isRepositoryUnreadable } from './follow-peers.ts';
+import { isRepositoryUnreadable } from './decide/follow-peers.ts';
 import type { NodePorts } from './node-ports.ts';
 import { observeLag } from './observe-lag.ts';
 import { readVolumeRecords } from './read-volume-records.ts';

@@ -11,7 +11,7 @@ import {
 import { selfOf, volumeFault } from '@krillmanager/tasks';
 import { describeAction } from '../reconcile/action.ts';
 import { describeFailure } from '../reconcile/attempts.ts';
-import { nodeRemovedFault } from '../reconcile/next-action.ts';
+import { nodeRemovedFault } from '../reconcile/decide/next-action.ts';
 import { swarmFault } from '../reconcile/swarm-fault.ts';
 import type { StatusSources } from './status-sources.ts';
 

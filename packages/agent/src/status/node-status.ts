@@ -13,8 +13,8 @@ import {
   specHash,
 } from '@krillmanager/core';
 import { isDrained, selfOf } from '@krillmanager/tasks';
-import { findFollowerContainer } from '../reconcile/follow-peers.ts';
-import { isServingContainer } from '../reconcile/next-serving.ts';
+import { findFollowerContainer } from '../reconcile/decide/follow-peers.ts';
+import { isServingContainer } from '../reconcile/decide/next-serving.ts';
 import type { View } from '../reconcile/view.ts';
 import { nodeFaults } from './node-faults.ts';
 import type { Serving, StatusSources } from './status-sources.ts';

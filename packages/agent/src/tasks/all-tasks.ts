@@ -31,36 +31,41 @@ import { checkServedCertificate } from '@krillmanager/tls/tasks/served-certifica
 import { eventCollector } from '../events/collect-events.ts';
 import type { View } from '../reconcile/view.ts';
 import { publisherMetrics } from '../status/publisher-metrics.ts';
-import { checkAccounts } from './accounts.ts';
-import { checkAddress } from './address.ts';
-import { checkClock, markClockUnverified } from './clock.ts';
-import { checkClosedPorts } from './closed-ports.ts';
-import { checkDisks } from './disks.ts';
-import { checkKrillService } from './docker.ts';
 import { keepEvents } from './events.ts';
-import { keepFirewall } from './firewall.ts';
 import { addToHistory, keepHistory, recallHistory } from './history.ts';
-import { checkImages } from './images.ts';
-import { recordKrillExit } from './krill-exit.ts';
-import { checkKrillFiles } from './krill-files.ts';
-import { checkKrillMemory } from './krill-memory.ts';
-import { checkKrillPort } from './krill-port.ts';
-import { checkKrillReport } from './krill-report.ts';
+import { checkKrillService } from './krill/docker.ts';
+import { recordKrillExit } from './krill/krill-exit.ts';
+import { checkKrillFiles } from './krill/krill-files.ts';
+import { checkKrillMemory } from './krill/krill-memory.ts';
+import { checkKrillPort } from './krill/krill-port.ts';
+import { checkKrillReport } from './krill/krill-report.ts';
+import { watchPublishers } from './krill/publishers.ts';
 import { keepLink } from './link.ts';
-import { resolveOrigins } from './origins.ts';
-import { fetchPeerCertificate } from './peer-certificate.ts';
 import { pruneRecords } from './prune.ts';
-import { watchPublishers } from './publishers.ts';
-import { followRelease, readInstallation } from './release.ts';
-import { checkRsyncConnections, checkRsyncTree } from './rsync.ts';
-import { checkRsyncModules } from './rsync-modules.ts';
-import { checkDocker, checkGluster, checkMemoryAndClock, checkSwarmLock } from './server-checks.ts';
-import { checkServingPorts } from './serving-ports.ts';
+import { checkAccounts } from './server/accounts.ts';
+import { checkAddress } from './server/address.ts';
+import { checkClock, markClockUnverified } from './server/clock.ts';
+import { checkClosedPorts } from './server/closed-ports.ts';
+import { checkDisks } from './server/disks.ts';
+import { keepFirewall } from './server/firewall.ts';
+import { checkImages } from './server/images.ts';
+import { followRelease, readInstallation } from './server/release.ts';
+import {
+  checkDocker,
+  checkGluster,
+  checkMemoryAndClock,
+  checkSwarmLock,
+} from './server/server-checks.ts';
+import { resolveOrigins } from './serving/origins.ts';
+import { fetchPeerCertificate } from './serving/peer-certificate.ts';
+import { checkRsyncConnections, checkRsyncTree } from './serving/rsync.ts';
+import { checkRsyncModules } from './serving/rsync-modules.ts';
+import { checkServingPorts } from './serving/serving-ports.ts';
+import { limitUnsentData } from './serving/unsent-data.ts';
 import { checkSettings } from './settings.ts';
-import { checkSwarmReplication } from './swarm-replication.ts';
-import { repairSwarmState } from './swarm-state.ts';
+import { checkSwarmReplication } from './swarm/swarm-replication.ts';
+import { repairSwarmState } from './swarm/swarm-state.ts';
 import type { TaskPorts } from './task-ports.ts';
-import { limitUnsentData } from './unsent-data.ts';
 
 /** All that the agent does beside its loop. `status` shows faults and notes in this order. */
 const allTasks: readonly ((ports: TaskPorts) => Task<View> | readonly Task<View>[])[] = [

@@ -43,7 +43,7 @@ import { stopKrill } from '../cluster/stop-krill.ts';
 import { readSupervisorActions } from '../events/collect-events.ts';
 import type { Machine } from '../machine/machine.ts';
 import { hasFreshTroubles } from '../status/supervisor-reports.ts';
-import { raftState } from './raft-state.ts';
+import { raftState } from './swarm/raft-state.ts';
 
 /** What only tasks ask of the real server. simulation/src/simulated-tasks.ts has their fakes. */
 export const openProbes = (

@@ -5,8 +5,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { View } from '@krillmanager/agent/reconcile/view';
-import { checkClock, markClockUnverified } from '@krillmanager/agent/tasks/clock';
 import { agentReadings } from '@krillmanager/agent/tasks/readings';
+import { checkClock, markClockUnverified } from '@krillmanager/agent/tasks/server/clock';
 import { allNodesWereDown } from '@krillmanager/core';
 import { hostFiles, monotonicMs, readTimeSync, systemClock } from '@krillmanager/host';
 import { krillApi, overSocket } from '@krillmanager/krill-api';

@@ -1,0 +1,116 @@
+/**
+ * Chooses the next step that makes this server a full member of the cluster. The first step still
+ * needed wins: set up GlusterFS, cache the settings, join the Swarm, and adopt the specification of
+ * the serving stack (NGINX, rsyncd and krillsync). `rest` means that there is nothing to do here.
+ * `volume` has the records on the shared volume, and `memory` their cache on the local disk.
+ *
+ * Invariant: a member never takes the settings of another cluster. A new server takes them only
+ * from a master (the server that runs `init`) that meets its join terms: an address, a secret, or
+ * both. A mirror takes whatever its local directory has.
+ */
+
+import { type ClusterRecord, type ClusterSettings, type Ip, ownAddress } from '@krillmanager/core';
+import type { Action } from '../action.ts';
+import type { View, VolumeView } from '../view.ts';
+import { nextGlusterSetup, nextMount, nextTrust } from './next-membership-gluster.ts';
+import { checkJoinTerms, refuseForeignPool } from './next-membership-terms.ts';
+import { nextSwarmJoin } from './next-swarm-join.ts';
+
+export function nextMembership(view: View): Action {
+  if (view.role === 'mirror') return nextAsMirror(view);
+  return refuseForeignPool(view) ?? nextGlusterSetup(view) ?? nextMount(view) ?? nextOnVolume(view);
+}
+
+function nextOnVolume(view: View): Action {
+  const { volume, memory } = view;
+  if (volume === null) return { do: 'wait', for: describeVolumeWait(view) };
+  const trustAction = nextTrust(view);
+  if (trustAction !== null) return trustAction;
+  if (volume.cluster === null) return { do: 'wait', for: 'the master to create the cluster' };
+  if (memory.cluster !== null && memory.cluster.id !== volume.cluster.id) {
+    return {
+      do: 'refuse',
+      because: `the volume belongs to cluster ${volume.cluster.id}, but this node to ${memory.cluster.id}`,
+    };
+  }
+  return checkJoinTerms(view) ?? nextInCluster(view, volume, volume.cluster);
+}
+
+/** A mirror has neither GlusterFS nor Swarm. Its `volume` is a local directory. */
+function nextAsMirror({ volume, memory }: View): Action {
+  const { cluster, settings, wanted } = volume ?? {};
+  if (!cluster || !settings)
+    return { do: 'wait', for: '"krillmanager init" to write the settings' };
+  if (differs(memory.cluster, cluster) || differs(memory.settings, settings)) {
+    return { do: 'cacheSettings', cluster, settings };
+  }
+  return wanted && memory.serving?.hash !== wanted.hash ? { do: 'adopt', wanted } : { do: 'rest' };
+}
+
+const describeVolumeWait = ({ volumeProblem }: View): string =>
+  volumeProblem === null ? 'the volume to answer' : `the volume to answer: ${volumeProblem}`;
+
+function nextInCluster(view: View, volume: VolumeView, cluster: ClusterRecord): Action {
+  const { memory, addresses } = view;
+  if (volume.settings === null) return { do: 'wait', for: 'the master to publish the settings' };
+  const self = ownAddress(volume.settings.nodes, addresses);
+  // Settings without this node are not stored. If it lost power during its removal, it would
+  // otherwise forget its own address.
+  if (self === null) {
+    // The settings list a new server only after it has joined the pool.
+    return memory.cluster === null
+      ? { do: 'wait', for: 'the master to list this server among the nodes' }
+      : { do: 'refuse', because: 'no address of this server is in the list of nodes' };
+  }
+  return (
+    leaveOutdatedSwarm(view, cluster) ??
+    cacheChangedSettings(view, cluster, volume.settings) ??
+    nextSwarmStep(view, volume, self) ??
+    adoptServingStack(view, volume)
+  );
+}
+
+/** Each `recover` raises the epoch and makes a new Swarm, because the old one lost its managers. */
+function leaveOutdatedSwarm({ memory, swarm }: View, { epoch }: ClusterRecord): Action | null {
+  const wasClusterRecovered = memory.cluster !== null && memory.cluster.epoch < epoch;
+  if (!wasClusterRecovered) return null;
+  if (swarm === null) return { do: 'wait', for: 'Docker to answer' };
+  return swarm.state === 'inactive' ? null : { do: 'leaveSwarm', epoch };
+}
+
+function cacheChangedSettings(
+  { memory }: View,
+  cluster: ClusterRecord,
+  settings: ClusterSettings,
+): Action | null {
+  const hasChanged = differs(memory.cluster, cluster) || differs(memory.settings, settings);
+  return hasChanged ? { do: 'cacheSettings', cluster, settings } : null;
+}
+
+/** Null once this node is in the Swarm, and the volume has its Swarm node ID. */
+function nextSwarmStep(view: View, volume: VolumeView, self: Ip): Action | null {
+  const { swarm, missingImages, nowMs } = view;
+  if (swarm === null) return { do: 'wait', for: 'Docker to answer' };
+  if (swarm.state === 'inactive' || swarm.state === 'error') {
+    // Loading the images has failed. Do not join without them: Swarm may schedule Krill here at
+    // once.
+    if (missingImages.length > 0) return { do: 'rest' };
+    return nextSwarmJoin({ volume, swarm, nowMs }, self);
+  }
+  if (swarm.nodeId === null) return { do: 'wait', for: 'the Swarm to answer' };
+  if (volume.member?.swarmNodeId !== swarm.nodeId) {
+    return { do: 'record', member: { ip: self, swarmNodeId: swarm.nodeId } };
+  }
+  return null;
+}
+
+function adoptServingStack({ memory, release }: View, { wanted }: VolumeView): Action {
+  if (wanted === null) return { do: 'wait', for: 'the master to assign the serving stack' };
+  if (memory.serving?.hash === wanted.hash) return { do: 'rest' };
+  // A rollback to 1.4.0 also assigns its containers to a node that is away. Their programs may be
+  // missing here, so the present ones stay until this node has that release.
+  const needsOtherRelease = wanted.release !== release && wanted.spec.containers.length > 0;
+  return needsOtherRelease && memory.serving !== null ? { do: 'rest' } : { do: 'adopt', wanted };
+}
+
+const differs = (a: unknown, b: unknown): boolean => JSON.stringify(a) !== JSON.stringify(b);

@@ -1,0 +1,37 @@
+import { floodBytes, mebibyte, membersOnly, minuteMs } from '@krillmanager/core';
+import { hasSettings, settingsOf, type Task } from '@krillmanager/tasks';
+import type { TaskPorts } from '../task-ports.ts';
+
+/** One large call can take the rest. */
+const warningShare = 0.7;
+
+/** Warns before the kernel kills a Krill that has reached its limit. */
+export const checkKrillMemory = ({
+  containers,
+  krillCan,
+  memoryOf,
+}: Pick<TaskPorts, 'containers' | 'krillCan' | 'memoryOf'>): Task => ({
+  name: 'krill-memory',
+  roles: membersOnly,
+  everyMs: minuteMs,
+  timeoutMs: 5 * minuteMs,
+  isNeeded: (view) => view.containers !== null && hasSettings(view),
+  run: async (view) => {
+    const singletons = await containers.singletons();
+    const krill = singletons.find(({ name, running }) => name === 'krill' && running);
+    // A kernel may lack the memory controller.
+    const memory = krill && (await memoryOf(krill.id).catch(() => null));
+    if (!memory) return {};
+    const toMiB = (bytes: number): number => Math.round(bytes / mebibyte);
+    const usage = `Krill uses ${toMiB(memory.usedBytes)} of its ${toMiB(memory.limitBytes)} MiB`;
+    if (memory.usedBytes >= warningShare * memory.limitBytes)
+      return { notes: [`${usage}, and is killed if it needs more: raise limits.krillMiB`] };
+    const messagesBytes = floodBytes(settingsOf(view), await krillCan());
+    if (memory.usedBytes + messagesBytes <= memory.limitBytes) return {};
+    return {
+      notes: [
+        `${usage}, and strangers can make it need ${toMiB(messagesBytes)} more, with one largest message for each node: raise limits.krillMiB, or lower post_limit_rfc8181 and post_limit_rfc6492 in krill.settings`,
+      ],
+    };
+  },
+});

@@ -1,0 +1,40 @@
+import { krillPortOf, krillUid, membersOnly, minuteMs } from '@krillmanager/core';
+import type { Task } from '@krillmanager/tasks';
+import { selfOf, settingsOf } from '@krillmanager/tasks';
+import { checkFacts } from '../server/server-checks.ts';
+import type { TaskPorts } from '../task-ports.ts';
+
+/** Finds another program on Krill's port. The heartbeats tell the other nodes, which then avoid this one. */
+export const checkKrillPort = ({
+  answers,
+  listenerUids,
+  setKrillPortTaken,
+}: Pick<TaskPorts, 'answers' | 'listenerUids' | 'setKrillPortTaken'>): Task => ({
+  name: 'krill-port',
+  roles: membersOnly,
+  everyMs: 1000,
+  timeoutMs: minuteMs,
+  isNeeded: (view) => selfOf(view) !== null,
+  run: async (view) => {
+    const port = krillPortOf(settingsOf(view));
+    // Krill listens on both, and fails to start without one of them.
+    const addresses = [selfOf(view) ?? [], '127.0.0.1'].flat();
+    const isOpen = (await Promise.all(addresses.map((ip) => answers(ip, port)))).includes(true);
+    const uids = isOpen ? await listenerUids(port) : [];
+    // By the account, because a Krill that has just started is not in the view yet.
+    const isTaken = uids.length > 0 && !uids.includes(krillUid);
+    setKrillPortTaken(isTaken);
+    if (!isTaken) return {};
+    const { faults } = checkFacts(view, { takenPorts: [port] });
+    return {
+      faults: faults.map((each) => ({
+        ...each,
+        what: `${each.what}: Krill cannot fail over to this node`,
+      })),
+      status: { krillPortTaken: true },
+    };
+  },
+});
+
+export const freePort = (port: number): string =>
+  `find it with "ss -ltnp sport = :${port}", and stop it or give it another port`;

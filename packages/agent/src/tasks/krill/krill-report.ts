@@ -1,0 +1,36 @@
+import { fault, krillPortOf, membersOnly, minuteMs } from '@krillmanager/core';
+import type { Task } from '@krillmanager/tasks';
+import { hasSettings, selfOf, settingsOf } from '@krillmanager/tasks';
+import type { TaskPorts } from '../task-ports.ts';
+
+const noReportFault = fault(
+  'krill-unchecked',
+  "Krill's supervisor has stopped reporting, so the state of Krill is not known",
+  'see whether the volume answers here. If it does, run "krillmanager restart krill"',
+);
+
+/** An old report of the supervisor must not look like a Krill without problems. */
+export function checkKrillReport({
+  answers,
+  hasFreshTroubles,
+  clock,
+}: Pick<TaskPorts, 'answers' | 'hasFreshTroubles' | 'clock'>): Task {
+  let misses = 0;
+  return {
+    name: 'krill-report',
+    roles: membersOnly,
+    everyMs: 15_000,
+    timeoutMs: 5 * minuteMs,
+    isNeeded: hasSettings,
+    run: async (view) => {
+      const self = selfOf(view);
+      const isMissing =
+        self !== null &&
+        !(await hasFreshTroubles(clock.now())) &&
+        (await answers(self, krillPortOf(settingsOf(view))));
+      misses = isMissing ? misses + 1 : 0;
+      // The next report is still to come after Krill's start, and after a jump of the clock.
+      return misses > 2 ? { faults: [noReportFault] } : {};
+    },
+  };
+}

@@ -1,0 +1,37 @@
+import { allRoles, minuteMs, paths } from '@krillmanager/core';
+import type { Task } from '@krillmanager/tasks';
+import { failsAs } from '@krillmanager/tasks';
+import type { TaskPorts } from '../task-ports.ts';
+import { checkFacts } from './server-checks.ts';
+
+/** Reports disks that are nearly full, before services fail because of them. */
+export function checkDisks({
+  containers,
+  diskFacts,
+  setDisks,
+}: Pick<TaskPorts, 'containers' | 'diskFacts' | 'setDisks'>): Task {
+  let dockerRoot: string | undefined;
+  return {
+    name: 'disks',
+    roles: allRoles,
+    everyMs: 30_000,
+    timeoutMs: 5 * minuteMs,
+    run: async (view) => {
+      dockerRoot ??= (await containers.info().catch(() => null))?.rootDir;
+      const ownDirectories = [paths.state, paths.publish, paths.brick, paths.accessLogs];
+      const disks = await diskFacts(
+        dockerRoot === undefined ? ownDirectories : [...ownDirectories, dockerRoot],
+      );
+      setDisks(disks);
+      return checkFacts(view, { disks });
+    },
+    explain: (failure) => {
+      setDisks([]);
+      return failsAs(
+        'look-fails',
+        'its free disk space is not known: ',
+        'see "df" and "dmesg" there',
+      )(failure);
+    },
+  };
+}

@@ -1,0 +1,71 @@
+import type { ReleaseChange } from '@krillmanager/core';
+import {
+  isUnderWay,
+  membersOnly,
+  minuteMs,
+  onVolume,
+  readableToAll,
+  readRecord,
+  recallRecord,
+  releaseChangeSchema,
+  releaseOrderSchema,
+  rootOnly,
+} from '@krillmanager/core';
+import { changeFile, changeUnit, changeUnitFile, changeUnitText } from '@krillmanager/host';
+import type { Task } from '@krillmanager/tasks';
+import { failsAs, selfOf } from '@krillmanager/tasks';
+import type { TaskPorts } from '../task-ports.ts';
+
+type InstallationPorts = Pick<
+  TaskPorts,
+  'local' | 'release' | 'installationOf' | 'setInstallation'
+>;
+
+/** @returns the last change of the release on this server */
+export async function readInstallation(ports: InstallationPorts): Promise<ReleaseChange | null> {
+  const change = await recallRecord(ports.local, changeFile, releaseChangeSchema);
+  // Each time, because `install` removes older releases only after it has started this agent.
+  const installation = await ports.installationOf(ports.release());
+  ports.setInstallation({ ...installation, ...(change && { change }) });
+  return change;
+}
+
+/**
+ * Follows the order on the volume to install another release. The installation replaces this agent,
+ * so it runs in a unit of its own. The unit runs the present release, which is known to work here.
+ */
+export function followRelease(ports: InstallationPorts & Pick<TaskPorts, 'files' | 'units'>): Task {
+  const { local, files, units, release } = ports;
+  const begin = async (change: ReleaseChange): Promise<void> => {
+    await local.write(changeFile, JSON.stringify(change), rootOnly);
+    await local.write(changeUnitFile, changeUnitText(change), readableToAll);
+    await units.enable(changeUnit);
+  };
+
+  return {
+    name: 'release',
+    roles: membersOnly,
+    everyMs: 1000,
+    timeoutMs: 5 * minuteMs,
+    run: async (view) => {
+      const change = await readInstallation(ports);
+      if (change !== null && isUnderWay(change)) {
+        // Its unit may have been removed, or this agent died before it started the unit.
+        if (!(await units.isActive(changeUnit))) await begin(change);
+        return {};
+      }
+      const self = view.volume && selfOf(view);
+      const order =
+        self && (await readRecord(files, onVolume.releaseOrder(self), releaseOrderSchema));
+      if (order && order.id !== change?.id && order.from === release() && order.to !== release())
+        await begin({ ...order, state: 'trying' });
+      if (change?.state !== 'returned') return {};
+      return { notes: [`release ${change.to} was not kept on this server: ${change.problem}`] };
+    },
+    explain: failsAs(
+      'release-change-fails',
+      'the change of the release: ',
+      'remove the cause: the agent tries again by itself',
+    ),
+  };
+}

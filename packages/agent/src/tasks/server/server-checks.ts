@@ -1,0 +1,124 @@
+// Reads the facts for core's list of server checks. Disks and ports have their own files.
+import type { CheckedServer, NodeFacts } from '@krillmanager/core';
+import {
+  allRoles,
+  checkForStatus,
+  membersOnly,
+  minuteMs,
+  paths,
+  usualSettings,
+} from '@krillmanager/core';
+import type { NodeView, Task } from '@krillmanager/tasks';
+import { hasSettings, heartbeatTimeoutMs } from '@krillmanager/tasks';
+import { dockerSetup } from '../../machine/node-facts.ts';
+import { findFormerResolvers, resolvConf } from '../../machine/resolvers.ts';
+import type { TaskPorts } from '../task-ports.ts';
+
+/** The faults and notes that follow from these facts. */
+export const checkFacts = (
+  { memory: { settings }, addresses }: NodeView,
+  facts: Partial<NodeFacts>,
+  context: Pick<CheckedServer, 'krillHost' | 'brickUse' | 'skew'> = {},
+) =>
+  checkForStatus({
+    ...context,
+    name: 'this server',
+    facts,
+    settings: settings ?? usualSettings,
+    peers: settings?.nodes.filter((ip) => !addresses.includes(ip)) ?? [],
+  });
+
+/** dockerd starts several programs to report its setup. So it is asked rarely, and after a change. */
+export function checkDocker(ports: Pick<TaskPorts, 'containers' | 'local' | 'routes'>): Task {
+  let everyMs = 0;
+  return {
+    name: 'docker',
+    roles: allRoles,
+    everyMs: () => everyMs,
+    timeoutMs: 5 * minuteMs,
+    isNeeded: hasSettings,
+    dependsOn: async ({ containers }) =>
+      JSON.stringify([
+        // A restart of dockerd shows in its containers.
+        containers?.map(({ startedAtMs }) => startedAtMs),
+        await ports.local.read(paths.dockerConfiguration).catch(() => null),
+        await ports.local.read(resolvConf).catch(() => null),
+      ]),
+    run: async (view) => {
+      const setup = await dockerSetup(ports);
+      const root = setup.docker?.rootDir;
+      const formerResolvers = root ? await findFormerResolvers(ports, root, view.role) : [];
+      const findings = checkFacts(view, {
+        ...setup,
+        formerResolvers,
+        routes: await ports.routes(),
+      });
+      if (findings.faults.length > 0) everyMs = 5000;
+      else everyMs = findings.notes.length > 0 || !root ? 30_000 : 5 * minuteMs;
+      return findings;
+    },
+  };
+}
+
+export const checkSwarmLock = (ports: Pick<TaskPorts, 'swarm'>): Task => ({
+  name: 'swarm-lock',
+  roles: membersOnly,
+  everyMs: 5000,
+  timeoutMs: 5 * minuteMs,
+  isNeeded: hasSettings,
+  dependsOn: ({ swarm }) => String(swarm?.state),
+  run: async (view) => {
+    const { swarm } = view;
+    if (swarm === null) return {};
+    return checkFacts(view, {
+      swarm,
+      hasAutolock: swarm.leader && (await ports.swarm.hasAutolock()),
+    });
+  },
+});
+
+export const checkMemoryAndClock = (ports: Pick<TaskPorts, 'memoryBytes' | 'link'>): Task => ({
+  name: 'memory-and-clock',
+  roles: membersOnly,
+  everyMs: 5000,
+  timeoutMs: minuteMs,
+  isNeeded: hasSettings,
+  run: async (view) => {
+    // A late heartbeat would look like a clock that is behind.
+    const skews = Object.entries(ports.link.seen().nodes)
+      .flatMap(([from, peer]) =>
+        peer && peer.seenMs < heartbeatTimeoutMs ? { from, ms: Math.abs(peer.skewMs) } : [],
+      )
+      .sort((a, b) => a.ms - b.ms);
+    // The median, so that only a node that differs from most others reports it.
+    const skew = skews[Math.floor((skews.length - 1) / 2)];
+    return checkFacts(view, { memoryBytes: ports.memoryBytes() }, { krillHost: 'present', skew });
+  },
+});
+
+/** A question to glusterd starts a process. So it is asked rarely, unless something is wrong. */
+export function checkGluster({
+  pool,
+  brickState,
+  storageState,
+  isDegraded,
+}: Pick<TaskPorts, 'pool' | 'brickState' | 'storageState' | 'isDegraded'>): Task {
+  let isAnswering = true;
+  const isBrickDown = (): boolean => storageState().health === 'down';
+  return {
+    name: 'gluster',
+    roles: membersOnly,
+    everyMs: () => (isAnswering && !isBrickDown() ? 5 * minuteMs : 10_000),
+    timeoutMs: 15 * minuteMs,
+    // A stalled disk has its own fault, and would keep one of Node's four file threads.
+    isNeeded: (view) => hasSettings(view) && !isDegraded(),
+    dependsOn: () => String(isBrickDown()),
+    run: async (view) => {
+      isAnswering = (await pool.peers().catch(() => null)) !== null;
+      if (!isAnswering) return checkFacts(view, { gluster: null });
+      // After failed polls, even a node that has no brick counts as down.
+      if (!isBrickDown() || !view.mount.answering) return {};
+      return checkFacts(view, { brick: await brickState() }, { brickUse: 'idle' });
+    },
+  };
+}

@@ -1,0 +1,45 @@
+import type { Ip } from '@krillmanager/core';
+import {
+  isIp,
+  minuteMs,
+  mirrorsOnly,
+  onVolume,
+  originsForNginx,
+  originsOf,
+  parseIp,
+  readableToAll,
+} from '@krillmanager/core';
+import type { NodeView, Task } from '@krillmanager/tasks';
+import { failsAs, hasSettings, seeLog, settingsOf } from '@krillmanager/tasks';
+import type { TaskPorts } from '../task-ports.ts';
+
+/** NGINX reloads after each change, and some names have other addresses at each question. */
+const everyMs = 5 * minuteMs;
+
+/** Tells a mirror's NGINX the addresses of its origins. They stay while the DNS fails. */
+export function resolveOrigins({ files, resolve }: Pick<TaskPorts, 'files' | 'resolve'>): Task {
+  const addressesByHost = new Map<string, readonly Ip[]>();
+  const originsIn = (view: NodeView) => originsOf(settingsOf(view));
+  return {
+    name: 'origins',
+    roles: mirrorsOnly,
+    everyMs: (_, view) =>
+      originsIn(view).every(({ host }) => addressesByHost.has(host)) ? everyMs : minuteMs / 2,
+    timeoutMs: 5 * minuteMs,
+    isNeeded: hasSettings,
+    dependsOn: (view) => JSON.stringify(originsIn(view)),
+    run: async (view) => {
+      const origins = originsIn(view);
+      for (const { host } of origins) {
+        const addresses = (await resolve(host).catch(() => [])).filter(isIp).map(parseIp);
+        if (addresses.length > 0) addressesByHost.set(host, [...new Set(addresses)].toSorted());
+      }
+      const text = originsForNginx(
+        origins.map((each) => ({ ...each, addresses: addressesByHost.get(each.host) ?? [] })),
+      );
+      if ((await files.read(onVolume.origins)) !== text)
+        await files.write(onVolume.origins, text, readableToAll);
+    },
+    explain: failsAs('action-fails', 'writing the addresses of the origins failed: ', seeLog),
+  };
+}

@@ -1,0 +1,37 @@
+import { membersOnly, minuteMs, type ServerPair } from '@krillmanager/core';
+import { type NodeView, selfOf, type Task } from '@krillmanager/tasks';
+import type { TaskPorts } from '../task-ports.ts';
+
+/**
+ * A node without the volume still serves, perhaps for weeks, e.g. while it is shut out. So it gets
+ * the current HTTPS certificate from a node that has the volume. The loop then installs it.
+ */
+export function fetchPeerCertificate({
+  askServerPair,
+  peerCertificate,
+  setPeerCertificate,
+  say,
+}: Pick<TaskPorts, 'askServerPair' | 'peerCertificate' | 'setPeerCertificate' | 'say'>): Task {
+  const askOthers = async (view: NodeView): Promise<ServerPair | null> => {
+    const others = (view.memory.settings?.nodes ?? []).filter((ip) => ip !== selfOf(view));
+    for (const ip of others) {
+      const pair = await askServerPair(ip);
+      if (pair !== null) return pair;
+    }
+    return null;
+  };
+  return {
+    name: 'peer-certificate',
+    roles: membersOnly,
+    everyMs: minuteMs,
+    timeoutMs: 5 * minuteMs,
+    // A pair that was kept beyond the volume's return would be outdated at the next loss.
+    dependsOn: ({ volume }) => String(volume === null),
+    run: async (view) => {
+      const pair = view.volume === null ? await askOthers(view) : null;
+      if (pair !== null && pair.certificate !== peerCertificate()?.certificate)
+        say('another node has sent the current HTTPS certificate');
+      setPeerCertificate(pair);
+    },
+  };
+}

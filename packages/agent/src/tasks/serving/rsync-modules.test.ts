@@ -1,0 +1,20 @@
+import { expect, test } from '@jest/globals';
+import { usualSettings } from '@krillmanager/core';
+import { tryTasks } from '../testing/try-tasks.ts';
+import { checkRsyncModules } from './rsync-modules.ts';
+
+test.each([
+  [['repo'], '', null],
+  [[], '', null],
+  [['other'], '', /module other,.*set uris.rsyncModule to other/],
+  [['members', 'repo'], '', /modules members, repo,.*not serve members.*"\[members\]"/],
+  [['members', 'repo'], '# [members]', /not serve members/],
+  [['members', 'repo'], 'timeout = 9\r\n [ members ]\r\npath = /publish/rsync/current/', null],
+])('a mirror of the modules %j, with rsync.extra %j', async (modules, extra, said) => {
+  const watch = tryTasks(checkRsyncModules, { served: { health: async () => ({ modules }) } });
+  const settings = { ...usualSettings, rsync: { ...usualSettings.rsync, extra } };
+  await watch.look({ role: 'mirror', memory: { settings } });
+  expect(watch.faults.map(({ what, todo }) => `${what}; ${todo}`)).toEqual(
+    said === null ? [] : [expect.stringMatching(said)],
+  );
+});

@@ -1,0 +1,64 @@
+/*
+ * The agent may not see which process owns a socket. So a port counts as taken if it has a listener while
+ * its service is down, both before and after the kernel's table was read.
+ *
+ * A service without its port crashes and restarts, and runs for some seconds each time. So the port stays
+ * taken until its listener is gone, or the service has outlasted such a start.
+ */
+import type { ContainerState } from '@krillmanager/core';
+import { allRoles, isFresh, minuteMs } from '@krillmanager/core';
+import type { Task } from '@krillmanager/tasks';
+import { hasSettings, settingsOf } from '@krillmanager/tasks';
+import { portsOf } from '../../machine/node-facts.ts';
+import { checkFacts } from '../server/server-checks.ts';
+import type { TaskPorts } from '../task-ports.ts';
+
+/** NGINX tries to bind for 2.5 s. */
+const startMs = 10_000;
+
+/** Finds another program on a port of NGINX or rsyncd. It reads nothing while both run. */
+export function checkServingPorts({
+  containers,
+  listening,
+  clock,
+}: Pick<TaskPorts, 'containers' | 'listening' | 'clock'>): Task {
+  let takenPorts: readonly number[] = [];
+  return {
+    name: 'serving-ports',
+    roles: allRoles,
+    everyMs: 1000,
+    timeoutMs: 5 * minuteMs,
+    isNeeded: (view) => hasSettings(view) && view.containers !== null,
+    run: async (view) => {
+      const portsOfAll = (services: readonly { readonly name: string }[]) =>
+        portsOf(
+          services.map(({ name }) => name),
+          settingsOf(view),
+        );
+      const stableServices = (view.containers ?? []).filter(
+        ({ running, startedAtMs }) => running && !isFresh(clock.now() - startedAtMs, startMs),
+      );
+      const suspectPorts = portsOfAll(view.memory.serving?.spec.containers ?? []).filter(
+        (port) => !portsOfAll(stableServices).includes(port),
+      );
+      if (suspectPorts.length === 0) {
+        takenPorts = [];
+        return {};
+      }
+      const before = await containers.list();
+      const listeningPorts = await listening();
+      const ownPorts = portsOfAll(mayHaveListened(before, await containers.list()));
+      takenPorts = suspectPorts.filter(
+        (port) =>
+          listeningPorts.includes(port) && (!ownPorts.includes(port) || takenPorts.includes(port)),
+      );
+      return checkFacts(view, { takenPorts });
+    },
+  };
+}
+
+const mayHaveListened = (before: readonly ContainerState[], after: readonly ContainerState[]) =>
+  [...before, ...after].filter(
+    ({ id, running, startedAtMs }) =>
+      running || !before.some((each) => each.id === id && each.startedAtMs === startedAtMs),
+  );

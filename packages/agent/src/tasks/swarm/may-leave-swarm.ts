@@ -1,0 +1,38 @@
+/**
+ * A manager repairs its Swarm state by discarding it, and then rejoins.
+ *
+ * Invariant: it does so only while the other managers have a quorum without it.
+ */
+import { hasFault, type Ip, managerCountFor, statusOfAll } from '@krillmanager/core';
+import { heartbeatTimeoutMs, type NodeView, settingsOf } from '@krillmanager/tasks';
+import type { TaskPorts } from '../task-ports.ts';
+
+type LeavePorts = Pick<TaskPorts, 'link' | 'agents'>;
+
+/** The other nodes that are managers with a leader. One alone may not have noticed a change yet. */
+export const otherManagers = (link: LeavePorts['link']): readonly Ip[] =>
+  Object.entries(link.seen().nodes)
+    .filter(([, node]) => node?.manager && node.seenMs < heartbeatTimeoutMs)
+    .map(([ip]) => ip as Ip);
+
+export function isQuorum(managers: readonly string[], view: NodeView): boolean {
+  const settings = settingsOf(view);
+  return managers.length > managerCountFor(settings, settings.nodes.length) / 2;
+}
+
+export async function mayLeaveSwarm(view: NodeView, ports: LeavePorts): Promise<boolean> {
+  const { link, agents } = ports;
+  const isOwn = (ip: Ip): boolean => view.addresses.includes(ip);
+  if (!isQuorum(otherManagers(link), view)) return false;
+  // Rejoining does not help a degraded node, and the shut-out of a link would end without its vote.
+  if ((link.health()?.faults() ?? []).some(({ about }) => about?.some(isOwn))) return false;
+
+  const otherNodes = settingsOf(view).nodes.filter((ip) => !isOwn(ip));
+  const answers = await statusOfAll(otherNodes, agents);
+  // An agent that has started during its node's shut-out may not know of it.
+  if ([...answers.values()].some(({ shutOut }) => shutOut?.nodes.some(isOwn))) return false;
+  // If the test of the replication were wrong on all managers, they would all leave at once.
+  const isReplicating = (ip: Ip): boolean =>
+    answers.has(ip) && !hasFault(answers.get(ip), 'swarm-not-replicated');
+  return isQuorum(otherManagers(link).filter(isReplicating), view);
+}

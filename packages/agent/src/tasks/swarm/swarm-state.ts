@@ -1,0 +1,85 @@
+import { fault, membersOnly, minuteMs } from '@krillmanager/core';
+import type { NodeView, Task } from '@krillmanager/tasks';
+import { backOff, failsAs, hasSettings } from '@krillmanager/tasks';
+import type { TaskPorts } from '../task-ports.ts';
+import { isQuorum, mayLeaveSwarm, otherManagers } from './may-leave-swarm.ts';
+import { type ResetPorts, resetSwarm } from './reset-swarm.ts';
+
+const outdatedStateFault = fault(
+  'swarm-state-outdated',
+  "dockerd crashes, because its Raft log does not match the leader's: a server was reverted",
+  'start the other managers: this node rejoins the Swarm by itself once they have a quorum',
+);
+
+const waitingAdvice = 'its repair waits for the end of a pause, or for its budget';
+
+type SwarmPorts = ResetPorts & Pick<TaskPorts, 'raftState' | 'actions'>;
+
+/** Longer than an election. */
+const leaderlessMs = 90_000;
+
+/** After a revert, this node's Swarm state may not fit the others'. Without it, the loop rejoins the Swarm. */
+export function repairSwarmState(ports: SwarmPorts): readonly Task[] {
+  const { raftState, containers, link, actions } = ports;
+
+  const rememberRoot: Task = {
+    name: 'docker-root',
+    roles: membersOnly,
+    everyMs: 10 * minuteMs,
+    timeoutMs: 5 * minuteMs,
+    isNeeded: (view) => hasSettings(view) && view.containers !== null,
+    run: async () => void (await raftState.rememberRoot((await containers.info()).rootDir)),
+  };
+
+  const restartAfterCrash: Task = {
+    name: 'swarm-state',
+    roles: membersOnly,
+    everyMs: 5000,
+    timeoutMs: 10 * minuteMs,
+    isNeeded: (view) => hasSettings(view) && view.containers === null,
+    // After a boot, the heartbeats have to begin.
+    firstAfterMs: 3000,
+    retryMs: backOff(5000, minuteMs),
+    run: async (view) => {
+      if (!(await raftState.hasCrashed())) return;
+      const hasQuorum = isQuorum(otherManagers(link), view);
+      const action = hasQuorum ? 'swarm-reset' : 'docker-restart';
+      if (!actions.permits(action))
+        return { faults: [{ ...outdatedStateFault, todo: waitingAdvice }] };
+      actions.record(
+        action,
+        `dockerd has crashed on its Raft log: starting it ${hasQuorum ? 'without' : 'with'} its Swarm state`,
+      );
+      await raftState.restart(hasQuorum);
+      return hasQuorum ? {} : { faults: [outdatedStateFault] };
+    },
+    explain: failsAs(
+      'swarm-state-outdated',
+      `${outdatedStateFault.what}: `,
+      outdatedStateFault.todo,
+    ),
+  };
+
+  // The others know this manager by an earlier or a later id.
+  const rejoinIfLeaderless: Task = {
+    name: 'swarm-left-out',
+    roles: membersOnly,
+    everyMs: leaderlessMs,
+    timeoutMs: 10 * minuteMs,
+    isNeeded: (view) => hasSettings(view) && lacksLeader(view) && mayLeaveSwarm(view, ports),
+    firstAfterMs: leaderlessMs,
+    run: async (view) => {
+      if (!actions.permits('swarm-reset')) return;
+      actions.record(
+        'swarm-reset',
+        'only this node has no Swarm leader: leaving the Swarm, to rejoin it',
+      );
+      await resetSwarm(view, ports);
+    },
+  };
+  return [rememberRoot, restartAfterCrash, rejoinIfLeaderless];
+}
+
+const lacksLeader = ({ swarm }: NodeView): boolean =>
+  swarm?.state === 'pending' ||
+  (swarm?.state === 'active' && swarm.manager && swarm.problem !== null);
