@@ -43,7 +43,7 @@ export interface History {
   readonly hostnames?: Hostnames;
 }
 
-export type Hostnames = Readonly<Partial<Record<Ip, string>>>;
+type Hostnames = Readonly<Partial<Record<Ip, string>>>;
 
 type Values = Readonly<Partial<Record<'certificate' | 'release', string>>>;
 
