@@ -239,6 +239,12 @@ host:
     - packages/host/src/{facts,files/confined-files,files/host-names,firewall,system/systemd-units}
     - packages/{cli/src/open-cluster-ports,storage/src/volume}
     - templates/units
+lab-guard:
+  needs: [hosts]
+  minutes: 1
+  proves: A program that uses a lab sends nothing to the default route while that lab is down. It runs in a network namespace
+  paths:
+    - "{scripts/lab.d/guard,packages/testkit/src/lab}"
 lab-script:
   needs: [hosts]
   minutes: 1

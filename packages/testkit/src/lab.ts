@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { type Finished, runProgram } from './run-program.ts';
 import { Terminal } from './terminal.ts';
@@ -69,6 +70,15 @@ export class Lab {
 
   constructor(place: LabPlace) {
     this.place = place;
+    this.guard();
+  }
+
+  /**
+   * Until this process and its children have ended, nothing for the lab's networks or these
+   * addresses leaves this machine, also if the lab is down.
+   */
+  guard(...addresses: readonly string[]): void {
+    execFileSync(program, ['guard', ...addresses], { env: this.#environment(), stdio: 'pipe' });
   }
 
   /** Starts hosts h1 to hN, from any earlier state. */
@@ -206,15 +216,18 @@ export class Lab {
   }
 
   #run(argv: readonly string[], timeoutMs: number, stdin?: string | Uint8Array) {
-    const { dir, net, net6 } = this.place;
-    const base = this.base === undefined ? {} : { LAB_BASE: this.base };
-    const place = { LAB_DIR: dir, LAB_NET: net, LAB_NET6: net6, LAB_FS: this.fileSystem };
-    const env = { ...process.env, ...base, ...place };
     return runProgram(program, argv, {
-      env,
+      env: this.#environment(),
       timeoutMs,
       ...(stdin === undefined ? {} : { stdin }),
     });
+  }
+
+  #environment(): NodeJS.ProcessEnv {
+    const { dir, net, net6 } = this.place;
+    const base = this.base === undefined ? {} : { LAB_BASE: this.base };
+    const place = { LAB_DIR: dir, LAB_NET: net, LAB_NET6: net6, LAB_FS: this.fileSystem };
+    return { ...process.env, ...base, ...place };
   }
 }
 

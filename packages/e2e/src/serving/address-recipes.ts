@@ -67,6 +67,7 @@ export async function startRouter(lab: Lab, servers: readonly LabHost[]): Promis
     apt-get install -y bird2
     cp /root/bird.conf /etc/bird/; systemctl restart bird`;
   await lab.sh(router, script, { stdin, timeoutMs: 300_000 });
+  lab.guard(...anycast);
   for (const family of [0, 1] as const)
     execFileSync('ip', ['route', 'replace', anycast[family], 'via', routerIps[family]]);
 }
