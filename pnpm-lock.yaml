@@ -96,6 +96,9 @@ importers:
       '@krillmanager/peers':
         specifier: workspace:*
         version: link:../peers
+      '@krillmanager/plan':
+        specifier: workspace:*
+        version: link:../plan
       '@krillmanager/roas':
         specifier: workspace:*
         version: link:../roas
@@ -142,6 +145,9 @@ importers:
       '@krillmanager/krillsync':
         specifier: workspace:*
         version: link:../krillsync
+      '@krillmanager/plan':
+        specifier: workspace:*
+        version: link:../plan
       '@krillmanager/tasks':
         specifier: workspace:*
         version: link:../tasks
@@ -219,6 +225,9 @@ importers:
       '@krillmanager/peers':
         specifier: workspace:*
         version: link:../peers
+      '@krillmanager/plan':
+        specifier: workspace:*
+        version: link:../plan
       '@krillmanager/probe':
         specifier: workspace:*
         version: link:../probe
@@ -317,6 +326,9 @@ importers:
       '@krillmanager/peers':
         specifier: workspace:*
         version: link:../peers
+      '@krillmanager/plan':
+        specifier: workspace:*
+        version: link:../plan
       '@krillmanager/roas':
         specifier: workspace:*
         version: link:../roas
@@ -359,6 +371,9 @@ importers:
       '@krillmanager/peers':
         specifier: workspace:*
         version: link:../peers
+      '@krillmanager/plan':
+        specifier: workspace:*
+        version: link:../plan
       '@krillmanager/storage':
         specifier: workspace:*
         version: link:../storage
@@ -479,6 +494,12 @@ importers:
         specifier: workspace:*
         version: link:../tls
 
+  packages/plan:
+    dependencies:
+      '@krillmanager/core':
+        specifier: workspace:*
+        version: link:../core
+
   packages/probe:
     dependencies:
       '@krillmanager/audit':
@@ -552,6 +573,9 @@ importers:
       '@krillmanager/krill-data':
         specifier: workspace:*
         version: link:../krill-data
+      '@krillmanager/plan':
+        specifier: workspace:*
+        version: link:../plan
       '@krillmanager/tasks':
         specifier: workspace:*
         version: link:../tasks
@@ -594,6 +618,9 @@ importers:
       '@krillmanager/peers':
         specifier: workspace:*
         version: link:../peers
+      '@krillmanager/plan':
+        specifier: workspace:*
+        version: link:../plan
       '@krillmanager/storage':
         specifier: workspace:*
         version: link:../storage
@@ -621,6 +648,9 @@ importers:
       '@krillmanager/peers':
         specifier: workspace:*
         version: link:../peers
+      '@krillmanager/plan':
+        specifier: workspace:*
+        version: link:../plan
       '@krillmanager/tasks':
         specifier: workspace:*
         version: link:../tasks
@@ -694,6 +724,9 @@ importers:
       '@krillmanager/host':
         specifier: workspace:*
         version: link:../host
+      '@krillmanager/plan':
+        specifier: workspace:*
+        version: link:../plan
       '@krillmanager/tasks':
         specifier: workspace:*
         version: link:../tasks

@@ -38,7 +38,7 @@ raw_mount() { lab exec "h$1" mount -t glusterfs 127.0.0.1:/raw /mnt/volume; }
 
 volume_options() {
   (cd "$root" && node_modules/.bin/node --no-warnings --input-type=module -e "
-    import { volumeOptions } from './packages/core/src/policy.ts';
+    import { volumeOptions } from './packages/core/src/config/policy.ts';
     console.log(Object.entries(volumeOptions).flat().join(' '));")
 }
 

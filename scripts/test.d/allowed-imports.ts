@@ -6,6 +6,7 @@
  */
 export const allowedImports: Readonly<Record<string, string>> = {
   core: '',
+  plan: 'core',
   testkit: 'core',
   krillsync: 'core/decode-text core/validator-limits',
   docker: 'core',
@@ -14,20 +15,20 @@ export const allowedImports: Readonly<Record<string, string>> = {
   'krill-data': 'core krillsync/objects host',
   tasks: 'core host',
   supervisor: 'core host krill-api krill-data',
-  tls: 'core host tasks',
+  tls: 'core plan host tasks',
   peers: 'core host tls',
-  storage: 'core host tasks peers',
+  storage: 'core plan host tasks peers',
   health: 'core host tasks supervisor/majority peers storage',
   logs: 'core docker host tasks peers',
   trial: 'core host supervisor peers',
   backup: 'core host krill-data tasks supervisor peers',
-  audit: 'core krillsync/objects host krill-data tasks backup',
+  audit: 'core plan krillsync/objects host krill-data tasks backup',
   probe: 'core host tls audit',
-  roas: 'core host krill-api krill-data tasks audit',
+  roas: 'core plan host krill-api krill-data tasks audit',
   restore: 'core docker host krill-api krill-data supervisor trial backup roas',
   agent:
-    'core docker host krill-api tasks supervisor tls peers storage health logs trial backup audit roas/tasks',
-  cli: `core docker host krill-api krill-data tasks supervisor tls peers storage logs trial backup
+    'core plan docker host krill-api tasks supervisor tls peers storage health logs trial backup audit roas/tasks',
+  cli: `core plan docker host krill-api krill-data tasks supervisor tls peers storage logs trial backup
     audit probe roas restore agent/machine`,
   simulation: '*',
   e2e: '*',
@@ -36,8 +37,11 @@ export const allowedImports: Readonly<Record<string, string>> = {
 /** The executable's entry point also starts these programs. */
 export const entryPoint = { file: 'packages/cli/src/main.ts', imports: 'agent krillsync' };
 
-/** The only libraries of `core`. It is pure, so it has none of Node's modules either. */
-export const coreLibraries = ['yaml', 'zod'];
+/** The only libraries of the pure packages. They have none of Node's modules either. */
+export const pureLibraries: Readonly<Record<string, readonly string[]>> = {
+  core: ['yaml', 'zod'],
+  plan: [],
+};
 
 /** The packages that may use these libraries. All others go through a port. */
 export const libraryOwners: Readonly<Record<string, string>> = {

@@ -13,6 +13,7 @@ test.each([
   ['krillsync/src/a.ts', '@krillmanager/core', 'the row of krillsync'],
   ['cli/src/a.ts', '@krillmanager/agent/machinery', 'the row of cli'],
   ['core/src/a.ts', 'node:fs', 'core is pure'],
+  ['plan/src/a.ts', 'node:fs', 'plan is pure'],
   ['agent/src/a.ts', 'dockerode', 'only docker'],
   ['agent/src/reconcile/decide/a.ts', '../../status/b.ts', 'a higher layer'],
   ['new/src/a.ts', './b.ts', 'has no row'],

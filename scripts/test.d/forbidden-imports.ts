@@ -3,9 +3,9 @@ import { dirname, join } from 'node:path';
 import {
   agentLayers,
   allowedImports,
-  coreLibraries,
   entryPoint,
   libraryOwners,
+  pureLibraries,
 } from './allowed-imports.ts';
 
 const scope = '@krillmanager/';
@@ -55,7 +55,7 @@ function checkPackage(file: string, target: string): string | null {
 }
 
 function checkLibrary(importer: string, library: string): string | null {
-  if (importer === 'core' && !coreLibraries.includes(library)) return 'core is pure';
+  if (pureLibraries[importer]?.includes(library) === false) return `${importer} is pure`;
   const owners = libraryOwners[library]?.split(' ');
   return owners && !owners.includes(importer) ? `only ${owners.join(', ')} may use it` : null;
 }

@@ -34,14 +34,14 @@ audit:
   minutes: 1
   proves: "The audit and rpki-client agree about a real Krill's files: behind, damaged, from before a key rollover, with fewer resources"
   paths:
-    - packages/{audit,krillsync/src/objects,core/src/model/audit,core/src/model/ca-audit}
+    - packages/{audit,krillsync/src/objects,core/src/status/audit,core/src/status/ca-audit}
     - packages/krill-data/src/{cas,read-ca,published-files,repository}
 audit-remedies:
   needs: [krill]
   minutes: 2
   proves: The commands in the audit's table of reasons repair their causes, in a Krill below a second one
   paths:
-    - packages/{audit/src/compare-ca,audit/src/classify-payloads,audit/src/evaluate-key,core/src/model/audit-faults}
+    - packages/{audit/src/compare-ca,audit/src/classify-payloads,audit/src/evaluate-key,core/src/status/audit-faults}
     - docker/{krill,images.lock.json}
 ca-life:
   needs: [krill, unpatched, routinator]
@@ -101,7 +101,7 @@ lifetimes:
   minutes: 1
   proves: With [the lifetimes for a weekend](../krill-settings.md#survive-a-weekend), rpki-client has a real Krill's ROAs 72 hours after the worst moment for an outage. With Krill's defaults it has none
   paths:
-    - packages/core/src/services/krill-settings
+    - packages/core/src/config/krill-settings
     - docker/{krill,images.lock.json}
 local-node:
   needs: [krill]
@@ -123,14 +123,14 @@ publishers:
   minutes: 3
   proves: A publisher that is no Krill sends objects that validators refuse, or keeps growing. The objects are removed, Krill refuses the next ones, and the publisher is named
   paths:
-    - packages/{supervisor/src/publishers,core/src/model/validator-limits,krill-data/src/snapshot-objects}
+    - packages/{supervisor/src/publishers,core/src/base/validator-limits,krill-data/src/snapshot-objects}
     - docker/{krill,images.lock.json}
 real-krill:
   needs: [root, krill, optimised]
   minutes: 2
   proves: A real Krill validates settings, and logs in to SoftHSM. It compares ROAs with a dump on loopback, and keeps deltas for four hours. It is killed if it hangs, and not if it is busy. It passes the trial of another version
   paths:
-    - packages/{krill-api,core/src/config/krill-,core/src/services/krill-settings}
+    - packages/{krill-api,core/src/config/parse/krill-,core/src/config/risks/krill-,core/src/config/krill-settings}
     - docker/{krill,images.lock.json}
     - packages/supervisor/src/{watch-hang,detect-hang,krill-activity,trial}
 reissue:
@@ -141,7 +141,7 @@ reissue:
     - packages/{supervisor/src/reissue,krill-data/src/start,krill-data/src/restore,krillsync/src/rrdp/plan}
     - packages/krill-data/src/{manifests,reissue-manifests,store-lock}
     - docker/{krill,images.lock.json}
-    - packages/{cli/src/commands/reissue,core/src/plan/plan-reissue}
+    - packages/{cli/src/commands/reissue,plan/src/scopes/plan-reissue}
 repository-writes:
   needs: [root, krill]
   minutes: 1
@@ -211,7 +211,7 @@ withdrawals:
   minutes: 1
   proves: With a real Krill, a third party's own withdrawal passes the hold, and the operator's removals do not. A stranger named `ta` harms nobody
   paths:
-    - packages/{supervisor/src/publishers,core/src/model/publishers,krill-data/src/withdrawals}
+    - packages/{supervisor/src/publishers,core/src/status/publishers,krill-data/src/withdrawals}
     - docker/{krill,images.lock.json}
 unpatched:
   needs: [root, krill, unpatched, routinator]
@@ -256,7 +256,7 @@ locks:
   minutes: 2
   proves: Krill's supervisor runs on two of three hosts, and only one Krill at a time. Bricks restart, the supervisor is killed, its host is partitioned or frozen, and the volume hangs
   paths:
-    - packages/{core/src/policy,storage/src/volume/volume-lock,supervisor}
+    - packages/{core/src/config/policy,storage/src/volume/volume-lock,supervisor}
 release:
   needs: [hosts]
   minutes: 2
@@ -272,7 +272,7 @@ serving:
   paths:
     - templates/{nginx,rsyncd}
     - docker/{nginx,rsyncd,images.lock.json}
-    - packages/core/src/services/{access,caching,limits,nginx-directives,serving-}
+    - packages/core/src/{config/access,services/caching,config/limits,config/nginx-directives,services/serving-}
     - packages/krillsync/src/{tree,daemon}
     - packages/host/src/files/render-template
 
@@ -301,7 +301,7 @@ first-roa:
   minutes: 2
   proves: "[The first ROA](../first-roa.md): a new server, a second one as its RIR, and rpki-client"
   paths:
-    - packages/{core/src/model/next-steps,supervisor/src/watch-ca,supervisor/src/initialise,cli/src/krillc}
+    - packages/{core/src/status/next-steps,supervisor/src/watch-ca,supervisor/src/initialise,cli/src/krillc}
 crowd:
   needs: [hosts]
   minutes: 10
@@ -319,7 +319,8 @@ mirror:
     - packages/cli/src/{init/mirror,init/try-origins}
     - packages/probe
     - packages/audit/src/follow/probe-self
-    - packages/core/src/{services/mirror,plan/plan-mirror}
+    - packages/core/src/services/mirror
+    - packages/plan/src/scopes/plan-mirror
     - packages/{krillsync/src/source,agent/src/tasks/serving/origins}
     - templates/nginx.conf
     - packages/audit/src/follow
@@ -355,7 +356,7 @@ repository:
   minutes: 4
   proves: "A plain Krill publishes in a cluster without a CA. rpki-client follows a hold, a restore and a failover"
   paths:
-    - packages/core/src/model/next-steps
+    - packages/core/src/status/next-steps
     - packages/supervisor/src/{initialise,guard,watch-ca}
     - docs/host-a-customer.md
 third-party:
@@ -363,7 +364,7 @@ third-party:
   minutes: 3
   proves: "A CA that publishes elsewhere: requests, status, readiness, nothing served"
   paths:
-    - packages/core/src/{model/role,model/next-steps,services/services}
+    - packages/core/src/{config/role,status/next-steps,config/services}
     - packages/{supervisor/src/initialise,agent/src/api/health-route}
     - packages/agent/src/api/ready-route
 wizard:
@@ -383,7 +384,7 @@ any-krill:
   proves: "`upgrade` changes to [the unpatched Krill](../which-krill.md) and back, and no request fails. Between the two come a failover, a power cut, a revert and a restore. rpki-client keeps its cache"
   paths:
     - packages/storage/src/{brick/synchronous-directories,tasks/krill-writes}
-    - packages/core/src/model/krill-capabilities
+    - packages/core/src/config/krill-capabilities
     - packages/supervisor/src/{reissue,unpatched,krill-capabilities}
     - scripts/images.d/{choose-krill,cargo-tool}
 absent:
@@ -397,7 +398,8 @@ arbiter:
   minutes: 6
   proves: Beside an arbiter, the only current data is not shut out, bit rot is found, and backups have content
   paths:
-    - packages/core/src/{degraded,plan/layout}
+    - packages/core/src/degraded
+    - packages/plan/src/state/layout
     - packages/{backup/src/source/read-krill,storage/src/compare}
 bad-servers:
   needs: [hosts]
@@ -406,13 +408,13 @@ bad-servers:
   paths:
     - packages/cli/src/{__snapshots__/bad-servers,init}
     - packages/{agent/src/machine/node-facts,host/src/facts}
-    - packages/core/src/plan/{preflight,check-addresses,check-node,check-membership}
+    - packages/plan/src/checks/{preflight,check-addresses,check-node,check-membership}
 broken-release:
   needs: [hosts, routinator]
   minutes: 12
   proves: "`upgrade` rolls back a release with a broken agent or NGINX by itself, under load. `--full` adds `--rollback` after that"
   paths:
-    - packages/{agent/src/tasks/server/release,cli/src/upgrade,core/src/plan/steps/release,docker/src/load-images,host/src/release}
+    - packages/{agent/src/tasks/server/release,cli/src/upgrade,plan/src/steps/release,docker/src/load-images,host/src/release}
     - scripts/release
 changed-servers:
   needs: [hosts]
@@ -420,7 +422,7 @@ changed-servers:
   proves: "`status` reports a former resolver, a taken port, autolock and a reset Docker. Damaged images stop `drain`, and are loaded again. `restore` outlasts its terminal, and `logs` a damaged line"
   paths:
     - packages/agent/src/{machine/resolvers,tasks/server/images,tasks/server/server-checks,tasks/serving/serving-ports}
-    - packages/{core/src/model/server-checks,trial/src/try-image,docker/src/discard-images,docker/src/log-files}
+    - packages/{core/src/status/server-checks,trial/src/try-image,docker/src/discard-images,docker/src/log-files}
     - packages/cli/src/{hang-up,run/on-interrupt,run/check-failover}
 clients:
   needs: [hosts, routinator]
@@ -431,7 +433,7 @@ clients:
     - packages/agent/src/reconcile/{decide/next-serving,reload-nginx,serving-files}
     - packages/{core/src/services/serving-,docker/src/named-containers}
     - "{templates/nginx.conf,docker/rsyncd,docs/service-address.md}"
-    - packages/{core/src/plan/plan-serving,core/src/plan/steps/serving,krillsync/src/main}
+    - packages/{plan/src/plans/plan-serving,plan/src/steps/serving,krillsync/src/main}
 debian13:
   needs: [hosts, routinator]
   minutes: 7
@@ -453,14 +455,15 @@ degraded:
   proves: The healthy nodes shut out a starved node, and keep out a stalled one whose agent has died. `drain`, `undrain` and a replacement work meanwhile
   paths:
     - packages/health/src/{shut-out,gauges}
-    - packages/core/src/{degraded,plan/check-drain-safety,events/automatic-actions}
+    - packages/core/src/{degraded,events/automatic-actions}
+    - packages/plan/src/checks/check-drain-safety
 drain:
   needs: [hosts, routinator]
   minutes: 5
   proves: The server that runs Krill is drained and rebooted. With `--full`, killed commands run again. No request fails, and no ROA is lost. A reboot without a drain keeps the session
   paths:
     - packages/{health/src/witnesses,supervisor/src/reissue/await-witnesses}
-    - packages/core/src/{execute/observe-drain-safety,plan/check-drain-safety,plan/plan-node,plan/steps/node}
+    - packages/plan/src/{observe/observe-drain-safety,checks/check-drain-safety,plans/plan-node,steps/node}
     - packages/{cli/src/commands/drain,health/src/failover/label-keeper}
     - packages/agent/src/{api/ready-route,status/serving-watch}
 drill:
@@ -472,7 +475,7 @@ drill:
     - packages/agent/src/{cluster,reconcile,run-agent,wire-parts,api/agent-parts,api/all-routes,tasks/all-tasks,tasks/task-ports,tasks/krill/docker,tasks/swarm/swarm-state}
     - packages/health/src/{failover,gauges,heartbeats,lag,membership,peer-table,pulse,shut-out,watch-peers}
     - packages/storage/src/{brick,compare,glusterd/storage-tls,jobs,reverts,tasks,volume}
-    - packages/{core/src/policy,host/src/files/confined-files,supervisor,tasks}
+    - packages/{core/src/config/policy,host/src/files/confined-files,supervisor,tasks}
     - "{docker/krill,scripts/lab.d/power}"
     - packages/cli/src/commands/compare-copies
     - packages/{core/src/degraded,host/src/firewall/shut-out-rules}
@@ -499,14 +502,14 @@ hold:
     - packages/audit/src/{here,jobs,review-hold,run-audit,tasks/audit,tasks/hold}
     - packages/cli/src/{commands/accept,commands/audit,roas/apply-roas}
     - packages/roas/src/{change-cas,served-roas}
-    - packages/{core/src/model/held-,krillsync/src/checks}
+    - packages/{core/src/status/held-,krillsync/src/checks}
 ipv6:
   needs: [hosts, routinator]
   minutes: 3
   proves: A cluster of hosts with no IPv4 address but loopback's. Every validator over both transports on each host. Only nodes may mount the volume
   paths:
     - packages/host/src/{files/host-names,firewall,network/network}
-    - packages/{health/src/heartbeats,cli/src/open-cluster-ports,core/src/model/ip,peers/src/cluster-port,storage/src/glusterd/glusterd-options}
+    - packages/{health/src/heartbeats,cli/src/open-cluster-ports,core/src/base/ip,peers/src/cluster-port,storage/src/glusterd/glusterd-options}
     - packages/health/src/{shut-out,gauges}
 killed-init:
   needs: [hosts, routinator]
@@ -514,26 +517,27 @@ killed-init:
   proves: "A first `init` that is killed converges to the same state when it runs again. No process, log or answer has a secret"
   paths:
     - packages/cli/src/{commands/init,init,run}
-    - packages/core/src/{execute,plan/plan-init,plan/plan-krill,plan/plan-cluster,plan/plan-pool,plan/plan-storage}
+    - packages/core/src/base/until
+    - packages/plan/src/{execute,observe,plans/plan-init,plans/plan-krill,plans/plan-cluster,plans/plan-pool,plans/plan-storage}
     - packages/agent/src/machine/machine
-    - packages/core/src/plan/steps/{cluster,join,krill,prepare-volume,volume}
+    - packages/plan/src/steps/{cluster,join,krill,prepare-volume,volume}
     - packages/supervisor/src/{guard,initialise}
 monitoring:
   needs: [hosts, routinator]
   minutes: 6
   proves: A real Prometheus finds the nodes. Persistent faults raise their alerts. Those that the cluster repairs raise no critical one. Every panel of the dashboard has data. `--full` has the alerts' real waits, more faults, and a quiet hour
   paths:
-    - packages/{core/src/model/fault-codes,host/src/files/metrics-text,krillsync/src/daemon}
+    - packages/{core/src/faults/fault-codes,host/src/files/metrics-text,krillsync/src/daemon}
     - packages/{agent/src/api/metrics,agent/src/status,health/src/step-aside}
-    - packages/core/src/model/{cluster-faults,fold-faults}
+    - packages/core/src/{status/cluster-faults,faults/fold-faults}
     - docs/monitoring/{alerts.yml,dashboard.json}
 nodes:
   needs: [hosts, routinator]
   minutes: 6
   proves: Two servers join three, and serve. One is removed with consent only. Its brick moves, and Krill does not restart
   paths:
-    - packages/core/src/execute/{observe,peer-facts,read-volume-contents}
-    - packages/core/src/plan/{plan-members,plan-leaving,plan-pool,plan-storage,check-removal,bricks,layout,steps/join,steps/leave}
+    - packages/plan/src/observe/{observe,peer-facts,read-volume-contents}
+    - packages/plan/src/{plans/plan-members,plans/plan-leaving,plans/plan-pool,plans/plan-storage,checks/check-removal,plans/bricks,state/layout,steps/join,steps/leave}
     - packages/agent/src/reconcile/{decide/next-membership,decide/next-swarm-join}
     - packages/health/src/membership
 own-settings:
@@ -545,8 +549,9 @@ own-settings:
     - packages/audit/src/{follow,tasks/self-probe}
     - packages/supervisor/src/{krill-configuration,krill-secrets}
     - packages/trial
-    - packages/core/src/{config/krill-,plan/plan-custom-settings,plan/steps/custom-settings}
-    - packages/core/src/services/{krill,proxy,nginx-directives}
+    - packages/core/src/config/{parse/krill-,risks/krill-}
+    - packages/plan/src/{plans/plan-custom-settings,steps/custom-settings}
+    - packages/core/src/{services/krill,config/krill-settings,services/proxy,config/nginx-directives}
     - docs/{configuration,logins,hsm,krill-settings}.md
     - "{templates/nginx.conf,docker/krill}"
 public-certificate:
@@ -556,21 +561,21 @@ public-certificate:
   paths:
     - packages/cli/src/{commands/renew,init/public-certificate}
     - packages/tls
-    - packages/{cli/src/commands/certs,core/src/model/acme-state}
+    - packages/{cli/src/commands/certs,core/src/records/acme-state}
     - templates/nginx.conf
 recipes:
   needs: [hosts, optimised, routinator]
   minutes: 6
   proves: The manual's playbook forms a cluster with other URIs, which each validator gets. Then the pages about a customer's CA, a key rollover and ASPA run as written
   paths:
-    - packages/{core/src/model/repository-uris,cli/src/krillc}
+    - packages/{core/src/config/repository-uris,cli/src/krillc}
     - docs/{ansible,host-a-customer,logins,tasks-in-krill}.md
 recover:
   needs: [hosts, routinator]
   minutes: 9
   proves: Two of four servers are lost for good, and the quorum with them. The others continue with every ROA, and clients notice nothing. The lost ones boot again and stop serving. New ones are added. With `--full`, a killed `recover` runs again
   paths:
-    - packages/{cli/src/recover,cli/src/commands/recover,core/src/plan/plan-recovery}
+    - packages/{cli/src/recover,cli/src/commands/recover,plan/src/scopes/plan-recovery}
     - packages/agent/src/reconcile/{decide/next-membership,decide/next-swarm-join}
     - packages/health/src/membership
 swarm-revert:
@@ -579,7 +584,7 @@ swarm-revert:
   proves: Two managers lose entries of Raft that the third has committed. That one is reported and rejoins, and Krill still fails over. If another manager is lost first, `recover` helps
   paths:
     - packages/agent/src/tasks/{swarm/swarm-replication,swarm/may-leave-swarm}
-    - packages/{docker/src/swarm-replication,core/src/plan/plan-recovery,core/src/events/automatic-actions}
+    - packages/{docker/src/swarm-replication,plan/src/scopes/plan-recovery,core/src/events/automatic-actions}
 admission:
   needs: [hosts]
   minutes: 6
@@ -618,10 +623,10 @@ replace:
   proves: After a restore, new servers replace dead ones, with the same address and with another. Hard links heal. `init` runs on different managers, and is killed. The others answer all requests, and no ROA is lost
   paths:
     - packages/agent/src/{cluster/swarm-rejoin,machine/recruitment}
-    - packages/core/src/plan/steps/seed-brick
+    - packages/plan/src/steps/seed-brick
     - packages/storage/src/{brick,restore,seed,tasks/seed,tasks/healing,tasks/poll-storage,tasks/prepare-storage,tasks/storage}
-    - packages/{cli/src/run,core/src/policy,peers/src/agents-client}
-    - packages/core/src/plan/{replaced-servers,plan-members,plan-leaving,plan-pool,plan-storage,bricks,steps/volume}
+    - packages/{cli/src/run,core/src/config/policy,peers/src/agents-client}
+    - packages/plan/src/{state/replaced-servers,plans/plan-members,plans/plan-leaving,plans/plan-pool,plans/plan-storage,plans/bricks,steps/volume}
 restore:
   needs: [hosts, routinator]
   minutes: 10
@@ -631,13 +636,13 @@ restore:
     - packages/storage/src/restore
     - packages/cli/src/commands/restore
     - packages/{restore,cli/src/restore,cli/src/wizard/read-origin,krill-data/src/restore}
-    - packages/core/src/plan/{plan-restore,steps/data}
+    - packages/plan/src/{scopes/plan-restore,steps/data}
 scale:
   needs: [hosts, optimised, routinator]
   minutes: 5
   proves: "1,870 objects under constant changes stay within the manual's disk limits; with `--full`, 10,000"
   paths:
-    - packages/{core/src/services/limits,logs,supervisor/src/krill-configuration,e2e/src/scale,testkit/src/quick-keys}
+    - packages/{core/src/config/limits,logs,supervisor/src/krill-configuration,e2e/src/scale,testkit/src/quick-keys}
     - packages/krillsync/src/{tree,update}
     - packages/cli/src/{commands/logs,report}
 security:
@@ -649,7 +654,8 @@ security:
     - packages/storage/src/{glusterd/glusterfs-tls-files,glusterd/storage-tls}
     - packages/{agent/src/machine/recruitment,host/src/firewall,peers}
     - packages/agent/src/api/{admit-known,agent-routes,all-routes,caller,cluster-routes,listen,take-trust}
-    - packages/core/src/{plan/plan-new-keys,plan/plan-storage-tls,plan/check-storage-tls,plan/steps/storage-tls,model/storage-trust}
+    - packages/plan/src/{scopes/plan-new-keys,plans/plan-storage-tls,checks/check-storage-tls,steps/storage-tls}
+    - packages/core/src/status/storage-trust
     - docs/after-a-theft.md
     - packages/agent/src/tasks/{server/firewall,server/closed-ports,krill/krill-port}
     - packages/health/src/check-peers
@@ -658,7 +664,7 @@ sequence:
   minutes: 11
   proves: "A cluster grows from one node to four, and shrinks again. Every validator works after each step"
   paths:
-    - packages/core/src/plan/{plan-members,plan-leaving,plan-pool,plan-storage,plan-fast-heal,layout,steps/leave}
+    - packages/plan/src/{plans/plan-members,plans/plan-leaving,plans/plan-pool,plans/plan-storage,plans/plan-fast-heal,state/layout,steps/leave}
     - packages/{cli/src/leave,health/src/membership}
     - packages/cli/src/commands/leave
 service-address:
@@ -695,7 +701,8 @@ upgrade:
     - packages/agent/src/{machine/store,status/supervisor-reports}
     - packages/host/src/{local-store,release,served-files}
     - packages/{cli/src/upgrade,docker/src/load-images,peers,supervisor/src/records}
-    - packages/core/src/{records,paths,config/schema.ts,model/node-status,plan/plan-release,plan/steps/release}
+    - packages/core/src/{records,base/record-schema,status/agent-answers,config/paths,config/schema.ts,status/node-status}
+    - packages/plan/src/{scopes/plan-release,steps/release}
     - "{scripts/release,scripts/earlier-release,scripts/images.d/pins,templates/units,docker}"
     - packages/health/src/{heartbeats,shut-out/health-frames}
 upgrade-all:
@@ -706,14 +713,14 @@ upgrade-all:
   proves: The upgrade from the builds of 1.0.0, 9a20383 and 85a6ef85, with the same checks. `--full` adds a downgrade, 5c30b340 with its rollback, 9de533c8, 89c7cb31 and 33609a9a
   paths:
     - packages/krillsync/src/objects/der
-    - packages/{cli/src/upgrade/change-release,core/src/records,docker/src/load-images,host/src/release,peers/src/cluster-port}
+    - packages/{cli/src/upgrade/change-release,core/src/records,core/src/base/record-schema,core/src/status/agent-answers,docker/src/load-images,host/src/release,peers/src/cluster-port}
     - "{scripts/release,scripts/earlier-release,docker/krill}"
 upgrade-command:
   needs: [hosts, routinator]
   minutes: 13
   proves: "`krillmanager upgrade` is killed under load, and runs again. No request fails, and no ROA is lost"
   paths:
-    - packages/core/src/{execute/observe,execute/peer-facts,execute/read-volume-contents,plan/plan-release,plan/steps/release}
+    - packages/plan/src/{observe/observe,observe/peer-facts,observe/read-volume-contents,scopes/plan-release,steps/release}
     - packages/{docker/src/load-images,host/src/release}
     - packages/cli/src/{upgrade,commands/upgrade}
 upgrade-repository:

@@ -16,7 +16,6 @@ import {
   auditProblems,
   auditSchema,
   type CaAudit,
-  hasGoodBrick,
   messageOf,
   noAudit,
   onVolume,
@@ -25,6 +24,7 @@ import {
   restoreSchema,
 } from '@krillmanager/core';
 import { recallSettings, rarely as throttled } from '@krillmanager/host';
+import { hasGoodBrick } from '@krillmanager/plan';
 import type { JobContext, TaskPorts } from '@krillmanager/tasks';
 import { auditFingerprint } from './audit-fingerprint.ts';
 import type { AuditAdapters } from './here/adapters.ts';

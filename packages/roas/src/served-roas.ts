@@ -8,9 +8,6 @@ import {
 } from '@krillmanager/audit';
 import {
   type Answers,
-  acceptUpdate,
-  awaitPublished,
-  awaitServed,
   type ClusterSettings,
   count,
   coveringPrefixes,
@@ -24,6 +21,7 @@ import {
 } from '@krillmanager/core';
 import { readSnapshotPath } from '@krillmanager/host';
 import { readCertifiedKeys } from '@krillmanager/krill-data';
+import { acceptUpdate, awaitPublished, awaitServed } from '@krillmanager/plan';
 import type { ObservedCas } from './plan-roas.ts';
 import type { RoaContext } from './ports.ts';
 import { parseRoaText, type Roa, roaText } from './roa.ts';

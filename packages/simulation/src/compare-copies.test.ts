@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
-import type { Ip, StepEvent } from '@krillmanager/core';
+import type { Ip } from '@krillmanager/core';
 import { onVolume } from '@krillmanager/core';
+import type { StepEvent } from '@krillmanager/plan';
 import { addresses, formedWorld } from './crash-scenarios.ts';
 import type { Crossing } from './crossing.ts';
 import type { FakeWorld } from './fake-world.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import type { Step } from '@krillmanager/core';
 import { onVolume, paths, rootOnly } from '@krillmanager/core';
+import type { Step } from '@krillmanager/plan';
 import { addresses, formedWorld, freshWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { initWith, krillmanager } from './run-command.ts';

@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { onVolume, readKrillState, rootOnly } from '@krillmanager/core';
+import { onVolume, rootOnly } from '@krillmanager/core';
+import { readKrillState } from '@krillmanager/plan';
 import { addresses, crashAnywhere, formedWorld } from './crash-scenarios.ts';
 import { initWith } from './run-command.ts';
 import type { Conditions } from './simulated-machine.ts';

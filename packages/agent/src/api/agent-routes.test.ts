@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { type DrainSafety, UserError } from '@krillmanager/core';
+import { UserError } from '@krillmanager/core';
+import type { DrainSafety } from '@krillmanager/plan';
 import { type AgentAnswers, agentRoutes } from './agent-routes.ts';
 
 const nothing = async () => null;

@@ -1,5 +1,6 @@
-import type { DrainSafety, IpFamily, NodeStatus } from '@krillmanager/core';
+import type { IpFamily, NodeStatus } from '@krillmanager/core';
 import { nextAnswer, sharedAnswer } from '@krillmanager/peers/limit-answers';
+import type { DrainSafety } from '@krillmanager/plan';
 import { collectFacts, type Machine } from '../machine/machine.ts';
 import { learnNames, rejoinPool } from '../machine/recruitment.ts';
 import type { WakeUp } from '../reconcile/wake-up.ts';

@@ -1,12 +1,11 @@
 import type { NodeStatus } from '@krillmanager/core';
+import { describeDistance, ownAddress } from '@krillmanager/core';
 import {
   checkDrainSafety,
   type DrainSafety,
-  describeDistance,
   managerCountFor,
   observeDrainSafety,
-  ownAddress,
-} from '@krillmanager/core';
+} from '@krillmanager/plan';
 import type { Machine } from '../machine/machine.ts';
 import type { Tick } from '../reconcile/loop.ts';
 import { statusNow } from '../status/status-now.ts';

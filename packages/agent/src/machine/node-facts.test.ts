@@ -3,11 +3,11 @@ import {
   clusterPort,
   krillPort,
   nginxHealthPort,
-  recruitText,
   type Secret,
   swarmPorts,
   usualSettings,
 } from '@krillmanager/core';
+import { recruitText } from '@krillmanager/plan';
 import { type FactSources, nodeFacts } from './node-facts.ts';
 
 const all = Object.values(usualSettings.ports);

@@ -6,13 +6,13 @@ import {
   nginxHealthPort,
   paths,
   type RecruitFacts,
-  recruitText,
   roleOf,
   servedPorts,
   swarmPorts,
   usualSettings,
 } from '@krillmanager/core';
 import { localStore } from '@krillmanager/host';
+import { recruitText } from '@krillmanager/plan';
 import type { OwnStorageTls } from '@krillmanager/storage/glusterd/storage-tls';
 import { type RecruitTerms, readTerms } from './recruitment.ts';
 import { findFormerResolvers } from './resolvers.ts';

@@ -14,9 +14,9 @@ import {
   rootOnly,
   Secret,
   type StoragePool,
-  sealedText,
 } from '@krillmanager/core';
 import { localStore } from '@krillmanager/host';
+import { sealedText } from '@krillmanager/plan';
 
 /** Which master may add this server to a cluster. `init --slave=1` writes these terms. */
 export interface RecruitTerms {

@@ -5,13 +5,13 @@ import {
   dayMs,
   describeFault,
   isBgpOffByOldDefault,
-  managerCountFor,
   type NodeStatus,
   type PartStatus,
   type SwarmMembership,
   type SwarmStanding,
   specHash,
 } from '@krillmanager/core';
+import { managerCountFor } from '@krillmanager/plan';
 import { isDrained, selfOf } from '@krillmanager/tasks';
 import { findFollowerContainer } from '../reconcile/decide/follow-peers.ts';
 import { isServingContainer } from '../reconcile/decide/next-serving.ts';

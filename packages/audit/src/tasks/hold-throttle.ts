@@ -4,7 +4,8 @@
  * Invariant: a failed review counts towards the limits, but a failed acceptance does not.
  */
 
-import { acceptUpdate, type HeldUpdate, isFresh, minuteMs } from '@krillmanager/core';
+import { type HeldUpdate, isFresh, minuteMs } from '@krillmanager/core';
+import { acceptUpdate } from '@krillmanager/plan';
 import { reviewHoldJob } from '../jobs.ts';
 import type { AuditTaskPorts } from './ports.ts';
 

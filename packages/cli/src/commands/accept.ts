@@ -1,6 +1,4 @@
 import {
-  acceptUpdate,
-  awaitServed,
   describeHeldUpdate,
   exitCodes,
   type HeldTogether,
@@ -8,6 +6,7 @@ import {
   onChange,
   statusOfAll,
 } from '@krillmanager/core';
+import { acceptUpdate, awaitServed } from '@krillmanager/plan';
 import type { Context } from '../run/context.ts';
 import { ownStatus } from '../status/cluster-status.ts';
 

@@ -1,16 +1,11 @@
 import {
   answersOf,
   type ClusterSettings,
-  checkDrainSafety,
   type Desired,
-  type DrainCluster,
-  drainOnly,
   exitCodes,
-  findDrainBlocker,
   type Ip,
   isShutOut,
   NodeErrors,
-  observeDrainSafety,
   onChange,
   shutOutIn,
   UserError,
@@ -18,6 +13,13 @@ import {
   usageError,
   waitAWhile,
 } from '@krillmanager/core';
+import {
+  checkDrainSafety,
+  type DrainCluster,
+  drainOnly,
+  findDrainBlocker,
+  observeDrainSafety,
+} from '@krillmanager/plan';
 import { settingsToChange } from '../configuration/present-settings.ts';
 import { ownAddressIn } from '../init/parse-options.ts';
 import { changeCluster } from '../run/change-cluster.ts';

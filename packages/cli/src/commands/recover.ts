@@ -1,13 +1,10 @@
+import { type Desired, paths, statusOfAll, waitAWhile } from '@krillmanager/core';
 import {
   type CommandScope,
   checkRecoveryNeeded,
-  type Desired,
   managerCountFor,
-  paths,
   recovery,
-  statusOfAll,
-  waitAWhile,
-} from '@krillmanager/core';
+} from '@krillmanager/plan';
 import {
   findSurvivors,
   recordBegun,

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
-import { capabilitiesOf, count, reissueOnly, timeText } from '@krillmanager/core';
+import { capabilitiesOf, count, timeText } from '@krillmanager/core';
+import { reissueOnly } from '@krillmanager/plan';
 import { countReissued, type Manifests } from '@krillmanager/restore/count-reissued';
 import { describeOthers } from '@krillmanager/restore/describe-others';
 import { changeCluster } from '../run/change-cluster.ts';

@@ -3,10 +3,10 @@ import {
   certificateDays,
   exitCodes,
   isLasting,
-  issueCertificate,
   onVolume,
   UserError,
 } from '@krillmanager/core';
+import { issueCertificate } from '@krillmanager/plan';
 import { presentSettings } from '../configuration/present-settings.ts';
 import { awaitCertificate } from '../init/await-clients.ts';
 import { getPublicCertificate } from '../init/public-certificate.ts';

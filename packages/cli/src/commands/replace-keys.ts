@@ -1,4 +1,5 @@
-import { newKeys, withRestarted } from '@krillmanager/core';
+import { withRestarted } from '@krillmanager/core';
+import { newKeys } from '@krillmanager/plan';
 import { awaitCertificate } from '../init/await-clients.ts';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';

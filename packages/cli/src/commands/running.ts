@@ -1,14 +1,13 @@
 import {
   type ClusterSettings,
   membersOnly,
-  mirrorOnly,
   type ServiceName,
   serviceNames,
-  servicesOnly,
   UserError,
   usageError,
   withRestarted,
 } from '@krillmanager/core';
+import { mirrorOnly, servicesOnly } from '@krillmanager/plan';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
 import { countDown } from '../run/count-down.ts';

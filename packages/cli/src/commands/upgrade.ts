@@ -1,25 +1,27 @@
 import { randomUUID } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import {
-  afterBackup,
   type ClusterSettings,
-  everything,
   exitCodes,
   membersOnly,
   messageOf,
-  mirrorOnly,
   paths,
   type ReleaseOrder,
-  releaseOnly,
   statusOfAll,
-  UnfitRelease,
   UserError,
   usageError,
-  type WantedRelease,
   whichKrillPage,
 } from '@krillmanager/core';
 import type { InstalledRelease } from '@krillmanager/host';
 import { recallSettings } from '@krillmanager/host';
+import {
+  afterBackup,
+  everything,
+  mirrorOnly,
+  releaseOnly,
+  UnfitRelease,
+  type WantedRelease,
+} from '@krillmanager/plan';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
 import { presentCluster } from '../run/present-cluster.ts';

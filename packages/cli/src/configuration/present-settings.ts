@@ -2,16 +2,15 @@ import type { Machine } from '@krillmanager/agent/machine/machine';
 import {
   addressFault,
   type ClusterSettings,
-  checkPermanent,
   NodeErrors,
   notAMember,
-  readKrillState,
   readSettings,
   type ServiceSettings,
   UserError,
   type VolumeFiles,
 } from '@krillmanager/core';
 import { localStore } from '@krillmanager/host';
+import { checkPermanent, readKrillState } from '@krillmanager/plan';
 
 export type SettingsPlaces = Pick<Machine, 'mount' | 'files' | 'local'>;
 

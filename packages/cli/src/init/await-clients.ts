@@ -1,7 +1,5 @@
 import {
   type Answers,
-  awaitPublished,
-  awaitServed,
   type Desired,
   exceptShutOut,
   messageOf,
@@ -11,6 +9,7 @@ import {
   statusOfAll,
   waitAWhile,
 } from '@krillmanager/core';
+import { awaitPublished, awaitServed } from '@krillmanager/plan';
 
 /**
  * Waits until clients get the repository over RRDP and rsync. The cluster is as wanted by then, so a

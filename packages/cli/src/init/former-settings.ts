@@ -1,13 +1,12 @@
 import {
   formerKrillSchema,
-  KrillDoesNotStart,
   onVolume,
   readRecord,
   Secret,
-  servicesOnly,
   UserError,
   withRestarted,
 } from '@krillmanager/core';
+import { KrillDoesNotStart, servicesOnly } from '@krillmanager/plan';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
 import { presentCluster } from '../run/present-cluster.ts';

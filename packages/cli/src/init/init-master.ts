@@ -4,14 +4,11 @@ import {
   type Desired,
   defaultsVersion,
   describeDistance,
-  everything,
   healsFast,
   type Ip,
   isMember,
   isPooled,
-  mirrorOnly,
   onChange,
-  preflightHere,
   type Release,
   Secret,
   serviceSettings,
@@ -19,9 +16,9 @@ import {
   timeoutsMs,
   UserError,
   waitAWhile,
-  withFinish,
 } from '@krillmanager/core';
 import { readJoinSecret } from '@krillmanager/host';
+import { everything, mirrorOnly, preflightHere, withFinish } from '@krillmanager/plan';
 import { refuseNewRisks } from '@krillmanager/trial/refuse-risks';
 import type { Draft } from '../configuration/draft.ts';
 import { presentSettings } from '../configuration/present-settings.ts';

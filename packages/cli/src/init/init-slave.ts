@@ -11,7 +11,6 @@ import {
   membersOnly,
   parseIp,
   type Secret,
-  startAgent,
   UserError,
   until,
   usageError,
@@ -25,6 +24,7 @@ import {
   readJoinSecret,
   writeFirewallRecord,
 } from '@krillmanager/host';
+import { startAgent } from '@krillmanager/plan';
 import type { Options } from '../given-options.ts';
 import type { Context } from '../run/context.ts';
 import { requireRole } from '../run/require-role.ts';

@@ -6,7 +6,6 @@ import {
   type ClusterSettings,
   field,
   type Ip,
-  isWaitingSlave,
   notAMember,
   paths,
   recallRecord,
@@ -15,6 +14,7 @@ import {
   UserError,
 } from '@krillmanager/core';
 import { localStore } from '@krillmanager/host';
+import { isWaitingSlave } from '@krillmanager/plan';
 import { presentSettings } from '../configuration/present-settings.ts';
 import { ownAddressIn } from '../init/parse-options.ts';
 

@@ -1,4 +1,4 @@
-import type { StepEvent } from '@krillmanager/core';
+import type { StepEvent } from '@krillmanager/plan';
 import { fitItem } from './fit-terminal.ts';
 import type { Output } from './write-text.ts';
 

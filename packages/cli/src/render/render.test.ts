@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { NodeErrors, type StepEvent, UserError } from '@krillmanager/core';
+import { NodeErrors, UserError } from '@krillmanager/core';
+import type { StepEvent } from '@krillmanager/plan';
 import { fitItem } from './fit-terminal.ts';
 import { progressView } from './progress.ts';
 import { asksForJson, errorText, reportError } from './report-error.ts';

@@ -8,15 +8,11 @@ import {
   type ClusterSettings,
   clusterSchema,
   describeAudit,
-  formerDataOnly,
   isDeliberate,
-  KrillDoesNotStart,
-  listFormerData,
   onVolume,
   openSettings,
   paths,
   readRecord,
-  restoreOnly,
   restoreSchema,
   timeoutsMs,
   UserError,
@@ -30,6 +26,7 @@ import {
   type OtherParties,
   readRepositoryUris,
 } from '@krillmanager/krill-data';
+import { formerDataOnly, KrillDoesNotStart, listFormerData, restoreOnly } from '@krillmanager/plan';
 import {
   checkKrillConf,
   describeKrillConf,

@@ -1,5 +1,6 @@
 import { expect, jest, test } from '@jest/globals';
-import { type Plan, parseIp, UserError } from '@krillmanager/core';
+import { parseIp, UserError } from '@krillmanager/core';
+import type { Plan } from '@krillmanager/plan';
 import { requireEmpty } from './change-cluster.ts';
 
 const left: Plan = { version: 1, steps: [{ kind: 'member.forget', node: parseIp('10.0.0.3') }] };

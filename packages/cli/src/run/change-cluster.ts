@@ -1,20 +1,22 @@
-import type { Execution } from '@krillmanager/core';
 import {
-  type CommandScope,
-  converge,
   type Desired,
-  describe,
-  destructiveSteps,
   exitCodes,
   NodeErrors,
   type Observed,
+  roleOf,
+  UserError,
+} from '@krillmanager/core';
+import {
+  type CommandScope,
+  converge,
+  describe,
+  destructiveSteps,
+  type Execution,
   observe,
   type Plan,
   questionsOf,
-  roleOf,
   type Step,
-  UserError,
-} from '@krillmanager/core';
+} from '@krillmanager/plan';
 import { requireOwnAddress } from '../configuration/present-settings.ts';
 import { fitItem } from '../render/fit-terminal.ts';
 import { awaitLeader } from './await-leader.ts';

@@ -1,4 +1,4 @@
-import { requireReadable } from '@krillmanager/core';
+import { requireReadable } from '@krillmanager/plan';
 import type { Options } from '../given-options.ts';
 import { confirm, type SevereAct } from './confirm.ts';
 import type { CommandMachine } from './machine.ts';

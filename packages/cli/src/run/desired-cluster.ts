@@ -1,13 +1,8 @@
 import { randomUUID } from 'node:crypto';
-import {
-  type ClusterSettings,
-  type Desired,
-  managerCountFor,
-  servingSpec,
-  volumeFor,
-} from '@krillmanager/core';
+import { type ClusterSettings, type Desired, servingSpec } from '@krillmanager/core';
 import type { InstalledRelease } from '@krillmanager/host';
 import { templateRenderer } from '@krillmanager/host';
+import { managerCountFor, volumeFor } from '@krillmanager/plan';
 
 type GivenFiles = 'adminToken' | 'krillSecrets' | 'joinSecret' | 'certificate' | 'acmeFiles';
 

@@ -10,7 +10,6 @@ import type { Role } from '@krillmanager/core';
 import {
   agentPort,
   type Desired,
-  hasGoodBrick,
   type Ip,
   type KrillLocks,
   messageOf,
@@ -20,7 +19,6 @@ import {
   openDirectory,
   paths,
   rootOnly,
-  type StepEvent,
   usualSettings,
 } from '@krillmanager/core';
 import {
@@ -51,6 +49,7 @@ import { krillApi, throughNginx } from '@krillmanager/krill-api';
 import { findOtherParties, openKrillData } from '@krillmanager/krill-data';
 import { askControl } from '@krillmanager/peers/ask-control';
 import { isForeign, losesLargePackets } from '@krillmanager/peers/diagnose-agent';
+import { hasGoodBrick, type StepEvent } from '@krillmanager/plan';
 import { readManifests } from '@krillmanager/restore/count-reissued';
 import { rehearseHere, tryKrillHere } from '@krillmanager/restore/rehearse-here';
 import { rejoinParents } from '@krillmanager/restore/rejoin-parents';

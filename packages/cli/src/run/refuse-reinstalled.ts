@@ -1,4 +1,5 @@
-import { answersOf, isWaitingSlave, UserError } from '@krillmanager/core';
+import { answersOf, UserError } from '@krillmanager/core';
+import { isWaitingSlave } from '@krillmanager/plan';
 import { presentSettings } from '../configuration/present-settings.ts';
 import type { CommandMachine } from './machine.ts';
 

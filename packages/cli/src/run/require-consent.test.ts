@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { type Brick, parseIp, type Step } from '@krillmanager/core';
+import { type Brick, parseIp } from '@krillmanager/core';
+import type { Step } from '@krillmanager/plan';
 import { contextHere } from '../testing/this-machine.ts';
 import { requireConsent } from './change-cluster.ts';
 

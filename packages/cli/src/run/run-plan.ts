@@ -1,5 +1,4 @@
-import type { Execution, Plan, StepEvent } from '@krillmanager/core';
-import { execute } from '@krillmanager/core';
+import { type Execution, execute, type Plan, type StepEvent } from '@krillmanager/plan';
 import { saveRoas } from '@krillmanager/restore/save-roas';
 import { progressView } from '../render/progress.ts';
 import { saveBroughtSettings } from '../restore/save-settings.ts';

@@ -1,4 +1,5 @@
-import { exitCodes, UnfitRelease, UserError } from '@krillmanager/core';
+import { exitCodes, UserError } from '@krillmanager/core';
+import { UnfitRelease } from '@krillmanager/plan';
 import type { CommandMachine } from '../run/machine.ts';
 
 /** Exit codes that say nothing about the release: usage, no confirmation, another run. */

@@ -7,14 +7,13 @@
 import {
   type Desired,
   hasPart,
-  hasRelease,
   krillSpec,
   type NodeStatus,
   servingHash,
   specHash,
   statusOfAll,
-  type WantedRelease,
 } from '@krillmanager/core';
+import { hasRelease, type WantedRelease } from '@krillmanager/plan';
 import type { CommandMachine } from '../run/machine.ts';
 import { releaseBefore } from './release-before.ts';
 

@@ -9,8 +9,8 @@ import {
   statusOfAll,
   UserError,
   usageError,
-  type WantedRelease,
 } from '@krillmanager/core';
+import type { WantedRelease } from '@krillmanager/plan';
 import type { Context } from '../run/context.ts';
 
 /** The nodes that `--without` names. @throws UserError (usage) */

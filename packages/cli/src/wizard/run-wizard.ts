@@ -6,16 +6,15 @@ import {
   durationText,
   type Ip,
   isIp,
-  matchesJoinSecret,
   messageOf,
   parseConfiguration,
   parseIp,
   paths,
-  readKrillState,
   timeText,
   usageError,
 } from '@krillmanager/core';
 import { orWhenMissing, readGivenFile, readJoinSecret } from '@krillmanager/host';
+import { matchesJoinSecret, readKrillState } from '@krillmanager/plan';
 import { describeOthers } from '@krillmanager/restore/describe-others';
 import { readPair } from '@krillmanager/tls/certificates/read-pair';
 import { isTerminal } from '../ask.ts';

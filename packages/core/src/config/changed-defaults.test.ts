@@ -1,8 +1,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import { tlsOptions } from '../model/storage-trust.ts';
-import { granularHealOption, healOptions } from '../policy.ts';
 import type { VolumeState } from '../ports/storage-pool.ts';
+import { describeMissingDefaults } from '../status/missing-defaults.ts';
+import { tlsOptions } from '../status/storage-trust.ts';
 import { settings } from '../testing/three-nodes.ts';
 import {
   type ChangedDefault,
@@ -10,8 +10,8 @@ import {
   defaultsVersion,
   releaseOfDefaults,
 } from './changed-defaults.ts';
-import { describeMissingDefaults } from './missing-defaults.ts';
-import { overlay } from './overrides.ts';
+import { overlay } from './parse/overrides.ts';
+import { granularHealOption, healOptions } from './policy.ts';
 import { configurationSchema } from './schema.ts';
 import { serviceSettings } from './service-settings.ts';
 

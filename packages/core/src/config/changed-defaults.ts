@@ -4,11 +4,12 @@
  * `init` records `defaultsVersion` when it forms a cluster, and nothing raises it later. So an upgrade
  * changes no traffic and deletes no data unasked. A key that the operator has set overrides either default.
  */
+
+import { uriMaxLength } from '../base/validator-limits.ts';
 import type { ClusterSettings } from '../model/cluster.ts';
-import { hasTlsOptions } from '../model/storage-trust.ts';
-import { uriMaxLength } from '../model/validator-limits.ts';
-import { granularHealOption, healOptions } from '../policy.ts';
 import type { VolumeState } from '../ports/storage-pool.ts';
+import { hasTlsOptions } from '../status/storage-trust.ts';
+import { granularHealOption, healOptions } from './policy.ts';
 
 /** Of a new cluster. */
 export const defaultsVersion = 7;

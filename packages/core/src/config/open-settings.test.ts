@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { settings } from '../testing/three-nodes.ts';
-import { parseConfiguration } from './parse-configuration.ts';
+import { parseConfiguration } from './parse/parse-configuration.ts';
 import { openSettings, serviceSettings, servicesOf } from './service-settings.ts';
 
 /** The settings that the first build of 1.0.0 wrote to the volume. */

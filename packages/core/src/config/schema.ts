@@ -1,7 +1,7 @@
 import { z } from 'zod';
-import { paths } from '../paths.ts';
-import { everywhere } from '../services/access.ts';
-import { limits } from '../services/limits.ts';
+import { everywhere } from './access.ts';
+import { limits } from './limits.ts';
+import { paths } from './paths.ts';
 import {
   absolutePath,
   address,

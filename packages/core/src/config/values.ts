@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { isNetwork, isNodeAddress, parseIp } from '../model/ip.ts';
+import { isNetwork, isNodeAddress, parseIp } from '../base/ip.ts';
 
 // To compile a parser takes longer than to parse the few configurations of a process without it.
 z.config({ jitless: true });

@@ -5,7 +5,7 @@
  * Only a node that reports counts as staying. So the voters have most bricks, and any two groups of
  * voters share a node. That includes the groups of 1.3.0, which have all other nodes.
  */
-import type { Ip } from '../model/ip.ts';
+import type { Ip } from '../base/ip.ts';
 import {
   type Cause,
   calmStrain,

@@ -1,4 +1,4 @@
-import type { Ip } from '../model/ip.ts';
+import type { Ip } from '../base/ip.ts';
 import { countsForQuorum, isCalm, votersOf, whyNotBegin, whyNotKeep } from './check-shut-out.ts';
 import { findCauses } from './find-causes.ts';
 import {

@@ -1,6 +1,6 @@
-import { type Fault, fault } from '../model/fault.ts';
-import type { FaultCode } from '../model/fault-codes.ts';
-import { durationText } from '../model/units.ts';
+import { durationText } from '../base/units.ts';
+import { type Fault, fault } from '../faults/fault.ts';
+import type { FaultCode } from '../faults/fault-codes.ts';
 import { type Decision, switchedOff } from './decide-shut-out.ts';
 import { type Cause, type DiskHealth, failingStrain, type ShutOut } from './health-report.ts';
 

@@ -1,4 +1,4 @@
-import type { Ip } from '../model/ip.ts';
+import type { Ip } from '../base/ip.ts';
 import { countsForQuorum } from './check-shut-out.ts';
 import {
   type Cause,

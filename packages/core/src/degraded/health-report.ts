@@ -1,6 +1,6 @@
-import type { BrickReport } from '../model/copy-state.ts';
-import type { Ip } from '../model/ip.ts';
-import { field, recordOf } from '../records/record-schema.ts';
+import type { Ip } from '../base/ip.ts';
+import { field, recordOf } from '../base/record-schema.ts';
+import type { BrickReport } from '../status/copy-state.ts';
 
 /**
  * About the seconds for which a probe has lately been overdue. It rises by one each second, and

@@ -1,5 +1,5 @@
-import type { Ip } from '../model/ip.ts';
-import { hourMs, minuteMs } from '../model/units.ts';
+import type { Ip } from '../base/ip.ts';
+import { hourMs, minuteMs } from '../base/units.ts';
 import type { Readmission, ShutOut, ShutOutMemory } from './health-report.ts';
 
 const firstBackoffMs = 20_000;

@@ -1,5 +1,5 @@
-import { type Fault, fault } from '../model/fault.ts';
-import { durationText, isFresh } from '../model/units.ts';
+import { durationText, isFresh } from '../base/units.ts';
+import { type Fault, fault } from '../faults/fault.ts';
 import { type ActionName, automaticActions } from './automatic-actions.ts';
 import type { NewEvent } from './event.ts';
 import { isPauseOn, type Pause } from './pause.ts';

@@ -4,7 +4,7 @@
  *
  * A pause must not stop what keeps Krill single, its data sound, or its manifests valid.
  */
-import { dayMs, hourMs, minuteMs } from '../model/units.ts';
+import { dayMs, hourMs, minuteMs } from '../base/units.ts';
 
 export interface AutomaticAction {
   readonly does: string;

@@ -1,4 +1,4 @@
-import { field, recordOf } from '../records/record-schema.ts';
+import { field, recordOf } from '../base/record-schema.ts';
 
 export interface NewEvent {
   /** By the clock of its node, in milliseconds since the epoch. */

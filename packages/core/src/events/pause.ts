@@ -1,5 +1,5 @@
-import { dayMs, minuteMs, timeText } from '../model/units.ts';
-import { field, recordOf } from '../records/record-schema.ts';
+import { field, recordOf } from '../base/record-schema.ts';
+import { dayMs, minuteMs, timeText } from '../base/units.ts';
 
 /** The last `pause` or `resume`. Each agent keeps it, and takes a newer one from any other. */
 export interface Pause {

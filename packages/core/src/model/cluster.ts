@@ -1,14 +1,14 @@
+import type { Ip } from '../base/ip.ts';
+import type { Secret } from '../base/secret.ts';
 import type { Configuration } from '../config/schema.ts';
+import type { Release, ServiceName } from '../config/services.ts';
 import type { CertificateFacts } from '../ports/ports.ts';
 import type { Brick, PoolPeer, VolumeSpec, VolumeState } from '../ports/storage-pool.ts';
 import type { ServiceState, SwarmMembership, SwarmNode } from '../ports/swarm.ts';
-import type { Release, ServiceName } from '../services/services.ts';
 import type { ServingSpec } from '../services/serving-spec.ts';
-import type { Ip } from './ip.ts';
-import type { NodeFacts } from './node-facts.ts';
-import type { NodeStatus } from './node-status.ts';
-import type { Secret } from './secret.ts';
-import type { StorageTrust } from './storage-trust.ts';
+import type { NodeFacts } from '../status/node-facts.ts';
+import type { NodeStatus } from '../status/node-status.ts';
+import type { StorageTrust } from '../status/storage-trust.ts';
 
 /** The part of the configuration that the services need, for all nodes. */
 export type ServiceSettings = Omit<Configuration, 'nodes' | 'publication'> & {

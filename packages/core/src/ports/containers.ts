@@ -1,5 +1,5 @@
-import type { DockerFacts } from '../model/node-facts.ts';
 import type { ContainerSpec } from '../services/container-spec.ts';
+import type { DockerFacts } from '../status/node-facts.ts';
 
 export interface ContainerState {
   readonly name: string;

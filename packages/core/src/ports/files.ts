@@ -1,4 +1,4 @@
-import type { Ip } from '../model/ip.ts';
+import type { Ip } from '../base/ip.ts';
 
 /** Owner and mode of root's files and directories. */
 export const rootOnly = { mode: 0o600, uid: 0, gid: 0 } as const;

@@ -1,16 +1,11 @@
+import type { Ip } from '../base/ip.ts';
+import type { Secret } from '../base/secret.ts';
+import type { Unverified } from '../base/unverified.ts';
 import type { Desired } from '../model/cluster.ts';
-import type { Ip } from '../model/ip.ts';
-import type { NodeFacts } from '../model/node-facts.ts';
-import type { NodeStatus } from '../model/node-status.ts';
-import type { Secret } from '../model/secret.ts';
-import type { StorageTrust, TrustOffer } from '../model/storage-trust.ts';
-import type { Unverified } from '../model/unverified.ts';
-import type {
-  Membership,
-  PeerReport,
-  ServerPair,
-  ServingReport,
-} from '../records/agent-answers.ts';
+import type { Membership, PeerReport, ServerPair, ServingReport } from '../status/agent-answers.ts';
+import type { NodeFacts } from '../status/node-facts.ts';
+import type { NodeStatus } from '../status/node-status.ts';
+import type { StorageTrust, TrustOffer } from '../status/storage-trust.ts';
 import type { HostFiles, HostNames, Units, VolumeFiles, VolumeMount } from './files.ts';
 import type { KrillData, KrillLocks } from './krill-data.ts';
 import type { PoolRecord, StoragePool } from './storage-pool.ts';

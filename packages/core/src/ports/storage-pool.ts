@@ -1,4 +1,4 @@
-import { hostName, type Ip, type IpFamily, ipOfHost } from '../model/ip.ts';
+import { hostName, type Ip, type IpFamily, ipOfHost } from '../base/ip.ts';
 
 /** A directory on a node that holds one copy of the volume. */
 export interface Brick {

@@ -1,5 +1,5 @@
-import type { Ip, Ipv4Network } from '../model/ip.ts';
-import type { Secret } from '../model/secret.ts';
+import type { Ip, Ipv4Network } from '../base/ip.ts';
+import type { Secret } from '../base/secret.ts';
 import type { SingletonSpec } from '../services/container-spec.ts';
 
 export interface SwarmMembership {

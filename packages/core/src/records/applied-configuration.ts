@@ -1,6 +1,6 @@
+import { onVolume } from '../config/paths.ts';
 import { openSettings, servicesOf } from '../config/service-settings.ts';
 import type { ServiceSettings } from '../model/cluster.ts';
-import { onVolume } from '../paths.ts';
 import type { VolumeFiles } from '../ports/files.ts';
 import { rootOnly } from '../ports/files.ts';
 import { canonicalJson } from '../services/container-spec.ts';

@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import type { Fault } from '../model/fault.ts';
-import type { HeldUpdate } from '../model/held-update.ts';
-import type { KrillRefusal, NodeStatus } from '../model/node-status.ts';
-import { field } from './record-schema.ts';
+import { field } from '../base/record-schema.ts';
+import type { Fault } from '../faults/fault.ts';
+import type { HeldUpdate } from '../status/held-update.ts';
+import type { KrillRefusal, NodeStatus } from '../status/node-status.ts';
 
 /**
  * Reads the report of a container. Unlike a stored record, it keeps no unknown field, because the

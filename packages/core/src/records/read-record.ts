@@ -1,11 +1,10 @@
+import type { RecordSchema } from '../base/record-schema.ts';
+import { UserError, type UserErrorDetails } from '../base/user-error.ts';
+import { onVolume, paths } from '../config/paths.ts';
 import { openSettings } from '../config/service-settings.ts';
+import { type Fault, fault } from '../faults/fault.ts';
 import type { ClusterSettings } from '../model/cluster.ts';
-import type { Fault } from '../model/fault.ts';
-import { fault } from '../model/fault.ts';
-import { UserError, type UserErrorDetails } from '../model/user-error.ts';
-import { onVolume, paths } from '../paths.ts';
 import type { HostFiles, VolumeFiles } from '../ports/files.ts';
-import type { RecordSchema } from './record-schema.ts';
 import { settingsSchema } from './stored-records.ts';
 
 export interface RecordFiles extends Pick<VolumeFiles, 'read'> {

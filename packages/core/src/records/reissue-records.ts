@@ -1,7 +1,7 @@
-import { onVolume } from '../paths.ts';
+import { field, recordOf } from '../base/record-schema.ts';
+import { onVolume } from '../config/paths.ts';
 import type { RecordFiles } from './read-record.ts';
 import { readRecord } from './read-record.ts';
-import { field, recordOf } from './record-schema.ts';
 
 /** `awaited`: not synchronised yet, shortly after a boot. `unmanaged`: no time service runs. */
 export type ClockState = 'synchronised' | 'awaited' | 'unsynchronised' | 'unmanaged';

@@ -1,5 +1,5 @@
-import type { Ip } from '../model/ip.ts';
-import { field, recordOf } from './record-schema.ts';
+import type { Ip } from '../base/ip.ts';
+import { field, recordOf } from '../base/record-schema.ts';
 
 /** `init` lets one agent pack Krill's files from its brick, and another unpack them (docs/adr/0038). */
 export interface SeedOrder {

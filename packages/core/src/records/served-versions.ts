@@ -1,5 +1,5 @@
-import type { RepositoryVersion } from '../model/node-status.ts';
-import { field, recordOf } from './record-schema.ts';
+import { field, recordOf } from '../base/record-schema.ts';
+import type { RepositoryVersion } from '../status/node-status.ts';
 
 /** What the nodes that answer serve over RRDP. The agent writes it for Krill's supervisor. */
 export interface ServedVersions {

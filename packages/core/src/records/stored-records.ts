@@ -1,5 +1,5 @@
-import type { AcmeState } from '../model/acme-state.ts';
-import type { AuditRecord } from '../model/audit.ts';
+import type { Ip } from '../base/ip.ts';
+import { field, recordOf, schemaOf } from '../base/record-schema.ts';
 import type {
   AcmeAccount,
   ClusterRecord,
@@ -11,10 +11,10 @@ import type {
   RestoreRecord,
   WantedServing,
 } from '../model/cluster.ts';
-import type { Ip } from '../model/ip.ts';
-import type { ReleaseChange, ReleaseOrder } from '../model/release-change.ts';
-import type { KeyOffer, StorageTrust } from '../model/storage-trust.ts';
-import { field, recordOf, schemaOf } from './record-schema.ts';
+import type { AuditRecord } from '../status/audit.ts';
+import type { ReleaseChange, ReleaseOrder } from '../status/release-change.ts';
+import type { KeyOffer, StorageTrust } from '../status/storage-trust.ts';
+import type { AcmeState } from './acme-state.ts';
 
 const { text, textOrNull, texts, number, flag, object, list, map, record } = field;
 

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { parseConfiguration } from '../config/parse-configuration.ts';
+import { parseConfiguration } from '../config/parse/parse-configuration.ts';
 import { cachingView } from './caching.ts';
 
 const resolvConf = `# nameserver 192.0.2.9

@@ -1,7 +1,7 @@
+import { bracketed, isIp, parseIp } from '../base/ip.ts';
+import { usageError } from '../base/user-error.ts';
+import { servingAccess } from '../config/access.ts';
 import type { Configuration } from '../config/schema.ts';
-import { bracketed, isIp, parseIp } from '../model/ip.ts';
-import { usageError } from '../model/user-error.ts';
-import { servingAccess } from './access.ts';
 
 /** The texts of /etc/hosts and /etc/resolv.conf on the caching server. */
 interface NameFiles {

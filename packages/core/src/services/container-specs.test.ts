@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { paths } from '../paths.ts';
+import { paths } from '../config/paths.ts';
 import { desired, release, settings } from '../testing/three-nodes.ts';
 import type { BindMount, ContainerSpec } from './container-spec.ts';
 import { krillSpec } from './krill.ts';

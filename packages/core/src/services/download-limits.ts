@@ -5,8 +5,9 @@
  * Invariant: the downloads take half of `limits.nginxMiB` at most, so they fit beside full spools. That
  * needs the kernel's bound on unsent data, without which each socket queues megabytes.
  */
+
+import { limits } from '../config/limits.ts';
 import type { ClusterSettings } from '../model/cluster.ts';
-import { limits } from './limits.ts';
 
 /** For net.ipv4.tcp_notsent_lowat. It does not bound data in flight, so distant clients stay fast. */
 export const unsentBytes = 32 * 1024;

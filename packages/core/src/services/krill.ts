@@ -1,7 +1,10 @@
+import { mebibyte } from '../base/units.ts';
 import { comparesWithBgp, removesRefusedObjects } from '../config/changed-defaults.ts';
+import { ownKrillSettings } from '../config/krill-settings.ts';
+import { limits } from '../config/limits.ts';
+import { krillUid, onVolume, paths, supervisorReports } from '../config/paths.ts';
+import { executable, type Release, releaseDir, restartsOf } from '../config/services.ts';
 import type { ClusterSettings } from '../model/cluster.ts';
-import { mebibyte } from '../model/units.ts';
-import { krillUid, onVolume, paths, supervisorReports } from '../paths.ts';
 import {
   type BindMount,
   contentHash,
@@ -10,9 +13,6 @@ import {
   tmpfs,
   writable,
 } from './container-spec.ts';
-import { ownKrillSettings } from './krill-settings.ts';
-import { limits } from './limits.ts';
-import { executable, type Release, releaseDir, restartsOf } from './services.ts';
 
 export const krillLabel = 'krill';
 /** The label on a node that may run Krill, and on one that is spared as the Swarm's leader. */

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
+import { parseIp } from '../base/ip.ts';
+import { mebibyte } from '../base/units.ts';
 import { usualSettings } from '../config/service-settings.ts';
-import { parseIp } from '../model/ip.ts';
-import { mebibyte } from '../model/units.ts';
 import { nginxMemoryBytes, requestLimits } from './request-limits.ts';
 
 const cluster = (nodes: number, limits = {}, settings = {}) => ({

@@ -6,11 +6,12 @@
  * of its request, and any other in a spool: a tmpfs for each kind of message. So the number of
  * requests and the size of the spools bound the memory of both, whatever length a client declares.
  */
+
+import { mebibyte } from '../base/units.ts';
+import type { KrillCapabilities } from '../config/krill-capabilities.ts';
+import { messageBytes } from '../config/krill-settings.ts';
+import { limits } from '../config/limits.ts';
 import type { ClusterSettings } from '../model/cluster.ts';
-import type { KrillCapabilities } from '../model/krill-capabilities.ts';
-import { mebibyte } from '../model/units.ts';
-import { messageBytes } from './krill-settings.ts';
-import { limits } from './limits.ts';
 
 type Settings = Pick<ClusterSettings, 'krill' | 'limits' | 'nodes'>;
 

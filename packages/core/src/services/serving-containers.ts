@@ -1,19 +1,25 @@
+import { mebibyte } from '../base/units.ts';
 import {
   hasIndependentPublishers,
   holdPassesRenewals,
   holdsEmptiedCas,
 } from '../config/changed-defaults.ts';
+import { limits } from '../config/limits.ts';
+import { agentReports, krillsyncUid, onVolume, paths } from '../config/paths.ts';
+import { krillTlsName } from '../config/port-numbers.ts';
+import { notificationUri } from '../config/repository-uris.ts';
+import {
+  executable,
+  type Release,
+  releaseDir,
+  restartsOf,
+  type ServingName,
+} from '../config/services.ts';
 import type { ClusterSettings } from '../model/cluster.ts';
-import { holdReviewSeconds } from '../model/held-update.ts';
-import { notificationUri } from '../model/repository-uris.ts';
-import { mebibyte } from '../model/units.ts';
-import { agentReports, krillsyncUid, onVolume, paths } from '../paths.ts';
-import { krillTlsName } from '../port-numbers.ts';
+import { holdReviewSeconds } from '../status/held-update.ts';
 import { type ContainerSpec, contentHash, readable, tmpfs, writable } from './container-spec.ts';
-import { limits } from './limits.ts';
 import { mirrorOptions, originAuthority } from './mirror.ts';
 import { nginxMemoryBytes, spoolBytes } from './request-limits.ts';
-import { executable, type Release, releaseDir, restartsOf, type ServingName } from './services.ts';
 
 type MakeSpec = (release: Release, settings: ClusterSettings) => ContainerSpec;
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
+import { servingNames } from '../config/services.ts';
 import type { ClusterSettings } from '../model/cluster.ts';
 import { h1, h2, h3, release, settings } from '../testing/three-nodes.ts';
 import { specHash } from './container-spec.ts';
-import { servingNames } from './services.ts';
 import { servingHash, servingSpec } from './serving-spec.ts';
 import { servingView } from './serving-view.ts';
 

@@ -1,10 +1,10 @@
 import { staysCurrent } from '../config/changed-defaults.ts';
+import { onVolume } from '../config/paths.ts';
+import { type Release, servingNames } from '../config/services.ts';
 import type { ClusterSettings } from '../model/cluster.ts';
-import { onVolume } from '../paths.ts';
 import type { FileEncoding } from '../ports/files.ts';
 import { type ContainerSpec, contentHash } from './container-spec.ts';
 import { originAuthorityFile } from './mirror.ts';
-import { type Release, servingNames } from './services.ts';
 import { followerSpec, servingContainers } from './serving-containers.ts';
 import { servingView } from './serving-view.ts';
 

@@ -1,13 +1,13 @@
+import { servingAccess } from '../config/access.ts';
 import { waitForKrillSeconds } from '../config/changed-defaults.ts';
+import { messageBytes } from '../config/krill-settings.ts';
+import { limits } from '../config/limits.ts';
+import { directivesNamed } from '../config/nginx-directives.ts';
+import { krillPortOf, krillTlsName, nginxHealthPort, servedPorts } from '../config/port-numbers.ts';
+import { notificationName } from '../config/repository-uris.ts';
 import type { ClusterSettings } from '../model/cluster.ts';
-import { notificationName } from '../model/repository-uris.ts';
-import { krillPortOf, krillTlsName, nginxHealthPort, servedPorts } from '../port-numbers.ts';
-import { servingAccess } from './access.ts';
 import { downloadLimits } from './download-limits.ts';
-import { messageBytes } from './krill-settings.ts';
-import { limits } from './limits.ts';
 import { originAuthority, originsOf } from './mirror.ts';
-import { directivesNamed } from './nginx-directives.ts';
 import { requestLimits, waitInPauses } from './request-limits.ts';
 
 // Krill 0.16.1 writes <session>/<serial>/<unpredictable>/snapshot.xml.

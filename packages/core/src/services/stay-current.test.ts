@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { defaultsVersion, staysCurrent } from '../config/changed-defaults.ts';
-import { paths } from '../paths.ts';
+import { paths } from '../config/paths.ts';
 import { release, settings as three } from '../testing/three-nodes.ts';
 import { servingSpec } from './serving-spec.ts';
 

@@ -1,4 +1,4 @@
-import type { AuditReason, CaAudit } from '../model/ca-audit.ts';
+import type { AuditReason, CaAudit } from '../status/ca-audit.ts';
 
 const none = { configured: 0, valid: 0, missing: [], extra: [], pending: [], reasons: [] };
 

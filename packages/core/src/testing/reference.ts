@@ -1,4 +1,4 @@
-import { allKeys, expected, nodesAt, type SchemaNode } from '../config/schema-tree.ts';
+import { allKeys, expected, nodesAt, type SchemaNode } from '../config/parse/schema-tree.ts';
 
 /** The table of all keys for the documentation, in Markdown. */
 export function configurationReference(): string {

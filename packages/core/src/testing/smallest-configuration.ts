@@ -1,6 +1,6 @@
-import { parseConfiguration } from '../config/parse-configuration.ts';
+import { UserError } from '../base/user-error.ts';
+import { parseConfiguration } from '../config/parse/parse-configuration.ts';
 import { serviceSettings } from '../config/service-settings.ts';
-import { UserError } from '../model/user-error.ts';
 
 /** A configuration file without any optional key. */
 export const smallest = `domains:

@@ -1,16 +1,16 @@
+import { hostName, type Ip, parseIp } from '../base/ip.ts';
+import { Secret } from '../base/secret.ts';
+import { paths, volumeName } from '../config/paths.ts';
+import { volumeOptions } from '../config/policy.ts';
 import { usualSettings } from '../config/service-settings.ts';
+import { type Release, serviceNames } from '../config/services.ts';
 import type { ClusterSettings, Desired, Observed, VolumeContents } from '../model/cluster.ts';
-import { hostName, type Ip, parseIp } from '../model/ip.ts';
-import type { NodeFacts } from '../model/node-facts.ts';
-import type { NodeStatus } from '../model/node-status.ts';
-import { Secret } from '../model/secret.ts';
-import { paths, volumeName } from '../paths.ts';
-import { volumeOptions } from '../policy.ts';
 import { inNoSwarm, type SwarmNode } from '../ports/swarm.ts';
 import { specHash } from '../services/container-spec.ts';
 import { krillLabel, krillSpec } from '../services/krill.ts';
-import { type Release, serviceNames } from '../services/services.ts';
 import { servingHash, servingSpec } from '../services/serving-spec.ts';
+import type { NodeFacts } from '../status/node-facts.ts';
+import type { NodeStatus } from '../status/node-status.ts';
 
 /** Three servers in two states: untouched and formed. All plans lie between these states. */
 export const [h1, h2, h3] = ['10.55.0.1', '10.55.0.2', '10.55.0.3'].map(parseIp) as [Ip, Ip, Ip];

@@ -6,8 +6,8 @@ import {
   parseIp,
   tlsOptions,
   usualSettings,
-  volumeFor,
 } from '@krillmanager/core';
+import { volumeFor } from '@krillmanager/plan';
 import { isFull } from '@krillmanager/testkit/counts';
 import type { LabHost } from '@krillmanager/testkit/lab';
 import { eventually } from '@krillmanager/testkit/until';

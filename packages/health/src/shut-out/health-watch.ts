@@ -8,7 +8,6 @@ import {
   degradedFaults,
   failingStrain,
   type Ip,
-  managerCountFor,
   messageOf,
   servedPorts,
   shutsOutDegraded,
@@ -22,6 +21,7 @@ import {
   shutOutRules,
   unacknowledgedPeers,
 } from '@krillmanager/host';
+import { managerCountFor } from '@krillmanager/plan';
 import type { OwnBrick } from '@krillmanager/storage/brick/own-brick';
 import { brickPinger, connectToBrick } from '@krillmanager/storage/brick/ping-brick';
 import { readBrickWaits } from '@krillmanager/storage/volume/brick-waits';

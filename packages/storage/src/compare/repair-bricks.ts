@@ -14,12 +14,12 @@ import {
   type Listing,
   onVolume,
   repairOfBricks,
-  type Step,
   statusOfAll,
   UserError,
   waitAWhile,
 } from '@krillmanager/core';
 import { leaveEvent, readPause } from '@krillmanager/host';
+import type { Step } from '@krillmanager/plan';
 import type { JobContext } from '@krillmanager/tasks';
 import { type BrickPorts, maxPathsPerRequest, type Repair } from './examine-bricks.ts';
 import { whyUnsettled } from './find-holders.ts';

@@ -13,11 +13,11 @@ import {
   count,
   type Ip,
   isPaused,
-  orderReissue,
   UserError,
   type VolumeFiles,
 } from '@krillmanager/core';
 import { leaveEvent, readPause } from '@krillmanager/host';
+import { orderReissue } from '@krillmanager/plan';
 import type { JobContext } from '@krillmanager/tasks';
 import { settleMs } from '../brick/run-listing.ts';
 import { recordComparison } from '../compare/comparison-record.ts';

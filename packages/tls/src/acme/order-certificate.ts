@@ -11,12 +11,12 @@ import {
   messageOf,
   onVolume,
   proxyEnvironment,
-  publishCertificate,
   readableToAll,
   rootOnly,
   Secret,
   UserError,
 } from '@krillmanager/core';
+import { publishCertificate } from '@krillmanager/plan';
 import { newServerKey } from '../certificates/openssl-certificates.ts';
 import { requireFit } from '../certificates/read-pair.ts';
 import { thumbprintOf } from './account-key.ts';

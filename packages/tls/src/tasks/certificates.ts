@@ -3,13 +3,11 @@ import {
   type ClusterSettings,
   certificateDays,
   isLasting,
-  issueCertificate,
-  issueKrillCertificate,
   minuteMs,
   onVolume,
   readSettings,
-  renewAuthority,
 } from '@krillmanager/core';
+import { issueCertificate, issueKrillCertificate, renewAuthority } from '@krillmanager/plan';
 import type { Task } from '@krillmanager/tasks';
 import { failsAs, publishedSettings } from '@krillmanager/tasks';
 import type { TlsTaskPorts } from './ports.ts';

@@ -1,7 +1,8 @@
 import { access } from 'node:fs/promises';
 import type { CertificateSource, ClusterSettings, PairFiles, Ports } from '@krillmanager/core';
-import { allRoles, minuteMs, onVolume, publishCertificate, UserError } from '@krillmanager/core';
+import { allRoles, minuteMs, onVolume, UserError } from '@krillmanager/core';
 import { readGivenFile } from '@krillmanager/host';
+import { publishCertificate } from '@krillmanager/plan';
 import type { Findings, NodeView, Task } from '@krillmanager/tasks';
 import { failsAs, publishedSettings } from '@krillmanager/tasks';
 import { compareCertificates, isPair } from '../certificates/compare-certificates.ts';

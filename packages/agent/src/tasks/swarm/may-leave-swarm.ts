@@ -3,7 +3,8 @@
  *
  * Invariant: it does so only while the other managers have a quorum without it.
  */
-import { hasFault, type Ip, managerCountFor, statusOfAll } from '@krillmanager/core';
+import { hasFault, type Ip, statusOfAll } from '@krillmanager/core';
+import { managerCountFor } from '@krillmanager/plan';
 import { heartbeatTimeoutMs, type NodeView, settingsOf } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 

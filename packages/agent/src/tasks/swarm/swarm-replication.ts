@@ -4,8 +4,9 @@
  * answers the leader's heartbeats, and Docker calls it reachable. If one more manager is lost, the
  * leader stays but commits nothing, and Krill cannot fail over.
  */
-import { type Fault, fault, managerCountFor, membersOnly, minuteMs } from '@krillmanager/core';
+import { type Fault, fault, membersOnly, minuteMs } from '@krillmanager/core';
 import type { Replication } from '@krillmanager/docker';
+import { managerCountFor } from '@krillmanager/plan';
 import { hasSettings, type NodeView, settingsOf, type Task } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 import { mayLeaveSwarm, otherManagers } from './may-leave-swarm.ts';

@@ -1,0 +1,18 @@
+import { unmappedNetwork } from '../base/ip.ts';
+import type { AccessSettings } from '../model/cluster.ts';
+import { limits } from './limits.ts';
+
+export const everywhere: readonly string[] = ['0.0.0.0/0', '::/0'];
+
+/** Networks that may read a node's status, in addition to the nodes. IPv4 has its own spelling. */
+export const knownNetworks = (access: Pick<AccessSettings, 'balancers' | 'monitoring'>) =>
+  [...access.balancers, ...access.monitoring].map(unmappedNetwork);
+
+/** Who may do what, for NGINX. */
+export const servingAccess = (access: Pick<AccessSettings, 'krill' | 'balancers'>) => ({
+  /** Null: everyone may use Krill. */
+  krill: everywhere.every((network) => access.krill.includes(network)) ? null : access.krill,
+  balancers: access.balancers,
+  /** The number of simultaneous requests from one address. */
+  requestsPerAddress: limits.requestsPerAddress,
+});

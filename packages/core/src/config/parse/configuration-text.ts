@@ -1,0 +1,96 @@
+import { Document, isCollection, isMap, isScalar, parseDocument, YAMLMap } from 'yaml';
+import { wrapText } from '../../base/wrap-text.ts';
+import { canonicalJson } from '../../services/container-spec.ts';
+import type { Configuration } from '../schema.ts';
+import { isMap as isObject } from './overrides.ts';
+import { parseConfiguration } from './parse-configuration.ts';
+import { nodesAt } from './schema-tree.ts';
+
+const header = `# "krillmanager init" applies this file.
+# All keys: /opt/krillmanager/current/docs/configuration.md
+`;
+
+/**
+ * Writes a configuration as a file for people. A new file has the keys that every cluster should
+ * name, and those that differ from their defaults, each with a comment.
+ * @param before a valid file: its comments, order and unchanged keys stay
+ */
+export function configurationText(wanted: Configuration, before: string | null = null): string {
+  const document = before === null ? new Document({}) : parseDocument(before);
+  const present: Values = before === null ? new Map() : valuesOf(parse(before));
+  const values = valuesOf(wanted);
+  const gone = [...present.keys()].filter((key) => !values.has(key));
+  const changed = [...values].filter(([key, value]) => {
+    const known = present.get(key) ?? (isAlwaysNamed(key) ? undefined : usualValue(key));
+    return canonicalJson(value) !== canonicalJson(known);
+  });
+  if (before !== null && gone.length + changed.length === 0) return before;
+  // A key that only had its default is not in the file, and its section may be missing, too.
+  for (const path of gone.map((key) => key.split('.')))
+    if (document.hasIn(path)) document.deleteIn(path);
+  for (const [key, value] of changed) put(document, key.split('.'), value);
+  const text = document.toString({ lineWidth: 0 });
+  return before === null ? `${header}${text}` : text;
+}
+
+const parse = (text: string): Configuration =>
+  parseConfiguration({ file: { name: 'the configuration', text } });
+
+type Values = ReadonlyMap<string, unknown>;
+
+/** Every key with its value, e.g. "log.level". `domains` is one value, because one name may do. */
+function valuesOf({ domains, ...sections }: Configuration): Values {
+  const { krill, rrdp, rsync } = domains;
+  const isOne = krill === rrdp && krill === rsync;
+  const values = new Map<string, unknown>([['domains', isOne ? krill : domains]]);
+  for (const [name, section] of Object.entries(sections)) {
+    if (!isObject(section)) values.set(name, section);
+    else for (const [key, value] of Object.entries(section)) values.set(`${name}.${key}`, value);
+  }
+  return new Map([...values].filter(([, value]) => value !== undefined));
+}
+
+/** Every file names these keys, even with their defaults. */
+const isAlwaysNamed = (key: string): boolean =>
+  ['domains', 'krill.mode', 'krill.ca', 'tls.mode'].includes(key);
+
+const smallest = valuesOf(parse('{ domains: example.net, tls: { mode: private } }'));
+
+const usualValue = (key: string): unknown =>
+  smallest.get(key) ?? nodesAt(key.split('.')).find((node) => node.default !== undefined)?.default;
+
+function put(document: Document, path: readonly string[], value: unknown): void {
+  const parent = path.slice(0, -1);
+  const isSection = isObject(value);
+  // A new section, or one that was a single name.
+  if (parent.length > 0 && !isMap(document.getIn(parent, true))) put(document, parent, {});
+  const present = document.getIn(path, true);
+  if (isScalar(present) && !isSection && !Array.isArray(value)) present.value = value;
+  else if (!isSection || !isMap(present)) add(document, path, isSection ? {} : value);
+  if (!isSection) return;
+  const keys = isMap(present) && path.length > 1 ? present.items.map(({ key }) => String(key)) : [];
+  for (const key of keys.filter((each) => !(each in value))) document.deleteIn([...path, key]);
+  for (const [key, each] of Object.entries(value)) put(document, [...path, key], each);
+}
+
+/** A new key has its purpose as a comment. A new section has an empty line before it. */
+function add(document: Document, path: readonly string[], value: unknown): void {
+  const map = path.length === 1 ? document.contents : document.getIn(path.slice(0, -1), true);
+  if (!(map instanceof YAMLMap)) return;
+  const before = map.get(path.at(-1), true);
+  const isNew = before === undefined;
+  const flow = isCollection(before) && before.flow === true;
+  map.set(path.at(-1), document.createNode(value, { flow }));
+  const pair = map.items.find(({ key }) => String(key) === path.at(-1));
+  if (!isNew || map.flow || pair === undefined) return;
+  const key = document.createNode(path.at(-1));
+  const purpose = nodesAt(path).find(({ description }) => description)?.description;
+  if (purpose !== undefined && !isObject(value)) key.commentBefore = commentOf(purpose);
+  key.spaceBefore = path.length === 1;
+  pair.key = key;
+}
+
+const commentWidth = 74;
+
+const commentOf = (purpose: string): string =>
+  wrapText(purpose.replaceAll('`', ''), commentWidth).replaceAll(/^/gm, ' ');

@@ -1,0 +1,129 @@
+import { wordsOfList } from '../../base/decode-text.ts';
+import { nearest } from './nearest.ts';
+import type { PlacedFault } from './placed-faults.ts';
+import { allKeys, type KeyPath, keysWith, nodesAt } from './schema-tree.ts';
+
+const variablePrefix = 'KRILLMANAGER_';
+
+/** e.g. krill.adminTokenFile: KRILLMANAGER_KRILL_ADMIN_TOKEN_FILE. */
+export const variableOf = (key: string): string =>
+  variablePrefix +
+  key
+    .replaceAll(/([a-z])([A-Z])/g, '$1_$2')
+    .replaceAll('.', '_')
+    .toUpperCase()
+    .replace('_MI_B', '_MIB');
+
+export interface Setting {
+  readonly path: readonly string[];
+  readonly value: unknown;
+  /** The source of the value, for messages: a variable or a flag. */
+  readonly from: string;
+}
+
+/**
+ * Values from KRILLMANAGER_<KEY>. A name is a fault if it resembles a known one or is the beginning
+ * of one. Other names are ignored.
+ */
+export function environmentSettings(environment: Readonly<Record<string, string | undefined>>) {
+  const names = new Map(settable().map((key) => [variableOf(key), key]));
+  const settings = [...names].flatMap(([name, key]): Setting[] => {
+    const text = environment[name];
+    const path = key.split('.');
+    return text === undefined ? [] : [{ path, value: readAs(text, path), from: name }];
+  });
+  const faults = Object.keys(environment)
+    .filter((name) => name.startsWith(variablePrefix) && !names.has(name))
+    .flatMap((name) => misspelled(name, [...names.keys()]));
+  return { settings, faults };
+}
+
+function misspelled(name: string, known: readonly string[]): readonly PlacedFault[] {
+  const where = `${name}:`;
+  const option = ofOptions[name];
+  if (option !== undefined) return [{ where, what: `is not a variable; use ${option}` }];
+  const below = known.filter((each) => each.startsWith(`${name}_`));
+  if (below.length > 0) return [{ where, what: `takes no value; use ${below.join(', ')}` }];
+  const meant = nearest(withoutPrefix(name), known.map(withoutPrefix));
+  return meant === null ? [] : [{ where, what: `did you mean ${variablePrefix}${meant}?` }];
+}
+
+/** Options without a variable of their own, because they stand for a key. */
+const ofOptions: Readonly<Record<string, string>> = {
+  KRILLMANAGER_SLAVE_IPS: 'KRILLMANAGER_NODES, which lists this server too',
+  KRILLMANAGER_PRIVATE: 'KRILLMANAGER_TLS_MODE=private',
+};
+
+const withoutPrefix = (name: string): string => name.slice(variablePrefix.length);
+
+/** Keys that hold a value, not only other keys. */
+const settable = (): readonly string[] =>
+  allKeys().filter((key) => nodesAt(key.split('.')).some(({ type }) => type !== 'object'));
+
+/**
+ * Converts a text to the type that its key expects. YAML alone reads the handle `64500` as a
+ * number, and the port `"8080"` as a text.
+ */
+function readAs(text: string, path: KeyPath): unknown {
+  const nodes = nodesAt(path);
+  const types = nodes.map(({ type }) => type);
+  const numbers = types.includes('integer') || nodes.some(({ enum: some }) => some?.some(isNumber));
+  if (numbers && /\d/.test(text) && !Number.isNaN(Number(text))) return Number(text);
+  if (types.includes('boolean') && /^(true|yes|on)$/i.test(text)) return true;
+  if (types.includes('boolean') && /^(false|no|off)$/i.test(text)) return false;
+  const isOne = types.includes('string') && listOf(text).length <= 1;
+  if (types.includes('array') && !isOne) return listOf(text);
+  return text;
+}
+
+export function readAllAs(value: unknown, path: KeyPath): unknown {
+  if (typeof value === 'string') return readAs(value, path);
+  if (Array.isArray(value)) return value.map((each, at) => readAllAs(each, [...path, at]));
+  if (!isMap(value)) return value;
+  const read = Object.entries(value).map(([key, each]) => [key, readAllAs(each, [...path, key])]);
+  return Object.fromEntries(read);
+}
+
+const isNumber = (value: unknown): boolean => typeof value === 'number';
+
+const listOf = (text: string): readonly string[] => (text.trim() === '' ? [] : wordsOfList(text));
+
+type Keys = Record<string, unknown>;
+
+export const isMap = (value: unknown): value is Keys =>
+  typeof value === 'object' && value !== null && !Array.isArray(value);
+
+/** Puts settings from elsewhere over the document. Anything but a map stays, for its message. */
+export function overlay(document: unknown, settings: readonly Setting[]): unknown {
+  if (settings.length === 0 || (document !== null && !isMap(document))) return document;
+  return settings.reduce<Keys>(
+    (keys, { path, value }) => put(withoutForeign(keys, path, value), path, value),
+    document ?? {},
+  );
+}
+
+function put(keys: Keys, [key = '', ...rest]: readonly string[], value: unknown): Keys {
+  if (rest.length === 0) return { ...keys, [key]: value };
+  return { ...keys, [key]: put(mapOf(key, keys[key]), rest, value) };
+}
+
+/** If the mode changes, the document's keys that the new mode does not know are removed. */
+function withoutForeign(keys: Keys, [map = '', key]: readonly string[], mode: unknown): Keys {
+  const below = keys[map];
+  if (key !== 'mode' || !isMap(below) || below['mode'] === mode) return keys;
+  const known = keysWith(mode, nodesAt([map]));
+  // If the mode does not exist, only the mode is reported.
+  if (known.length === 0) return { ...keys, [map]: {} };
+  return {
+    ...keys,
+    [map]: Object.fromEntries(Object.entries(below).filter(([name]) => known.includes(name))),
+  };
+}
+
+/** One name for all domains becomes three, so that a setting can change one of them. */
+function mapOf(key: string, value: unknown): Keys {
+  if (key === 'domains' && typeof value === 'string') {
+    return { krill: value, rrdp: value, rsync: value };
+  }
+  return isMap(value) ? value : {};
+}

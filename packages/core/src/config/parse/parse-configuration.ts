@@ -1,0 +1,146 @@
+import { type Document, parseDocument, stringify } from 'yaml';
+import { messageOf } from '../../base/user-error.ts';
+import { type Configuration, configurationSchema } from '../schema.ts';
+import { crossFaults, type Fault, faultsOf } from './faults.ts';
+import { environmentSettings, isMap, overlay, readAllAs, type Setting } from './overrides.ts';
+import {
+  invalid,
+  type NamedText,
+  nameOf,
+  offsetOf,
+  type PlacedFault,
+  type SyntaxFault,
+  syntaxFaults,
+} from './placed-faults.ts';
+import type { KeyPath } from './schema-tree.ts';
+
+export interface ConfigurationSources {
+  readonly file: NamedText | null;
+  readonly environment?: Readonly<Record<string, string | undefined>>;
+  /** From the command line; these win over all others. */
+  readonly flags?: readonly Setting[];
+  /** These apply if nothing else sets the key. */
+  readonly defaults?: Readonly<Record<string, unknown>>;
+}
+
+/**
+ * Flags win over the environment, the environment over the file, the file over defaults.
+ * @throws UserError that names every fault at once with its place: file, line and column, or the
+ *   variable or flag that it came from.
+ */
+export function parseConfiguration(sources: ConfigurationSources): Configuration {
+  const { file, environment = {}, flags = [], defaults = {} } = sources;
+  const document = parseDocument(withPlainQuotes(file?.text ?? '{}'), textOnlyOptions);
+  const syntaxErrors = syntaxFaults(document);
+  const fatalErrors = syntaxErrors.filter(({ readable }) => !readable);
+  if (fatalErrors.length > 0) throw invalid(file, fatalErrors);
+  const fileValues = withTypedSettings(readAllAs(plainValue(document, file), []), file);
+  const variables = environmentSettings(environment);
+  const settings = [...variables.settings, ...flags];
+  const baseValues = isMap(fileValues) ? { ...defaults, ...fileValues } : fileValues;
+  const values = asMirror(withMode(overlay(baseValues, settings)));
+  const result = configurationSchema.safeParse(values);
+  const faults = [
+    ...(result.error ? faultsOf(result.error.issues, values) : []),
+    ...crossFaults(validSections(values), isMap(values) ? values['nodes'] : []),
+  ].filter((fault) => !isInDuplicateKey(fault, syntaxErrors));
+  const placedFaults = faults.map((fault): PlacedFault => {
+    const from = settings.findLast(({ path }) => isPrefix(path, fault.path))?.from;
+    const offset = file === null ? null : offsetOf(document, fault);
+    const what = `${fault.path.join('.') || 'the document'}: ${fault.what}`;
+    return { where: from ?? offset ?? nameOf(file), what };
+  });
+  const allFaults = [...variables.faults, ...syntaxErrors, ...placedFaults];
+  if (!result.success || allFaults.length > 0) throw invalid(file, allFaults);
+  return result.data;
+}
+
+/**
+ * Why a key cannot have the value that a text means; null if it can.
+ * @param siblings other keys of its section, such as its mode
+ */
+export function keyFault(key: string, text: string, siblings: object = {}): string | null {
+  const path = key.split('.');
+  const value = readAllAs(text, path);
+  const values = withMode(overlay({ ...siblings }, [{ path, value, from: key }]));
+  const { error } = configurationSchema.safeParse(values);
+  const faults = error === undefined ? [] : faultsOf(error.issues, values);
+  return faults.find((fault) => isPrefix(path, fault.path))?.what ?? null;
+}
+
+/** Reads every value as text or null. The schema decides its type. */
+const textOnlyOptions: Parameters<typeof parseDocument>[1] = {
+  prettyErrors: false,
+  schema: 'failsafe',
+  customTags: ['null'],
+};
+
+/** No schema here knows the types of Krill's own keys. So YAML decides: 72 is a number, "72" a text. */
+function withTypedSettings(fileValues: unknown, file: NamedText | null): unknown {
+  const krill = isMap(fileValues) ? fileValues['krill'] : null;
+  if (file === null || !isMap(krill) || !isMap(krill['settings'])) return fileValues;
+  const { settings } = parseDocument(withPlainQuotes(file.text)).toJS().krill;
+  return { ...Object(fileValues), krill: { ...krill, settings } };
+}
+
+/** Text processors and web pages replace plain quotes by curly ones. */
+const withPlainQuotes = (text: string): string =>
+  text.replace(/[“”„‟]/g, '"').replace(/‘([^‘’\n]*)’/g, "'$1'");
+
+/** If a key appears twice, neither value is checked. */
+const isInDuplicateKey = (fault: Fault, syntaxErrors: readonly SyntaxFault[]): boolean =>
+  syntaxErrors.some(({ path }) => path !== undefined && isPrefix(path, fault.path));
+
+/** The valid top-level keys. Rules between them are checked even if other keys are invalid. */
+function validSections(values: unknown): Partial<Configuration> {
+  if (!isMap(values)) return {};
+  const parts = Object.entries(configurationSchema.shape).flatMap(([key, schema]) => {
+    const part = schema.safeParse(values[key]);
+    return part.success && part.data !== undefined ? [[key, part.data]] : [];
+  });
+  return Object.fromEntries(parts) as Partial<Configuration>;
+}
+
+const isPrefix = (prefix: KeyPath, path: KeyPath): boolean =>
+  prefix.every((key, at) => key === path[at]);
+
+/** The default mode of Krill applies if `krill` has other keys but no mode. */
+function withMode(values: unknown): unknown {
+  if (!isMap(values) || !isMap(values['krill'])) return values;
+  return { ...values, krill: { mode: 'own', ...values['krill'] } };
+}
+
+/** A mirror has no Krill. So it may have a cluster's file, whose keys about Krill it leaves out. */
+function asMirror(values: unknown): unknown {
+  if (!isMap(values) || Object(values['publication']).mode !== 'mirror') return values;
+  const { krill: _, backup: __, domains, ...others } = values;
+  const hasRrdpDomain = isMap(domains) && 'rrdp' in domains;
+  return {
+    ...others,
+    ...(domains !== undefined && {
+      domains: hasRrdpDomain ? { ...domains, krill: domains['rrdp'] } : domains,
+    }),
+    backup: { everyHours: 0 },
+  };
+}
+
+/** @throws UserError for faults that appear only when values are resolved, as endless aliases. */
+function plainValue(document: Document.Parsed, file: NamedText | null): unknown {
+  try {
+    return document.toJS();
+  } catch (error) {
+    throw invalid(file, [{ where: nameOf(file), what: messageOf(error) }]);
+  }
+}
+
+/** All keys with their effective values, as a file that can be read again. */
+export function configurationYaml(configuration: Configuration): string {
+  // A mirror has no use for these.
+  const { storage: _s, managers: _m, krill: _k, hold: _h, backup: _b, ...others } = configuration;
+  const { serving: { limitUnsentData } = {}, publishers: _p, ...shared } = others;
+  const mirrorKeys = {
+    ...shared,
+    ...(limitUnsentData !== undefined && { serving: { limitUnsentData } }),
+  };
+  return stringify(configuration.publication.mode === 'mirror' ? mirrorKeys : configuration);
+}

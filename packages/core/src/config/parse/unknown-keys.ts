@@ -1,0 +1,93 @@
+import type { ClusterSettings } from '../../model/cluster.ts';
+import { canonicalJson } from '../../services/container-spec.ts';
+import { comparesWithBgp } from '../changed-defaults.ts';
+import { servicesOf } from '../service-settings.ts';
+import { isMap } from './overrides.ts';
+import { nodesAt, type SchemaNode } from './schema-tree.ts';
+
+type Path = readonly string[];
+
+interface Mismatch {
+  readonly path: Path;
+  readonly value: unknown;
+  /** The release knows the key, but not this choice. */
+  readonly isChoice: boolean;
+}
+
+/** What a JSON Schema does not have. The settings of a map count by its mode. */
+function unknownIn(value: unknown, path: Path, nodes: readonly SchemaNode[]): readonly Mismatch[] {
+  if (nodes.length === 0) return [{ path, value, isChoice: false }];
+  const maps = nodes.filter(({ properties }) => properties !== undefined);
+  if (!isMap(value) || maps.length === 0) {
+    return nodes.some((node) => allowsValue(node, value)) ? [] : [{ path, value, isChoice: true }];
+  }
+  const mapsOfMode = maps.filter(({ properties }) =>
+    allowsValue(properties?.['mode'], value['mode']),
+  );
+  return Object.entries(value).flatMap(([key, each]) => {
+    const children = (mapsOfMode.length > 0 ? mapsOfMode : maps).flatMap((map) =>
+      nodesAt([key], map),
+    );
+    return unknownIn(each, [...path, key], children);
+  });
+}
+
+const allowsValue = (node: SchemaNode | undefined, value: unknown): boolean =>
+  (node?.enum ?? [node?.const ?? value]).includes(value);
+
+/** The keys at or below a path that have an effect. A switch without a default is off. */
+function keysInUse(value: unknown, path: Path): readonly string[] {
+  const nodes = nodesAt(path);
+  if (isMap(value) && nodes.some(({ properties }) => properties !== undefined)) {
+    return Object.entries(value).flatMap(([key, each]) => keysInUse(each, [...path, key]));
+  }
+  const defaultValue = nodes.find((node) => node.default !== undefined)?.default;
+  const neutralValues =
+    defaultValue === undefined ? [undefined, false, '', [], {}] : [defaultValue];
+  return neutralValues.map(canonicalJson).includes(canonicalJson(value)) ? [] : [path.join('.')];
+}
+
+/**
+ * The settings that another release would ignore, and that differ from their defaults. A new key
+ * needs no entry here.
+ * @param schema what its `config schema` prints
+ */
+export function ignoredSettings(settings: ClusterSettings, schema: SchemaNode): readonly string[] {
+  // The comparison with BGP may be on without its key.
+  // A release that cannot ignore routes does not report them either.
+  const { ignoredRoutes: _i, ...krill } = { ...settings.krill, bgp: comparesWithBgp(settings) };
+  // Without this limit, a hold still ends before manifests expire. That is no reason to refuse.
+  // Nor is it one that an earlier release holds fewer updates.
+  const { maxDelayMinutes: _, emptiedCas: _e, ...hold } = settings.hold;
+  // Nor is it one that an earlier release only waits for a degraded node. The volume keeps its options.
+  const { shutOutDegraded: _s, fastHeal: _f, ...storage } = settings.storage;
+  // Or that such a node serves what it has, or that requests do not wait for Krill, or that it
+  // leaves the kernel's settings alone.
+  const {
+    stayCurrent: _c,
+    waitForKrillSeconds: _w,
+    limitUnsentData: _u,
+    ...serving
+  } = settings.serving ?? {};
+  // Or that it takes every publisher for the operator's own.
+  const { publishers: _p, ...services } = servicesOf(settings);
+  return unknownIn({ ...services, krill, hold, storage, serving }, [], [schema]).flatMap(
+    ({ path, value, isChoice }) =>
+      isChoice ? [`${path.join('.')}: ${value}`] : keysInUse(value, path),
+  );
+}
+
+/** The settings without the keys that another release does not know. Its `edit` would refuse them. */
+export function knownSettings(settings: ClusterSettings, schema: SchemaNode): ClusterSettings {
+  const unknownKeys = unknownIn(servicesOf(settings), [], [schema]).filter(
+    ({ isChoice }) => !isChoice,
+  );
+  // This record came with that key.
+  const record = nodesAt(['krill', 'bgp'], schema).length > 0 ? [] : [['defaultsVersion']];
+  const copy = JSON.parse(JSON.stringify(settings));
+  for (const path of [...unknownKeys.map((each) => each.path), ...record]) {
+    const map = path.slice(0, -1).reduce((parent, key) => parent[key], copy);
+    Reflect.deleteProperty(map, path.at(-1) ?? '');
+  }
+  return copy;
+}

@@ -1,0 +1,91 @@
+import { isMap } from '../parse/overrides.ts';
+import type { Risk } from './risk.ts';
+
+type Table = Readonly<Record<string, unknown>>;
+
+const tableOf = (value: unknown): Table => (isMap(value) ? value : {});
+
+const reads = ['login', 'read', 'ca-list', 'pub-list', 'pub-read', 'rta-list'];
+const writes = ['update', 'aspas-update', 'ca-create', 'ca-update', 'pub-create', 'pub-delete'];
+
+/** As in Krill 0.16.1, src/daemon/http/auth/permission.rs. `auth_roles` replaces all three. */
+const builtInRoles = {
+  admin: { permissions: ['any'] },
+  readwrite: { permissions: [...reads, ...writes] },
+  readonly: { permissions: reads },
+};
+
+const rolesOf = (keys: Table) =>
+  new Map(Object.entries(tableOf(keys['auth_roles'] ?? builtInRoles)));
+
+/**
+ * Krill up to 0.14 limited a user by `inc_cas`. Later ones ignore that, and give the user all CAs.
+ * @returns the keys of krill.conf with roles instead, and who got which. `userRisks` finds the rest
+ */
+export function translateUsers(keys: Table) {
+  const roles = rolesOf(keys);
+  const translated = new Map<string, string>();
+  const users = Object.entries(tableOf(keys['auth_users'])).map(([id, user]) => {
+    const { attributes, ...others } = tableOf(user);
+    const { role, inc_cas: included, exc_cas: excluded } = tableOf(attributes);
+    const base = roles.get(String(role));
+    const isPlain = isMap(base) && base['cas'] === undefined && excluded === undefined;
+    if (!isPlain || typeof included !== 'string') return [id, user];
+    // Krill did not trim the names, so "a, b" gave no right to b.
+    const cas = included.split(',').filter((ca) => /^\S+$/.test(ca));
+    const name = `${role}:${cas.join()}`;
+    if (rolesOf(keys).has(name)) return [id, user];
+    roles.set(name, { ...base, cas });
+    translated.set(id, name);
+    return [id, { ...others, role: name }];
+  });
+  const tables = { auth_users: Object.fromEntries(users), auth_roles: Object.fromEntries(roles) };
+  return { keys: translated.size === 0 ? keys : ({ ...keys, ...tables } as Table), translated };
+}
+
+/** Where users get other rights than these keys of krill.conf say. Krill checks no role at its start. */
+export function userRisks(keys: Table): readonly Risk[] {
+  const roles = [...rolesOf(keys).keys()];
+  const users = Object.entries(tableOf(keys['auth_users']));
+  return [
+    ...users.flatMap(([id, user]) => risksOfUser(id, tableOf(user), roles)),
+    ...(keys['auth_policies'] === undefined ? [] : [policies]),
+    ...(Object.keys(tableOf(tableOf(keys['auth_openidconnect'])['claims'])).length > 0
+      ? [claims]
+      : []),
+  ];
+}
+
+function risksOfUser(id: string, user: Table, roles: readonly string[]): readonly Risk[] {
+  const attributes = tableOf(user['attributes']);
+  const role = attributes['role'] ?? user['role'];
+  const risks: Risk[] = ['inc_cas', 'exc_cas']
+    .filter((key) => key in attributes || key in user)
+    .map((key) => ({
+      what: `the user ${id} is not limited by ${key}, which Krill ignores since 0.15`,
+      todo: 'replace it by a role in auth_roles that lists the allowed CAs (docs/logins.md)',
+    }));
+  if (typeof role === 'string' && !roles.includes(role)) {
+    risks.push({
+      what: `the user ${id} has the unknown role "${role}", and cannot log in`,
+      todo: `define it in auth_roles, or choose one of ${roles.join(', ')}`,
+    });
+  }
+  if (role !== (user['role'] ?? role)) {
+    risks.push({
+      what: `the user ${id} gets the role "${role}" of its attributes, and not "${user['role']}"`,
+      todo: 'remove the attributes',
+    });
+  }
+  return risks;
+}
+
+const policies: Risk = {
+  what: 'Krill has no auth_policies since 0.15, so users could gain rights',
+  todo: 'write their rules as auth_roles, and remove the key (docs/logins.md)',
+};
+
+const claims: Risk = {
+  what: 'Krill ignores auth_openidconnect.claims since 0.15, so users could gain rights',
+  todo: 'replace it by id_claims, role_claims and auth_roles (docs/logins.md)',
+};

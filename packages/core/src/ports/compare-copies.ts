@@ -1,0 +1,35 @@
+import type { Ip } from '../base/ip.ts';
+
+/** By path: GlusterFS's id of the file and the hash of its content. */
+export type Listing = ReadonlyMap<string, string>;
+
+export interface Difference {
+  readonly path: string;
+  /** The node whose file differs from that of all others; null if there is no such node. */
+  readonly odd: Ip | null;
+  /** What the others have. */
+  readonly right: string | null;
+}
+
+/**
+ * The files in which the copies differ. A file that changes is on its way to all copies, so only those
+ * count that are the same in two looks. A file that only one copy has is left to GlusterFS.
+ */
+export function findDifferences(
+  first: ReadonlyMap<Ip, Listing>,
+  second: ReadonlyMap<Ip, Listing>,
+): readonly Difference[] {
+  const nodes = [...second.keys()];
+  const paths = new Set([...second.values()].flatMap((listing) => [...listing.keys()]));
+  return [...paths].flatMap((path): readonly Difference[] => {
+    const has = nodes.map((ip) => second.get(ip)?.get(path));
+    const isSteady = nodes.every((ip, at) => first.get(ip)?.get(path) === has[at]);
+    if (!isSteady || new Set(has).size === 1) return [];
+    if (has.filter((each) => each !== undefined).length < 2) return [];
+    const right = has.find((each, at) => has.indexOf(each) !== at);
+    // Of five copies, two may have the same wrong file. GlusterFS might then heal one from the other.
+    const isClear = has.filter((each) => each !== right).length === 1;
+    if (right === undefined || !isClear) return [{ path, odd: null, right: null }];
+    return [{ path, odd: nodes[has.findIndex((each) => each !== right)] ?? null, right }];
+  });
+}

@@ -1,0 +1,152 @@
+import { count } from '../base/count.ts';
+import { durationText, minuteMs, timeText } from '../base/units.ts';
+import { type Fault, fault } from '../faults/fault.ts';
+import { type AuditProblem, auditFaults, auditProblems } from './audit-faults.ts';
+import type { CaAudit, Comparison } from './ca-audit.ts';
+
+type Totals = Readonly<Record<'configured' | 'valid' | 'missing' | 'extra' | 'pending', number>>;
+
+/**
+ * The last audit, as `status` shows it. Times are in ISO 8601. The numbers at the top are of ROAs.
+ * Earlier releases do not write the optional fields.
+ */
+export interface AuditSummary extends Totals {
+  readonly at: string;
+  /** Since when some CA could not be checked; null if all were. */
+  readonly uncheckedSince: string | null;
+  readonly aspas?: Totals;
+  readonly routerKeys?: Totals;
+  readonly problems?: readonly AuditProblem[];
+  /** The CAs that should ask their parents now. */
+  readonly resourcesChanged?: readonly string[];
+  /** Krill is a repository alone. It cannot know which ROAs its publishers intend. */
+  readonly hasNoCa?: true;
+}
+
+/** On the volume. Any node may write it, and all agents report it. */
+export interface AuditRecord {
+  /** Null until an audit has come to its end. */
+  readonly summary: AuditSummary | null;
+  readonly faults: readonly Fault[];
+  readonly unchecked: string | null;
+  /** Set while the audit itself fails. The other fields then are of the last one that did not. */
+  readonly failure: { readonly sinceMs: number; readonly why: string } | null;
+  /** Of the last attempt: when it began, what it has cost, and the release and serial that it saw. */
+  readonly triedAtMs: number;
+  readonly cpuMs: number;
+  readonly state: string;
+  /** When an audit last bypassed its node's cache. What any node has fetched before is outdated. */
+  readonly fetchedAtMs?: number;
+  /** A hash of the ids of all keys, and when it was first seen; 0 if it never was another one. */
+  readonly keys: string;
+  readonly keysSinceMs: number;
+}
+
+export const noAudit: AuditRecord = {
+  summary: null,
+  faults: [],
+  unchecked: null,
+  failure: null,
+  triedAtMs: 0,
+  cpuMs: 0,
+  state: '',
+  keys: '',
+  keysSinceMs: 0,
+};
+
+/** What changes in the record by an audit that has come to its end. */
+export function auditFindings(
+  cas: readonly CaAudit[],
+  keys: string,
+  before: AuditRecord,
+  atMs: number,
+) {
+  const at = new Date(atMs).toISOString();
+  const unchecked = cas.find((ca) => ca.unchecked !== null)?.unchecked ?? null;
+  const summary: AuditSummary = {
+    at,
+    ...totalsOf(cas),
+    uncheckedSince: unchecked === null ? null : (before.summary?.uncheckedSince ?? at),
+    aspas: totalsOf(cas.map(({ aspas }) => aspas)),
+    routerKeys: totalsOf(cas.map(({ routerKeys }) => routerKeys)),
+    problems: auditProblems(cas),
+    resourcesChanged: cas.filter((ca) => ca.resourcesChanged).map(({ handle }) => handle),
+  };
+  const keysSinceMs = before.keys === keys || before.keys === '' ? before.keysSinceMs : atMs;
+  return { summary, faults: auditFaults(cas), unchecked, failure: null, keys, keysSinceMs };
+}
+
+function totalsOf(found: readonly Omit<Comparison, 'reasons'>[]): Totals {
+  const sum = (of: (each: (typeof found)[number]) => number) =>
+    found.reduce((all, each) => all + of(each), 0);
+  return {
+    configured: sum(({ configured }) => configured),
+    valid: sum(({ valid }) => valid),
+    missing: sum(({ missing }) => missing.length),
+    extra: sum(({ extra }) => extra.length),
+    pending: sum(({ pending }) => pending.length),
+  };
+}
+
+/** The agents repeat the audit after this time at the latest, unless it takes very long. */
+export const auditEveryMs = 10 * minuteMs;
+
+/**
+ * So audits take a hundredth of a core. A problem is looked at sooner, so that it ends soon. But it may
+ * last for months, so that gains two minutes at most.
+ */
+export function auditRestMs(record: AuditRecord): number {
+  const { cpuMs, faults } = record;
+  return faults.length > 0 || uncheckedForMs(record) < minuteMs
+    ? Math.max(15_000, 20 * cpuMs, 100 * cpuMs - 2 * minuteMs)
+    : Math.max(minuteMs, 100 * cpuMs);
+}
+
+/** From the first attempt that left ROAs unchecked to the last one. Infinite if that checked all. */
+export function uncheckedForMs({ failure, summary, triedAtMs }: AuditRecord): number {
+  if (failure !== null) return triedAtMs - failure.sinceMs;
+  return summary?.uncheckedSince ? triedAtMs - Date.parse(summary.uncheckedSince) : Infinity;
+}
+
+/** The problems and the notes of `status`. */
+export function judgeAudit(record: AuditRecord, nowMs: number) {
+  const { faults, failure, summary, unchecked } = record;
+  const since = (atMs: number) => `ROAs are not checked since ${timeText(atMs)}`;
+  // An audit that an outage has interrupted is repeated at once. Its error says nothing of the present.
+  const awaitsRetry = uncheckedForMs(record) === 0 && nowMs - record.triedAtMs < minuteMs;
+  if (failure !== null && !awaitsRetry) {
+    const what = `${since(failure.sinceMs)}: ${failure.why}`;
+    return nowMs - failure.sinceMs < 3 * auditEveryMs
+      ? { faults, note: what }
+      : { faults: [...faults, fault('audit-fails', what, 'run "krillmanager audit"')], note: null };
+  }
+  const sinceMs = Date.parse(summary?.uncheckedSince ?? '');
+  return { faults, note: unchecked === null ? null : `${since(sinceMs)}: ${unchecked}` };
+}
+
+/** "12 of 12 ROAs valid, 3 min ago". @param nowMs null: it was made just now */
+export function describeAudit(summary: AuditSummary | null, nowMs: number | null): string {
+  if (summary === null) return 'ROAs are not checked yet';
+  if (summary.hasNoCa) return "Krill has no CA, and publishers' ROAs are not audited";
+  const { at, aspas, routerKeys } = summary;
+  const ifAny = (totals: Totals | undefined, noun: string) =>
+    totals && Object.values(totals).some(Boolean) ? describeTotals(totals, noun, summary) : [];
+  return [
+    ...describeTotals(summary, 'ROA', summary),
+    ...ifAny(aspas, 'ASPA'),
+    ...ifAny(routerKeys, 'router key'),
+    ...(nowMs === null ? [] : [`${durationText(nowMs - Date.parse(at))} ago`]),
+  ].join(', ');
+}
+
+function describeTotals(totals: Totals, noun: string, { uncheckedSince }: AuditSummary): string[] {
+  const { configured, valid, missing, extra, pending } = totals;
+  const unknown = uncheckedSince === null ? 0 : Math.max(0, configured - valid - missing - pending);
+  const isBlind = unknown > 0 && unknown === configured;
+  return [
+    isBlind ? `${count(unknown, noun)} not checked` : `${valid} of ${configured} ${noun}s valid`,
+    ...(extra > 0 ? [`${extra} extra`] : []),
+    ...(pending > 0 ? [`${count(pending, 'change')} on the way`] : []),
+    ...(unknown > 0 && !isBlind ? [`${unknown} not checked`] : []),
+  ];
+}

@@ -1,0 +1,84 @@
+import type { Ip } from '../base/ip.ts';
+import type { NodeStatus, StorageHealth } from './node-status.ts';
+
+/** What a node reads from its own copy of the volume, on its own disk. */
+export interface BrickReport {
+  /** It was filled to the end once. Since then, the other copies record all that it misses. */
+  readonly complete: boolean;
+  /** The nodes whose copies lack changes that this one has. Null if that cannot be read. */
+  readonly aheadOf: readonly Ip[] | null;
+  /** They lack only a few files, for seconds so far. For display: no decision may read it. */
+  readonly isLeadBrief?: boolean;
+}
+
+/**
+ * - `good`: it has every change that the volume has accepted.
+ * - `behind`: it was complete, and lacks later changes.
+ * - `incomplete`: it was never filled to the end, or it is barred. Nothing may be read from it.
+ * - `unknown`: its node does not answer, or too few others do.
+ */
+export type CopyState = 'good' | 'behind' | 'incomplete' | 'unknown';
+
+/** The barred node itself may not know it. */
+export const hasBarredBrick = (node: Ip, answers: ReadonlyMap<Ip, NodeStatus>): boolean =>
+  [...answers.values()].some(({ faults = [] }) =>
+    faults.some(({ code, about }) => code === 'brick-barred' && about?.includes(node)),
+  );
+
+/** The state of a node's copy, by the answers of all nodes; null if it has none. */
+export function copyState(node: Ip, answers: ReadonlyMap<Ip, NodeStatus>): CopyState | null {
+  if (hasBarredBrick(node, answers)) return 'incomplete';
+  const { brick, storage, copyCount = 3 } = answers.get(node) ?? {};
+  if (brick === undefined) return storage === 'client' ? null : 'unknown';
+  if (brick === null) return storage === 'client' || storage === 'absent' ? null : 'incomplete';
+  if (!brick.complete) return 'incomplete';
+  const others = [...answers].flatMap(([ip, other]) => {
+    const aheadOf = ip === node || hasBarredBrick(ip, answers) ? null : other.brick?.aheadOf;
+    return aheadOf ? [aheadOf] : [];
+  });
+  if (others.some((aheadOf) => aheadOf.includes(node))) return 'behind';
+  // A change needs most copies. So if this one has missed it, any half of the others has a record.
+  return others.length >= Math.floor(copyCount / 2) ? 'good' : 'unknown';
+}
+
+/** Whether a running brick is `behind` only by the last few writes. For display. */
+export const isSyncing = (node: Ip, answers: ReadonlyMap<Ip, NodeStatus>): boolean =>
+  copyState(node, answers) === 'behind' &&
+  ['ok', 'healing'].includes(answers.get(node)?.storage ?? '') &&
+  [...answers.values()].every(
+    ({ brick }) =>
+      !brick || (brick.aheadOf && (brick.isLeadBrief || !brick.aheadOf.includes(node))),
+  );
+
+/** The state of a node's own brick. Its `storage` is `healing` on the sources of a heal, too. */
+export const brickHealth = (node: {
+  readonly storage: StorageHealth;
+  readonly copy: CopyState | null;
+}): StorageHealth => (node.storage === 'healing' && node.copy === 'good' ? 'ok' : node.storage);
+
+/** Every node with a brick has this note, whichever brick heals. */
+export const healingNote = 'a brick is healing';
+
+/** Agents of 1.0.0 send the second text. */
+const isHealingNote = (note: string): boolean =>
+  note.startsWith(healingNote) || note.startsWith('a copy of the volume is being filled');
+
+interface NodeWithNotes {
+  readonly ip: Ip;
+  readonly copy: CopyState | null;
+  readonly notes: readonly string[];
+}
+
+/**
+ * Each note once, with the nodes that have it. A heal is one note, with the nodes whose bricks lack
+ * changes. Each agent has counted the files at another moment, so the first one's figures are shown.
+ */
+export function foldNotes(nodes: readonly NodeWithNotes[]) {
+  const notes = nodes.flatMap((node) => node.notes);
+  const texts = notes.filter((note) => !isHealingNote(note) || note === notes.find(isHealingNote));
+  return [...new Set(texts)].map((text) => {
+    const isConcerned = ({ copy, notes: ownNotes }: NodeWithNotes): boolean =>
+      isHealingNote(text) ? copy === 'behind' || copy === 'incomplete' : ownNotes.includes(text);
+    return { where: nodes.flatMap((node) => (isConcerned(node) ? node.ip : [])).join(', '), text };
+  });
+}

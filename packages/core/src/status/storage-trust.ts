@@ -1,0 +1,53 @@
+import type { Ip } from '../base/ip.ts';
+import { canonicalJson } from '../services/container-spec.ts';
+
+/** Self-signed certificates (PEM) of each node. A node has two while it changes its key. */
+export type NodeCertificateList = Readonly<Record<Ip, readonly string[]>>;
+
+/** Whom a node's GlusterFS talks to. There is no authority: the list is all (docs/adr/0011). */
+export interface StorageTrust {
+  /** Of two lists, the one with the higher serial counts. */
+  readonly serial: number;
+  /** False for a server that joins a cluster without TLS. */
+  readonly tls: boolean;
+  readonly certificates: NodeCertificateList;
+  /** Set while each node is to offer another key. */
+  readonly renewal?: string;
+}
+
+/** What a node tells of its part in this. No secrets. */
+export interface StorageTlsFacts {
+  /** glusterd speaks only TLS. */
+  readonly isOn: boolean;
+  /** Null before the agent has made the key. */
+  readonly certificate: string | null;
+  /** Of the list that the node has; null if it has none. */
+  readonly serial: number | null;
+}
+
+/** A master's list for a server that is in no cluster. The seal proves the join secret. */
+export interface TrustOffer {
+  readonly trust: StorageTrust;
+  readonly seal?: string;
+}
+
+/** A node's next certificate. It comes over the volume, which only nodes can write. */
+export interface KeyOffer {
+  readonly renewal: string;
+  readonly certificate: string;
+}
+
+/** The list has the server's own certificate, which is new each time that it begins to wait. */
+export const trustText = (trust: StorageTrust): string =>
+  canonicalJson({ purpose: 'krillmanager trust 1', trust });
+
+export const newerTrust = (
+  one: StorageTrust | null = null,
+  other: StorageTrust | null = null,
+): StorageTrust | null => ((other?.serial ?? -1) > (one?.serial ?? -1) ? other : one);
+
+/** The options of a volume whose bricks and clients speak only TLS. */
+export const tlsOptions = { 'server.ssl': 'on', 'client.ssl': 'on' } as const;
+
+export const hasTlsOptions = (options: Readonly<Record<string, string>> = {}): boolean =>
+  options['server.ssl'] === 'on';

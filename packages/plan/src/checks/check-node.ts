@@ -1,0 +1,95 @@
+/**
+ * Checks whether a server fits this cluster, from the `facts` that its agent reports. Each check
+ * returns errors with a remedy, or an empty list if it has passed.
+ */
+
+import { finding, type GlusterFacts, UserError } from '@krillmanager/core';
+import { type CheckNode, checkForeignMembership, checkFounder } from './check-membership.ts';
+import { checkServer } from './check-node-server.ts';
+
+/** Finds everything that prevents a server from becoming or staying a node. */
+export const checkNode: CheckNode = (ip, facts, observed, desired) => {
+  const releaseErrors = checkRelease(ip, facts, observed, desired);
+  // Another release may report other facts than those checked here.
+  if (releaseErrors.length > 0) return releaseErrors;
+  const checks: readonly CheckNode[] = [
+    checkForeignMembership,
+    checkRecruitment,
+    // The server that founds a cluster must not share its Swarm or storage pool with outsiders.
+    checkFounder,
+    checkServer,
+    checkGlusterVersion,
+    checkVolumeImport,
+  ];
+  return checks.flatMap((check) => check(ip, facts, observed, desired));
+};
+
+export const checkRelease: CheckNode = (ip, facts, { status }, { release }) => {
+  if (facts.release === release.release) return [];
+  const advice = status.has(ip) ? ': "krillmanager status" gives the command' : '';
+  return finding(`${ip} has release ${facts.release}, and this server has ${release.release}`, {
+    hint: `install the same release on both${advice}`,
+  });
+};
+
+export const checkGlusterVersion: CheckNode = (ip, { gluster }, { facts, self, volume, peers }) => {
+  // `checkServer` reports a glusterd that does not answer.
+  if (gluster === null) return [];
+  const requiredMajor = poolMajor(facts.get(self)?.gluster ?? gluster);
+  if (requiredMajor <= majorOf(gluster.version)) return [];
+  const isNewPool = volume === null && peers.length === 0;
+  const alternative = isNewPool ? `, or run this command on ${ip} instead` : '';
+  return finding(
+    `GlusterFS is ${gluster.version} on ${ip}, and the storage pool needs ${requiredMajor} or later`,
+    { hint: `install GlusterFS ${requiredMajor} there${alternative}` },
+  );
+};
+
+/**
+ * Since 11.0, GlusterFS needs fields in a volume's description that version 10 does not send. It
+ * would join the pool without the volume, and then fail the pool's commands.
+ */
+const checkVolumeImport: CheckNode = (ip, { gluster }, { facts, self, volume }) => {
+  if (volume === null || gluster === null || majorOf(gluster.version) < 11) return [];
+  const memberVersions = [...facts].flatMap(([node, { gluster: each }]) =>
+    each !== null && (node === self || each.peers.length > 0) ? [each.version] : [],
+  );
+  if (memberVersions.some((version) => majorOf(version) >= 11)) return [];
+  return finding(
+    `GlusterFS ${gluster.version} on ${ip} cannot import the volume from an older GlusterFS`,
+    {
+      hint: 'install Debian 12 there. Or first upgrade this server to Debian 13: see docs/upgrading.md',
+    },
+  );
+};
+
+/** A pool keeps the op-version of its first server, e.g. 100000 of GlusterFS 10, until it is raised. */
+const poolMajor = ({ version, opVersion }: GlusterFacts): number =>
+  opVersion === undefined ? majorOf(version) : Math.floor(opVersion / 10_000);
+
+const majorOf = (version: string): number => Number.parseInt(version, 10);
+
+/**
+ * A new server may restrict, in `recruit`, which server (the master) may add it, and with which
+ * join secret. If either differs, `init` would wait for it in vain.
+ */
+const checkRecruitment: CheckNode = (ip, { recruit }, { self, wrongSecret }, { joinSecret }) => {
+  const errors: UserError[] = [];
+  const master = recruit?.master ?? self;
+  if (master !== self) {
+    errors.push(
+      new UserError(`${ip} accepts only the master ${master}, and this server is ${self}`, {
+        hint: `run "krillmanager --slave=1 --master=${self} init" on ${ip}, or this command on ${master}`,
+      }),
+    );
+  }
+  if (wrongSecret.includes(ip)) {
+    const problem = joinSecret === undefined ? 'asks for a join secret' : 'has another join secret';
+    errors.push(
+      new UserError(`${ip} ${problem}`, {
+        hint: `use the same --join-secret-file=FILE with this command and with "krillmanager --slave=1 init" on ${ip}`,
+      }),
+    );
+  }
+  return errors;
+};

@@ -1,0 +1,128 @@
+/**
+ * Executes the steps of a plan, and reports their progress as events. Nothing is rolled back after
+ * a failure: the next run of the command observes what was done, and plans the rest.
+ */
+
+import {
+  type Desired,
+  exitCodes,
+  messageOf,
+  onChange,
+  type StepPorts,
+  UserError,
+} from '@krillmanager/core';
+import { describe, handlerOf } from '../steps/handlers.ts';
+import type { Plan, Step } from '../steps/step.ts';
+
+interface NumberedStep {
+  readonly step: Step;
+  readonly title: string;
+  /** The position in the plan, from 1: step `number` of `of`. */
+  readonly number: number;
+  readonly of: number;
+}
+
+export type StepEvent =
+  | ({ readonly event: 'started' } & NumberedStep)
+  | ({ readonly event: 'progress'; readonly what: string } & NumberedStep)
+  | ({ readonly event: 'done'; readonly tookMs: number } & NumberedStep)
+  | ({
+      readonly event: 'failed';
+      readonly message: string;
+      readonly tookMs: number;
+    } & NumberedStep);
+
+export interface Execution {
+  readonly ports: StepPorts;
+  readonly desired: Desired;
+  readonly emit: (event: StepEvent) => void;
+  readonly warn?: (step: Step, what: string) => void;
+  /** If it returns true, the run ends before the next step, or when a step waits. */
+  readonly interrupted: () => boolean;
+  /** Awaited before each group of steps, to renew the command's lock. An error ends the run. */
+  readonly ready?: () => Promise<void>;
+}
+
+/** Runs the steps in order. A failure ends the run, once the concurrent steps have finished. */
+export async function execute({ steps }: Plan, execution: Execution): Promise<void> {
+  const entries = steps.map((step, index): NumberedStep => {
+    return { step, title: describe(step), number: index + 1, of: steps.length };
+  });
+  for (const group of groupConcurrentSteps(entries)) {
+    await ensureMayStart(group, execution);
+    const results = await Promise.allSettled(group.map((entry) => executeStep(entry, execution)));
+    for (const result of results) if (result.status === 'rejected') throw result.reason;
+  }
+}
+
+const retryHint = 'run the same command again: it goes on from here';
+
+async function ensureMayStart(
+  [nextStep]: readonly NumberedStep[],
+  { interrupted, ready }: Execution,
+) {
+  const message = `interrupted before step ${nextStep?.number} of ${nextStep?.of}`;
+  if (interrupted()) throw new UserError(message, { hint: retryHint });
+  await ready?.().catch((cause: unknown) => {
+    throw new UserError(`${message}: ${messageOf(cause)}`, { hint: retryHint, cause });
+  });
+}
+
+/** Groups of steps that run at the same time. Most groups have one step. */
+function groupConcurrentSteps(
+  steps: readonly NumberedStep[],
+): readonly (readonly NumberedStep[])[] {
+  const groups: NumberedStep[][] = [];
+  for (const entry of steps) {
+    const lastGroup = groups.at(-1);
+    const [groupHead] = lastGroup ?? [];
+    if (groupHead && handlerOf(entry.step).concurrentWith?.includes(groupHead.step.kind))
+      lastGroup?.push(entry);
+    else groups.push([entry]);
+  }
+  return groups;
+}
+
+async function executeStep(entry: NumberedStep, execution: Execution): Promise<void> {
+  const { ports, desired, emit, interrupted } = execution;
+  const startedMs = ports.clock.now();
+  const tookMs = (): number => ports.clock.now() - startedMs;
+  // Ctrl-C takes effect inside a step only when the step sleeps or reports progress.
+  const endIfInterrupted = (): void => {
+    if (!interrupted()) return;
+    throw new UserError(`interrupted in step ${entry.number} of ${entry.of}`, { hint: retryHint });
+  };
+  const sleep = async (ms: number): Promise<void> => {
+    endIfInterrupted();
+    await ports.clock.sleep(ms);
+  };
+  const emitIfChanged = onChange((what) => emit({ event: 'progress', what, ...entry }));
+  emit({ event: 'started', ...entry });
+  try {
+    await handlerOf(entry.step).apply(entry.step, {
+      ports: { ...ports, clock: { now: () => ports.clock.now(), sleep } },
+      desired,
+      warn: (what) => execution.warn?.(entry.step, what),
+      progress: (what) => {
+        endIfInterrupted();
+        emitIfChanged(what);
+      },
+    });
+  } catch (cause) {
+    const message = messageOf(cause);
+    emit({ event: 'failed', message, tookMs: tookMs(), ...entry });
+    throw withRemedy(entry.title, cause);
+  }
+  emit({ event: 'done', tookMs: tookMs(), ...entry });
+}
+
+/** Adds the name of the failed step and a hint to an error that has no hint yet. */
+function withRemedy(title: string, cause: unknown): UserError {
+  const userError = cause instanceof UserError ? cause : null;
+  if (userError?.hint !== undefined) return userError;
+  return new UserError(`could not ${title}: ${messageOf(cause)}`, {
+    hint: `remove the cause, then ${retryHint}`,
+    cause,
+    exitCode: userError?.exitCode ?? exitCodes.failed,
+  });
+}

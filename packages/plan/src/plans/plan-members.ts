@@ -1,0 +1,212 @@
+/**
+ * Plans how nodes join the cluster and their roles in Docker Swarm, and finds those that leave.
+ *
+ * Terms:
+ * - Member record: a file on the shared volume (`contents`) that maps a node's IP to its Swarm id.
+ * - Krill label: a Swarm node label. Krill runs only where it has the value `ok`. The value
+ *   `leads` keeps it off the Swarm's leader.
+ * - Leaving node: a node that the cluster still knows, but that is no longer configured.
+ * - Drained node: a member that the operator has taken out of service, but not removed. It is in
+ *   `settings.drained`. This is not Swarm's availability "drain", which `planMembers` undoes.
+ * - Evicted node: a leaving node whose agent has been ordered to leave.
+ * - Brick: a node's replica of the GlusterFS volume.
+ *
+ * Invariant: the server that runs the command (`self`) stays a manager.
+ */
+
+import {
+  type Desired,
+  hostName,
+  type Ip,
+  krillLabel,
+  krillLabelValues,
+  nodeOf,
+  type Observed,
+  type SwarmNode,
+} from '@krillmanager/core';
+import type { Step } from '../steps/step.ts';
+import { leftOutNodes } from './absent-nodes.ts';
+
+/** The steps by which nodes join, and by which they may run Krill. */
+export function planMembers(observed: Observed, desired: Desired): readonly Step[] {
+  const inactiveNodes = desired.nodes.filter(
+    (ip) => (swarmNodeOf(observed, ip)?.availability ?? 'active') !== 'active',
+  );
+  return [
+    ...planJoining(observed, desired),
+    ...inactiveNodes.map((node): Step => ({ kind: 'swarm.activate', node })),
+    ...planLabels(observed, desired),
+    // Before Krill gets this release, because Swarm would try to start it there in vain.
+    ...leftOutNodes(observed, desired)
+      .filter((ip) => swarmNodeOf(observed, ip)?.labels[krillLabel] !== undefined)
+      .map((node): Step => ({ kind: 'krill.keepOff', node })),
+  ];
+}
+
+/**
+ * Waits until each new node, including this one, has written its member record. The Swarm's join
+ * token is on the volume only while other nodes join. One that an interrupted run has left is
+ * removed.
+ */
+function planJoining(observed: Observed, desired: Desired): readonly Step[] {
+  const { self, nodes, slaveTimeoutSeconds: deadlineSeconds } = desired;
+  const joiningNodes = nodes.filter((ip) => swarmNodeOf(observed, ip) === null);
+  const isTokenShared = observed.contents?.joinOpen ?? false;
+  const waitSteps = joiningNodes.map(
+    (node): Step => ({ kind: 'member.await', node, deadlineSeconds }),
+  );
+  const needsToken = joiningNodes.some((ip) => ip !== self);
+  if (!needsToken) {
+    return isTokenShared ? [...waitSteps, { kind: 'join.close' }] : waitSteps;
+  }
+  return [{ kind: 'join.open', managers: [self], nodes }, ...waitSteps, { kind: 'join.close' }];
+}
+
+export function planLabels(observed: Observed, desired: Desired): readonly Step[] {
+  // Labelled nodes are left alone. The agent of a manager changes the label if a node cannot run
+  // Krill, and changes it back later.
+  const { self } = desired;
+  const unlabelledNodes = krillNodes(observed, desired).filter(
+    (ip) => swarmNodeOf(observed, ip)?.labels[krillLabel] === undefined,
+  );
+  return unlabelledNodes.map(
+    (node): Step => ({
+      kind: 'swarm.label',
+      node,
+      label: krillLabel,
+      value:
+        node === self && shouldKrillAvoidSelf(observed, desired)
+          ? krillLabelValues.leads
+          : krillLabelValues.ok,
+    }),
+  );
+}
+
+/** Krill runs on nodes with this release. It avoids drained ones, unless there are no others. */
+function krillNodes(observed: Observed, desired: Desired): readonly Ip[] {
+  const leftOut = leftOutNodes(observed, desired);
+  const capableNodes = desired.nodes.filter((ip) => !leftOut.includes(ip));
+  const nodesInService = capableNodes.filter((ip) => !desired.settings.drained?.includes(ip));
+  return nodesInService.length > 0 ? nodesInService : capableNodes;
+}
+
+/**
+ * Krill avoids the Swarm's leader, so that one failure does not need both an election and a
+ * failover.
+ */
+const shouldKrillAvoidSelf = ({ swarm }: Observed, { nodes }: Desired): boolean =>
+  // The node that creates the Swarm leads it.
+  (swarm.state === 'inactive' || swarm.leader) && nodes.length > 2;
+
+/** Demotes the leaving managers, and those above the desired number. */
+const planDemotions = (observed: Observed, desired: Desired): readonly Step[] =>
+  nodesToDemote(observed, desired).map((node): Step => ({ kind: 'swarm.demote', node }));
+
+/** Managers that are down come first: while they count, the Swarm tolerates fewer losses. */
+function nodesToDemote(observed: Observed, desired: Desired): readonly Ip[] {
+  const { self, nodes, managers } = desired;
+  const isManager = (ip: Ip): boolean => swarmNodeOf(observed, ip)?.role === 'manager';
+  // Surplus managers slow down Raft. Those that are down, or last in the list, are demoted.
+  const surplusCount = Math.max(0, stayingManagers(observed, desired).length - managers);
+  const otherManagers = nodes.filter((ip) => ip !== self && isManager(ip)).toReversed();
+  const surplusManagers = downFirst(observed, otherManagers).slice(0, surplusCount);
+  return downFirst(observed, [
+    ...leavingNodes(observed, desired).filter(isManager),
+    ...surplusManagers,
+  ]);
+}
+
+function downFirst(observed: Observed, nodes: readonly Ip[]): readonly Ip[] {
+  const isDown = (ip: Ip): boolean => swarmNodeOf(observed, ip)?.ready === false;
+  return [...nodes.filter(isDown), ...nodes.filter((ip) => !isDown(ip))];
+}
+
+/** How many managers remain, and how many of these answer; null if no manager is demoted. */
+export function countRemainingManagers(observed: Observed, desired: Desired) {
+  const demotedIds = nodesToDemote(observed, desired).map((ip) => swarmNodeOf(observed, ip)?.id);
+  if (demotedIds.length === 0) return null;
+  const remainingManagers = stayingManagers(observed, desired).filter(
+    ({ id }) => !demotedIds.includes(id),
+  );
+  const promotionCount = planPromotions(observed, desired).length;
+  const readyManagers = remainingManagers.filter((node) => node.ready);
+  return {
+    all: remainingManagers.length + promotionCount,
+    answering: readyManagers.length + promotionCount,
+  };
+}
+
+/** Promotes the missing managers, which takes about a second each. */
+export function planPromotions(observed: Observed, desired: Desired): readonly Step[] {
+  const { self, nodes, managers } = desired;
+  // A Swarm that does not exist yet will have one manager: this node.
+  const managerCount = Math.max(1, stayingManagers(observed, desired).length);
+  const missingCount = Math.max(0, managers - managerCount);
+  const candidates = nodes.filter((ip) => {
+    const node = swarmNodeOf(observed, ip);
+    const isManager = ip === self || node?.role === 'manager';
+    const isDown = node !== null && !node.ready;
+    return !isManager && !isDown;
+  });
+  return candidates.slice(0, missingCount).map((node): Step => ({ kind: 'swarm.promote', node }));
+}
+
+function stayingManagers(observed: Observed, desired: Desired): readonly SwarmNode[] {
+  const leavingIds = leavingNodes(observed, desired).map((ip) => swarmNodeOf(observed, ip)?.id);
+  const managers = observed.swarmNodes.filter(({ role }) => role === 'manager');
+  return managers.filter(({ id }) => !leavingIds.includes(id));
+}
+
+/** Null if the node has not joined the Swarm, or has no member record yet. */
+export function swarmNodeOf(observed: Observed, ip: Ip): SwarmNode | null {
+  const record = observed.contents?.members.get(ip);
+  return observed.swarmNodes.find(({ id }) => id === record?.swarmNodeId) ?? null;
+}
+
+/** Moves Krill off leaving and drained nodes. Demotes leaving ones while the Swarm has a quorum. */
+export const planDrain = (observed: Observed, desired: Desired): readonly Step[] => [
+  ...planKrillEvacuation(observed, desired),
+  ...planDemotions(observed, desired),
+];
+
+/**
+ * Takes the Krill label from leaving and drained nodes, so that Krill fails over to another one.
+ */
+export function planKrillEvacuation(observed: Observed, desired: Desired): readonly Step[] {
+  const allowedNodes = krillNodes(observed, desired);
+  const drainedNodes = desired.nodes.filter(
+    (ip) => desired.settings.drained?.includes(ip) && !allowedNodes.includes(ip),
+  );
+  return [...leavingNodes(observed, desired), ...drainedNodes]
+    .filter((ip) => swarmNodeOf(observed, ip)?.labels[krillLabel] !== undefined)
+    .map((node): Step => ({ kind: 'krill.vacate', node }));
+}
+
+/**
+ * Known nodes that are no longer configured. They are looked up in the stored settings, in the
+ * records on the volume and in the pool. So a removal that was interrupted anywhere is found and
+ * completed. A peer that never was a node is not removed.
+ */
+export function leavingNodes(
+  { contents, peers }: Pick<Observed, 'contents' | 'peers'>,
+  { nodes }: Pick<Desired, 'nodes'>,
+): readonly Ip[] {
+  const knownNodes = [
+    ...(contents?.settings?.nodes ?? []),
+    ...(contents?.members.keys() ?? []),
+    ...peers.map(nodeOf).filter((ip) => ip !== null),
+  ];
+  return [...new Set(knownNodes)].filter((ip) => !nodes.includes(ip)).sort();
+}
+
+/**
+ * Leaving nodes that an earlier run has evicted, and that have no brick any more. They must leave
+ * the pool first: they no longer learn the host names of new servers, and GlusterFS refuses a new
+ * brick whose host a peer cannot reach.
+ */
+export const evictedNodes = (observed: Observed, desired: Desired): readonly Ip[] =>
+  leavingNodes(observed, desired).filter(
+    (ip) =>
+      observed.contents?.evicted.includes(ip) === true &&
+      !observed.volume?.bricks.some(({ host }) => host === hostName(ip)),
+  );

@@ -1,0 +1,31 @@
+import { describe as about, expect, test } from '@jest/globals';
+import { parseIp } from '@krillmanager/core';
+import { desired, formed, h1, h3, untouched } from '@krillmanager/core/testing/three-nodes';
+import type { Plan } from '../steps/step.ts';
+import { planInit } from './plan-init.ts';
+
+const told = ['service.apply', 'swarm.promote', 'swarm.demote', 'krill.await', 'node.evict'];
+
+const order = ({ steps }: Plan): readonly string[] =>
+  steps.map(({ kind }) => kind).filter((kind) => told.includes(kind));
+
+about('managers are made', () => {
+  test('while Krill starts', () => {
+    expect(order(planInit(untouched, desired))).toEqual([
+      'service.apply',
+      'swarm.promote',
+      'swarm.promote',
+      'krill.await',
+    ]);
+  });
+
+  test('before a removed manager is demoted', () => {
+    const nodes = [h1, h3, parseIp('10.55.0.4')];
+    const wanted = { ...desired, nodes, settings: { ...desired.settings, nodes } };
+    expect(order(planInit(formed, wanted))).toEqual([
+      'swarm.promote',
+      'swarm.demote',
+      'node.evict',
+    ]);
+  });
+});

@@ -1,0 +1,244 @@
+/**
+ * The steps that prepare, start and stop Krill. It runs as a Swarm service with one replica, and
+ * has its data on the shared volume (`files`).
+ *
+ * Terms:
+ * - Initialisation: Krill's first start, which creates its keys and CAs.
+ * - Permit: a file that allows one initialisation. So missing data never leads to new keys unasked.
+ * - Sentinel: a file with the cluster's id, which shows Krill's container that it has the right
+ *   volume.
+ * - Watch: it follows Krill's start. Its `poll` returns whether Krill is up. Each change of its
+ *   `startupProgress` text restarts the timeout of `until`.
+ * - Authority: the cluster's private TLS CA. NGINX verifies Krill's certificate by it.
+ *
+ * Invariant: the sentinel exists only while Krill's directories are completely prepared. It is
+ * written last, and removed first.
+ */
+
+import {
+  type ClusterRecord,
+  type ClusterSettings,
+  certificateDays,
+  type Desired,
+  exitCodes,
+  type KrillState,
+  krillStateSchema,
+  krillTlsName,
+  krillUid,
+  onVolume,
+  type Ports,
+  readRecord,
+  type ServiceState,
+  type SingletonSpec,
+  timeoutsMs,
+  UserError,
+  until,
+} from '@krillmanager/core';
+import { type CertificatePorts, ensureTlsCa, writeKrillSettings } from './cluster.ts';
+import { KrillDoesNotStart, watchKrill } from './krill-watch.ts';
+import type { Handlers, StepContext } from './step.ts';
+
+export type KrillStep = Readonly<
+  | { kind: 'krill.prepare'; cluster: ClusterRecord }
+  | { kind: 'krill.startOver'; destructive: true }
+  | { kind: 'krill.token' }
+  | { kind: 'krill.endLogins' }
+  | { kind: 'krill.certify' }
+  | { kind: 'krill.permit' }
+  | { kind: 'service.apply'; spec: SingletonSpec }
+  | { kind: 'service.remove'; name: string }
+  | { kind: 'krill.await'; mode: ClusterSettings['krill']['mode'] }
+>;
+
+const privateDirectory = { mode: 0o700, uid: krillUid, gid: krillUid } as const;
+export const krillOnly = { mode: 0o600, uid: krillUid, gid: krillUid } as const;
+const traversableDirectory = { mode: 0o711, uid: krillUid, gid: krillUid } as const;
+const publicDirectory = { mode: 0o755, uid: krillUid, gid: krillUid } as const;
+
+export const krillHandlers: Handlers<KrillStep> = {
+  'krill.prepare': {
+    describe: () => "create Krill's directories and its administrator's token on the volume",
+    apply: async ({ cluster }, { ports, desired }) => {
+      await makeDirectories(ports);
+      if ((await ports.files.read(onVolume.krillToken)) === null) await writeToken(ports, desired);
+      await ensureKrillCertificate(ports);
+      // Write the settings again, because the data may have been restored from another cluster.
+      await writeKrillSettings(desired.settings, ports.files);
+      await ports.files.write(onVolume.krillSentinel, JSON.stringify(cluster), krillOnly);
+    },
+  },
+  'krill.startOver': {
+    describe: () =>
+      'start Krill over: its initialisation was interrupted, and the keys, CAs and trust anchor that it made are moved aside on the volume',
+    ask: () => ({ title: "Starting Krill's initialisation over", word: 'start over' }),
+    apply: async (_step, { ports }) => {
+      const { files } = ports;
+      await moveDataAside(ports);
+      await files.remove(onVolume.trustAnchor);
+      await files.remove(onVolume.krillPermit);
+      await files.remove(onVolume.krillState);
+    },
+  },
+  'krill.token': {
+    describe: () => "give Krill's administrator another token",
+    apply: (_step, { ports, desired }) => writeToken(ports, desired),
+  },
+  'krill.endLogins': {
+    describe: () => "remove the key of Krill's logins: users have to log in again",
+    apply: (_step, { ports }) => ports.files.remove(onVolume.krillLogins),
+  },
+  'krill.certify': {
+    describe: () => 'issue another certificate for the connections between NGINX and Krill',
+    apply: (_step, { ports }) => issueKrillCertificate(ports),
+  },
+  'krill.permit': {
+    describe: () => 'permit the one initialisation of Krill',
+    apply: async (_step, { ports: { files, randomToken } }) => {
+      const permit = JSON.stringify({ id: randomToken().reveal() });
+      await files.write(onVolume.krillPermit, permit, krillOnly);
+    },
+  },
+  'service.apply': {
+    describe: ({ spec }) => `run ${spec.name} once in the Swarm`,
+    apply: ({ spec }, { ports: { swarm } }) => swarm.applyService(spec),
+  },
+  'service.remove': {
+    describe: ({ name }) => `stop ${name} and take it out of the Swarm`,
+    apply: ({ name }, { ports: { swarm } }) => swarm.removeService(name),
+  },
+  'krill.await': {
+    describe: ({ mode }) => `wait for Krill (mode ${mode}) to be initialised and to run`,
+    apply: async (_step, context) => {
+      await awaitInitialised(context);
+      context.progress('initialised');
+      await awaitRunning(context).catch(rethrowTimeoutAsFailedStart);
+      // Krill works with the new settings, so the fallback to the former ones is no longer needed.
+      await context.ports.files.remove(onVolume.krillFormer);
+    },
+  },
+};
+
+function awaitInitialised({ ports, desired, progress }: StepContext): Promise<void> {
+  const watch = watchKrill(ports, desired.nodes);
+  const isInitialised = async (): Promise<boolean> => {
+    if ((await readKrillState(ports)) === 'initialised') return true;
+    progress(watch.startupProgress() ?? (await krillService(ports))?.lastError ?? undefined);
+    // This throws if Krill is refused or keeps crashing.
+    await watch.poll();
+    return false;
+  };
+  return until(isInitialised, {
+    clock: ports.clock,
+    progress: watch.startupProgress,
+    timeoutMs: timeoutsMs.krillInitialised,
+    what: 'Krill to be initialised',
+    hint: 'see "docker service ps krillmanager-krill --no-trunc" and "docker service logs krillmanager-krill"',
+  });
+}
+
+function awaitRunning({ ports, desired, progress }: StepContext): Promise<void> {
+  const watch = watchKrill(ports, desired.nodes);
+  const isRunning = async (): Promise<boolean> => {
+    const isKrillUp = await watch.poll();
+    progress(watch.startupProgress());
+    return isKrillUp && (await krillService(ports))?.running === 1;
+  };
+  return until(isRunning, {
+    clock: ports.clock,
+    progress: watch.startupProgress,
+    timeoutMs: timeoutsMs.krillRunning,
+    what: 'Krill to run and to answer',
+    hint: 'see "docker service ps krillmanager-krill --no-trunc"',
+  });
+}
+
+/** On `KrillDoesNotStart`, the command rolls back to Krill's former settings or data. */
+function rethrowTimeoutAsFailedStart(error: unknown): never {
+  const isTimeout = error instanceof UserError && error.exitCode === exitCodes.notConverged;
+  if (!isTimeout) throw error;
+  throw new KrillDoesNotStart(error.message, {
+    hint: String(error.hint),
+    exitCode: exitCodes.notConverged,
+  });
+}
+
+/** What `krill.prepare` makes. A Krill that never ran has nothing else. */
+const preparedEntries: readonly string[] = ['repo', 'ssl', '.locks'];
+
+/**
+ * Renames Krill's data directory to data-TIMESTAMP. If Krill never ran, it removes the directory.
+ * @returns the new path, or null if there was no data
+ */
+export async function moveDataAside({ files, clock }: Ports): Promise<string | null> {
+  // Without the sentinel, Krill's directories count as not prepared. So the next plan makes them
+  // again, also after a crash.
+  await files.remove(onVolume.krillSentinel);
+  if ((await files.list(onVolume.krillData)).every((name) => preparedEntries.includes(name))) {
+    await files.remove(onVolume.krillData);
+    return null;
+  }
+  const name = `data-${new Date(clock.now()).toISOString().replace(/[-:]|\.\d+/g, '')}`;
+  await files.rename(onVolume.krillData, name);
+  return `${onVolume.krill}/${name}`;
+}
+
+/** All data that was moved aside and is still on the volume. */
+export const listFormerData = async ({ files }: Pick<Ports, 'files'>) =>
+  (await files.list(onVolume.krill))
+    .filter((name) => /^data-\d/.test(name))
+    .map((name) => `${onVolume.krill}/${name}`);
+
+/** krillsync runs as another user. It must reach the repository and nothing else. */
+async function makeDirectories({ files }: Ports): Promise<void> {
+  await files.directory(onVolume.krill, publicDirectory);
+  await files.directory(onVolume.krillData, traversableDirectory);
+  await files.directory(onVolume.krillGuard, privateDirectory);
+  await files.directory(`${onVolume.krillData}/ssl`, privateDirectory);
+  await files.directory(onVolume.trustAnchor, publicDirectory);
+  await files.directory(`${onVolume.krillData}/repo`, publicDirectory);
+  await files.directory(`${onVolume.krillData}/repo/rrdp`, publicDirectory);
+  // Krill's container mounts a tmpfs on each of these, which inherits the mode of its mount point.
+  for (const mountPoint of ['repo/rsync', '.locks']) {
+    await files.directory(`${onVolume.krillData}/${mountPoint}`, {
+      ...publicDirectory,
+      mode: 0o1777,
+    });
+  }
+}
+
+/** The token from the operator's file, or a new random one. */
+const writeToken = ({ files, randomToken }: Ports, { adminToken }: Desired): Promise<void> =>
+  files.write(onVolume.krillToken, (adminToken ?? randomToken()).reveal(), krillOnly);
+
+/** Without a certificate, Krill would generate a self-signed one, which NGINX could not verify. */
+async function ensureKrillCertificate(ports: Ports): Promise<void> {
+  if (!(await isKrillCertified(ports))) await issueKrillCertificate(ports);
+}
+
+/**
+ * Whether this cluster's TLS CA has signed Krill's certificate. Restored data may have a foreign
+ * one.
+ */
+export async function isKrillCertified({ files, certificates }: CertificatePorts) {
+  const certificate = await files.read(onVolume.krillCertificate);
+  const authority = await files.read(onVolume.authority);
+  if (certificate === null || authority === null) return false;
+  return certificates.isSignedBy(authority, certificate);
+}
+
+/** The certificate that Krill presents to NGINX from its next start on. */
+export async function issueKrillCertificate(ports: CertificatePorts): Promise<void> {
+  const authority = await ensureTlsCa(ports);
+  // Krill loads a new certificate only at a restart, so this one gets the long lifetime of the CA.
+  const days = certificateDays.authority;
+  const pair = await ports.certificates.server(authority, [krillTlsName], days);
+  await ports.files.write(onVolume.krillKey, pair.key.reveal(), krillOnly);
+  await ports.files.write(onVolume.krillCertificate, pair.certificate, krillOnly);
+}
+
+export async function readKrillState({ files }: Pick<Ports, 'files'>): Promise<KrillState> {
+  return (await readRecord(files, onVolume.krillState, krillStateSchema))?.state ?? 'absent';
+}
+
+const krillService = async ({ swarm }: Ports): Promise<ServiceState | undefined> =>
+  (await swarm.services()).find(({ name }) => name === 'krill');

@@ -1,0 +1,151 @@
+/**
+ * The steps that set up a node's agent and host names, and take the node out of service or back in.
+ * The agent is our daemon on each server. Most of these steps ask it for something, and then poll
+ * its reports (`facts`, `status`). `agents.recruit` asks it to prepare its server for joining.
+ */
+
+import {
+  agentUnit,
+  answersOf,
+  count,
+  hostName,
+  type Ip,
+  type IpFamily,
+  type NodeFacts,
+  type Ports,
+  shutOutIn,
+  timeoutsMs,
+  until,
+} from '@krillmanager/core';
+import { fetchEnrolmentFacts } from '../observe/enrolment-facts.ts';
+import type { Handlers } from './step.ts';
+
+export type NodeStep = Readonly<
+  | { kind: 'agent.enable'; node: Ip }
+  | { kind: 'names.assign'; nodes: readonly Ip[] }
+  | { kind: 'glusterd.speak'; node: Ip; family: IpFamily }
+  | { kind: 'peers.await'; node: Ip; nodes: readonly Ip[] }
+  /**
+   * These two only wait. The agent acts by itself on the settings that an earlier step has stored.
+   */
+  | { kind: 'node.drain'; node: Ip }
+  | { kind: 'node.undrain'; node: Ip }
+  /**
+   * Ends a shut-out, by which the other nodes have isolated a node with a degraded disk or link.
+   */
+  | { kind: 'node.readmit'; node: Ip }
+>;
+
+export const nodeHandlers: Handlers<NodeStep> = {
+  'agent.enable': {
+    describe: ({ node }) => `start the agent on ${node}, now and at every boot`,
+    apply: ({ node }, { ports }) => startAgent(ports, node, `on ${node}`),
+  },
+  'names.assign': {
+    describe: ({ nodes }) => `name ${count(nodes.length, 'node')} in /etc/hosts`,
+    apply: async ({ nodes }, { ports: { names, agents }, desired: { self } }) => {
+      await names.assign(nodes);
+      // Nodes that do not answer learn the names later, from their pool.
+      const others = nodes.filter((ip) => ip !== self);
+      await Promise.all(others.map((ip) => agents.recruit(ip, nodes)));
+    },
+  },
+  // The request needs no argument: the agent sets glusterd to the IP version by which it is called.
+  'glusterd.speak': {
+    describe: ({ node, family }) =>
+      `set GlusterFS on ${node} to ${family === 'ipv6' ? 'IPv6' : 'IPv4'}`,
+    apply: ({ node, family }, { ports: { agents, clock } }) =>
+      until(async () => (await agents.recruit(node))?.unverified.gluster?.family === family, {
+        clock,
+        timeoutMs: timeoutsMs.names,
+        what: `glusterd on ${node} to change between IPv4 and IPv6`,
+        hint: `see "journalctl -u ${agentUnit}" on ${node}; this is not possible while the server is in a pool`,
+      }),
+  },
+  // GlusterFS refuses a volume if one peer cannot reach another by name.
+  'peers.await': {
+    describe: ({ node }) => `wait until ${node} is connected to its peers by name`,
+    concurrentWith: ['peers.await'],
+    apply: ({ node, nodes }, { ports: { agents, clock } }) => {
+      const reachesAll = async (): Promise<boolean> => {
+        const facts = await fetchEnrolmentFacts(agents, node);
+        return facts !== null && isConnected(facts, node, nodes);
+      };
+      return until(reachesAll, {
+        clock,
+        timeoutMs: timeoutsMs.names,
+        what: `${node} to reach its peers`,
+        hint: `see "gluster peer status" and "journalctl -u ${agentUnit}" on ${node}`,
+      });
+    },
+  },
+  'node.drain': {
+    describe: ({ node }) =>
+      `drain ${node}: its /ready fails, and it ends each connection after one answer`,
+    apply: ({ node }, { ports }) => awaitDrained(ports, node, true),
+  },
+  'node.undrain': {
+    describe: ({ node }) => `let load balancers send clients to ${node} again`,
+    apply: ({ node }, { ports }) => awaitDrained(ports, node, false),
+  },
+  'node.readmit': {
+    describe: ({ node }) => `end the shut-out of ${node}`,
+    apply: ({ node }, { ports: { agents, askControl, clock }, desired: { nodes } }) => {
+      const isReadmitted = async (): Promise<boolean> => {
+        // The node itself may be down. The status shows whether the others have followed.
+        await Promise.allSettled(nodes.map((ip) => askControl(ip, `/readmit?node=${node}`)));
+        const answers = await answersOf(nodes, agents.status);
+        // One of the others is enough, because a shut-out needs all of their votes.
+        const hasVoter = [...answers.keys()].some((ip) => ip !== node);
+        return hasVoter && !shutOutIn(answers)?.nodes.includes(node);
+      };
+      return until(isReadmitted, {
+        clock,
+        timeoutMs: timeoutsMs.agentAnswer,
+        what: `the cluster to readmit ${node}`,
+        hint: 'it is still degraded, or the other agents do not answer: "krillmanager status" says why',
+      });
+    },
+  },
+};
+
+function awaitDrained({ agents, clock }: Ports, node: Ip, isDrained: boolean): Promise<void> {
+  const hasFollowed = async (): Promise<boolean> => {
+    const status = await agents.status(node);
+    return status !== null && (status.drained ?? false) === isDrained;
+  };
+  return until(hasFollowed, {
+    clock,
+    timeoutMs: timeoutsMs.drained,
+    what: `the agent on ${node} to follow`,
+    hint: `see "krillmanager status"; an agent of an older release cannot be drained`,
+  });
+}
+
+/**
+ * Starts the agent of this server, now and at every boot, and waits until it answers.
+ * @param where names the server in the timeout message, e.g. "on 192.0.2.1"
+ */
+export async function startAgent(
+  { units, agents, clock }: Pick<Ports, 'units' | 'agents' | 'clock'>,
+  ip: Ip,
+  where: string,
+): Promise<void> {
+  await units.enable(agentUnit);
+  await until(async () => (await agents.facts(ip)) !== null, {
+    clock,
+    timeoutMs: timeoutsMs.agentStart,
+    what: `the agent ${where} to answer`,
+    hint: `see "journalctl -u ${agentUnit}"`,
+  });
+}
+
+/** The node can resolve every node's name, and its glusterd is connected to every other. */
+export function isConnected(facts: NodeFacts, node: Ip, nodes: readonly Ip[]): boolean {
+  const connectedPeers = facts.gluster?.connected ?? [];
+  return nodes.every(
+    (ip) =>
+      facts.named.includes(ip) &&
+      (ip === node || connectedPeers.includes(ip) || connectedPeers.includes(hostName(ip))),
+  );
+}

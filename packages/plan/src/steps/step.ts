@@ -1,0 +1,74 @@
+/**
+ * A plan is a list of steps. A step is plain data with a `kind`, and the handler of that kind
+ * describes and executes it. `--json` prints steps, so their kinds and fields must not be renamed.
+ * A step with `destructive: true` needs the operator's confirmation.
+ */
+
+import type { Desired, Ip, StepPorts } from '@krillmanager/core';
+import type { ClusterStep } from './cluster.ts';
+import type { CustomSettingsStep } from './custom-settings.ts';
+import type { DataStep } from './data.ts';
+import type { JoinStep } from './join.ts';
+import type { KrillStep } from './krill.ts';
+import type { LeaveStep } from './leave.ts';
+import type { NodeStep } from './node.ts';
+import type { ReleaseStep } from './release.ts';
+import type { ServingStep } from './serving.ts';
+import type { StorageTlsStep } from './storage-tls.ts';
+import type { VolumeStep } from './volume.ts';
+
+export type Step =
+  | ClusterStep
+  | DataStep
+  | JoinStep
+  | KrillStep
+  | LeaveStep
+  | NodeStep
+  | CustomSettingsStep
+  | ReleaseStep
+  | ServingStep
+  | StorageTlsStep
+  | VolumeStep;
+
+/** A plan is data: it can be printed, compared and stored. */
+export interface Plan {
+  readonly version: 1;
+  readonly steps: readonly Step[];
+}
+
+export interface StepContext {
+  /** The adapters to Docker, GlusterFS, the volume, the agents and this server. */
+  readonly ports: StepPorts;
+  readonly desired: Desired;
+  /** Shows a line to the operator if it differs from the last one. */
+  readonly progress: (what: string | undefined) => void;
+  /** Reports a failure that does not end the plan. */
+  readonly warn?: (what: string) => void;
+}
+
+export interface Handler<S> {
+  /** One line in the imperative, which --dry-run prints. */
+  readonly describe: (step: S) => string;
+  readonly apply: (step: S, context: StepContext) => Promise<void>;
+  /** The step runs at the same time as preceding steps of these kinds. */
+  readonly concurrentWith?: readonly Step['kind'][];
+  readonly ask?: Ask;
+}
+
+/** A confirmation prompt. It is shown once, even if several steps of a plan need it. */
+export interface Question {
+  readonly title: string;
+  /** What the operator has to type. */
+  readonly word: string;
+}
+
+/** Builds the prompt. `nodes` are the nodes that the plan's destructive steps name. */
+export type Ask = (nodes: readonly Ip[]) => Question;
+
+type AskIfDestructive<S> = 'destructive' extends keyof S ? { readonly ask: Ask } : object;
+
+/** A missing handler is a compile error. So is a destructive step without its question. */
+export type Handlers<S extends { readonly kind: string }> = {
+  readonly [K in S['kind']]: Handler<Extract<S, { readonly kind: K }>> &
+    AskIfDestructive<Extract<S, { readonly kind: K }>>;
+};

@@ -1,0 +1,28 @@
+import { expect, test } from '@jest/globals';
+import type { Brick, StepPorts } from '@krillmanager/core';
+import { desired } from '@krillmanager/core/testing/three-nodes';
+import { handlerOf } from './handlers.ts';
+
+const brick = { host: 'km-10-55-0-2', path: '/brick' };
+const step = { kind: 'volume.resetBrick', volume: 'v', brick } as const;
+
+function refusedReset(online: readonly Brick[]): Promise<unknown> {
+  const pool = {
+    resetBrick: () => Promise.reject(new Error('refused')),
+    onlineBricks: async () => online,
+  };
+  const ports = {
+    pool,
+    agents: { facts: async () => ({}) },
+    clock: { now: () => 0 },
+  } as unknown as StepPorts;
+  return handlerOf(step).apply(step, { ports, desired, progress: () => undefined });
+}
+
+test('an empty brick that has started since the plan needs no reset', async () => {
+  await expect(refusedReset([brick])).resolves.toBeUndefined();
+});
+
+test('a refused reset fails if the brick does not run', async () => {
+  await expect(refusedReset([])).rejects.toThrow('refused');
+});

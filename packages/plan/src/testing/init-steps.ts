@@ -1,0 +1,31 @@
+import type { Desired, Observed } from '@krillmanager/core';
+import { contents, desired, formed, withContents } from '@krillmanager/core/testing/three-nodes';
+import { planInit } from '../plans/plan-init.ts';
+import type { Step } from '../steps/step.ts';
+
+/** The step's kind, and what distinguishes two steps of one kind. */
+export function brief(step: Step): string {
+  const { kind } = step;
+  if ('node' in step) return `${kind} ${step.node.slice(-1)}`;
+  return 'peer' in step ? `${kind} ${step.peer.slice(-1)}` : kind;
+}
+
+/** The steps for the formed cluster after a change of what is observed or desired. */
+export const steps = (
+  change: Partial<Observed>,
+  wanted: Partial<Desired> = {},
+): readonly string[] =>
+  planInit({ ...formed, ...change }, { ...desired, ...wanted }).steps.map(brief);
+
+/** The formed cluster with another certificate on the volume. */
+export const certificate = (change: object) =>
+  withContents({
+    certificate: {
+      pem: '',
+      names: [],
+      notBeforeMs: 0,
+      notAfterMs: 0,
+      ...contents.certificate,
+      ...change,
+    },
+  });
