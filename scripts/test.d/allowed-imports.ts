@@ -18,7 +18,7 @@ export const allowedImports: Readonly<Record<string, string>> = {
   tls: 'core plan host tasks',
   peers: 'core host tls',
   storage: 'core plan host tasks peers',
-  health: 'core host tasks supervisor/majority peers storage',
+  health: 'core plan host tasks supervisor/majority peers storage',
   logs: 'core docker host tasks peers',
   trial: 'core host supervisor peers',
   backup: 'core host krill-data tasks supervisor peers',

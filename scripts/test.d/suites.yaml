@@ -263,7 +263,7 @@ release:
   proves: The archive installs, twice and over an older one. Each image runs its program, read-only. Krill's loads an HSM's library of the machine's Debian
   paths:
     - scripts/{release,build,images}
-    - "{docker,templates/units,packages/core/src/services/container-spec}"
+    - "{docker,templates/units,packages/core/src/services/container-spec,packages/core/src/base/canonical-json}"
     - "{pnpm-lock.yaml,package.json,scripts/cargo-tool}"
 serving:
   needs: [hosts]
@@ -655,7 +655,7 @@ security:
     - packages/{agent/src/machine/recruitment,host/src/firewall,peers}
     - packages/agent/src/api/{admit-known,agent-routes,all-routes,caller,cluster-routes,listen,take-trust}
     - packages/plan/src/{scopes/plan-new-keys,plans/plan-storage-tls,checks/check-storage-tls,steps/storage-tls}
-    - packages/core/src/status/storage-trust
+    - packages/core/src/{status/storage-trust,config/policy}
     - docs/after-a-theft.md
     - packages/agent/src/tasks/{server/firewall,server/closed-ports,krill/krill-port}
     - packages/health/src/check-peers
@@ -701,7 +701,7 @@ upgrade:
     - packages/agent/src/{machine/store,status/supervisor-reports}
     - packages/host/src/{local-store,release,served-files}
     - packages/{cli/src/upgrade,docker/src/load-images,peers,supervisor/src/records}
-    - packages/core/src/{records,base/record-schema,status/agent-answers,config/paths,config/schema.ts,status/node-status}
+    - packages/core/src/{records,status/cluster-record,base/record-schema,status/agent-answers,config/paths,config/schema.ts,status/node-status}
     - packages/plan/src/{scopes/plan-release,steps/release}
     - "{scripts/release,scripts/earlier-release,scripts/images.d/pins,templates/units,docker}"
     - packages/health/src/{heartbeats,shut-out/health-frames}
@@ -713,7 +713,7 @@ upgrade-all:
   proves: The upgrade from the builds of 1.0.0, 9a20383 and 85a6ef85, with the same checks. `--full` adds a downgrade, 5c30b340 with its rollback, 9de533c8, 89c7cb31 and 33609a9a
   paths:
     - packages/krillsync/src/objects/der
-    - packages/{cli/src/upgrade/change-release,core/src/records,core/src/base/record-schema,core/src/status/agent-answers,docker/src/load-images,host/src/release,peers/src/cluster-port}
+    - packages/{cli/src/upgrade/change-release,core/src/records,core/src/status/cluster-record,core/src/base/record-schema,core/src/status/agent-answers,docker/src/load-images,host/src/release,peers/src/cluster-port}
     - "{scripts/release,scripts/earlier-release,docker/krill}"
 upgrade-command:
   needs: [hosts, routinator]
@@ -748,7 +748,7 @@ vm:
   minutes: 16
   proves: The package on a Debian 12 with its own kernel and AppArmor, under QEMU. It forms a cluster of one, holds slow downloads under cgroup v2, reboots, and loses its power. Its clock runs at a quarter of real time, so it proves nothing about deadlines
   paths:
-    - "{scripts/vm,scripts/package.d/krillmanager,templates/units,packages/core/src/services/container-spec}"
+    - "{scripts/vm,scripts/package.d/krillmanager,templates/units,packages/core/src/services/container-spec,packages/core/src/base/canonical-json}"
 vm-clock:
   needs: [hosts, vm, optimised, routinator]
   minutes: 35

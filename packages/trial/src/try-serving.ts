@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import {
   type Certificates,
   type ContainerSpec,
-  type Desired,
+  type DesiredServing,
   nginxSpec,
   originsForNginx,
   originsOf,
@@ -34,7 +34,7 @@ const checks = {
 /** Lets the real program read the desired files. @returns why it refuses them, or null */
 export const tryServing = (
   service: keyof typeof checks,
-  { serving, release, settings }: Desired,
+  { serving, release, settings }: DesiredServing,
   ports: TrialPorts & { readonly certificates: Certificates },
 ): Promise<string | null> =>
   withWorkDirectory(paths.state, async (work) => {

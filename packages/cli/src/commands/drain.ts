@@ -1,7 +1,6 @@
 import {
   answersOf,
   type ClusterSettings,
-  type Desired,
   exitCodes,
   type Ip,
   isShutOut,
@@ -15,6 +14,7 @@ import {
 } from '@krillmanager/core';
 import {
   checkDrainSafety,
+  type Desired,
   type DrainCluster,
   drainOnly,
   findDrainBlocker,

@@ -1,7 +1,8 @@
-import { type Desired, paths, statusOfAll, waitAWhile } from '@krillmanager/core';
+import { paths, statusOfAll, waitAWhile } from '@krillmanager/core';
 import {
   type CommandScope,
   checkRecoveryNeeded,
+  type Desired,
   managerCountFor,
   recovery,
 } from '@krillmanager/plan';

@@ -1,6 +1,5 @@
 import {
   type Answers,
-  type Desired,
   exceptShutOut,
   messageOf,
   onChange,
@@ -9,7 +8,7 @@ import {
   statusOfAll,
   waitAWhile,
 } from '@krillmanager/core';
-import { awaitPublished, awaitServed } from '@krillmanager/plan';
+import { awaitPublished, awaitServed, type Desired } from '@krillmanager/plan';
 
 /**
  * Waits until clients get the repository over RRDP and rsync. The cluster is as wanted by then, so a

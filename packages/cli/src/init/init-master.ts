@@ -1,7 +1,6 @@
 import {
   answersOf,
   changedDefaults,
-  type Desired,
   defaultsVersion,
   describeDistance,
   healsFast,
@@ -18,7 +17,13 @@ import {
   waitAWhile,
 } from '@krillmanager/core';
 import { readJoinSecret } from '@krillmanager/host';
-import { everything, mirrorOnly, preflightHere, withFinish } from '@krillmanager/plan';
+import {
+  type Desired,
+  everything,
+  mirrorOnly,
+  preflightHere,
+  withFinish,
+} from '@krillmanager/plan';
 import { refuseNewRisks } from '@krillmanager/trial/refuse-risks';
 import type { Draft } from '../configuration/draft.ts';
 import { presentSettings } from '../configuration/present-settings.ts';

@@ -1,6 +1,5 @@
 import {
   type ClusterSettings,
-  type Desired,
   exitCodes,
   notificationUri,
   originsOf,
@@ -10,6 +9,7 @@ import {
   UserError,
   usageError,
 } from '@krillmanager/core';
+import type { Desired } from '@krillmanager/plan';
 import { originAuthorities } from '../configuration/given-files.ts';
 import type { CommandMachine } from '../run/machine.ts';
 

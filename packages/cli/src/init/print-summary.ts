@@ -2,7 +2,6 @@ import {
   type ClusterSettings,
   childRequestFile,
   count,
-  type Desired,
   nextSteps,
   notificationUri,
   onVolume,
@@ -16,6 +15,7 @@ import {
   until,
   type VolumeFiles,
 } from '@krillmanager/core';
+import type { Desired } from '@krillmanager/plan';
 
 interface Summary extends SetupProgress {
   readonly desired: Pick<Desired, 'settings' | 'nodes'>;

@@ -1,5 +1,4 @@
 import {
-  type Desired,
   exitCodes,
   familyOf,
   glusterdPort,
@@ -10,6 +9,7 @@ import {
   UserError,
   until,
 } from '@krillmanager/core';
+import type { Desired } from '@krillmanager/plan';
 
 type Probe = (ip: Ip) => Promise<boolean>;
 

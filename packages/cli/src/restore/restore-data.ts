@@ -2,7 +2,6 @@ import { randomUUID } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import { runAudit } from '@krillmanager/audit/run-audit';
 import { type OpenedBackup, openBackup } from '@krillmanager/backup/archive/open-backup';
-import type { Desired } from '@krillmanager/core';
 import {
   type CaAudit,
   type ClusterSettings,
@@ -26,7 +25,13 @@ import {
   type OtherParties,
   readRepositoryUris,
 } from '@krillmanager/krill-data';
-import { formerDataOnly, KrillDoesNotStart, listFormerData, restoreOnly } from '@krillmanager/plan';
+import {
+  type Desired,
+  formerDataOnly,
+  KrillDoesNotStart,
+  listFormerData,
+  restoreOnly,
+} from '@krillmanager/plan';
 import {
   checkKrillConf,
   describeKrillConf,

@@ -1,4 +1,5 @@
-import { type Desired, type HostFiles, paths, rootOnly } from '@krillmanager/core';
+import { type HostFiles, paths, rootOnly } from '@krillmanager/core';
+import type { Desired } from '@krillmanager/plan';
 import { secretsFile } from '@krillmanager/restore/bring-settings';
 import { saveConfiguration } from '../configuration/draft.ts';
 

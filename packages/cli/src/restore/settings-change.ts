@@ -2,7 +2,6 @@ import {
   type ClusterSettings,
   canonicalJson,
   configurationText,
-  type Desired,
   parseConfiguration,
   paths,
   Secret,
@@ -10,6 +9,7 @@ import {
   UserError,
 } from '@krillmanager/core';
 import type { KrillConf } from '@krillmanager/krill-data';
+import type { Desired } from '@krillmanager/plan';
 import { withKrillConf } from '@krillmanager/restore/bring-settings';
 import { readAppliedText } from '../configuration/applied-text.ts';
 import type { CommandMachine } from '../run/machine.ts';

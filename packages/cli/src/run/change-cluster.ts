@@ -1,17 +1,12 @@
-import {
-  type Desired,
-  exitCodes,
-  NodeErrors,
-  type Observed,
-  roleOf,
-  UserError,
-} from '@krillmanager/core';
+import { exitCodes, NodeErrors, roleOf, UserError } from '@krillmanager/core';
 import {
   type CommandScope,
   converge,
+  type Desired,
   describe,
   destructiveSteps,
   type Execution,
+  type Observed,
   observe,
   type Plan,
   questionsOf,

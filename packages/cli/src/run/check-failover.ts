@@ -1,5 +1,6 @@
-import type { Desired, Ip } from '@krillmanager/core';
+import type { Ip } from '@krillmanager/core';
 import { finding, hasPart, messageOf, NodeErrors } from '@krillmanager/core';
+import type { Desired } from '@krillmanager/plan';
 import type { Context } from './context.ts';
 
 /**

@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
-import { type ClusterSettings, type Desired, servingSpec } from '@krillmanager/core';
+import { type ClusterSettings, servingSpec } from '@krillmanager/core';
 import type { InstalledRelease } from '@krillmanager/host';
 import { templateRenderer } from '@krillmanager/host';
-import { managerCountFor, volumeFor } from '@krillmanager/plan';
+import { type Desired, managerCountFor, volumeFor } from '@krillmanager/plan';
 
 type GivenFiles = 'adminToken' | 'krillSecrets' | 'joinSecret' | 'certificate' | 'acmeFiles';
 

@@ -9,7 +9,7 @@ import { backupJob } from '@krillmanager/backup/jobs';
 import type { Role } from '@krillmanager/core';
 import {
   agentPort,
-  type Desired,
+  type DesiredServing,
   type Ip,
   type KrillLocks,
   messageOf,
@@ -185,7 +185,7 @@ function openParts(machine: Machine) {
     dryRunKrillsync,
     orderAcme: (say: (line: string) => void) =>
       getPublicCertificate(machine, { say }).then(() => null, messageOf),
-    tryServing: (service: 'nginx' | 'rsyncd', desired: Desired) =>
+    tryServing: (service: 'nginx' | 'rsyncd', desired: DesiredServing) =>
       tryServing(service, desired, machine),
     tryKrillImage: (node: Ip) => askForKrillImage(machine, node),
     tryKrill: (node: Ip, self: Ip) => askForTrial(machine, node, self),

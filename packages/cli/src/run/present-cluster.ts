@@ -1,4 +1,5 @@
-import { type ClusterSettings, type Desired, withRestarted } from '@krillmanager/core';
+import { type ClusterSettings, withRestarted } from '@krillmanager/core';
+import type { Desired } from '@krillmanager/plan';
 import { settingsToChange } from '../configuration/present-settings.ts';
 import { getsOtherToken } from '../configuration/requested-settings.ts';
 import { ownAddressIn } from '../init/parse-options.ts';

@@ -4,8 +4,8 @@
  * Invariant: it does until the upgrade has ended, however often that was interrupted. Afterwards a
  * node only catches up, and its failure says nothing about the others.
  */
+
 import {
-  type Desired,
   hasPart,
   krillSpec,
   type NodeStatus,
@@ -13,7 +13,7 @@ import {
   specHash,
   statusOfAll,
 } from '@krillmanager/core';
-import { hasRelease, type WantedRelease } from '@krillmanager/plan';
+import { type Desired, hasRelease, type WantedRelease } from '@krillmanager/plan';
 import type { CommandMachine } from '../run/machine.ts';
 import { releaseBefore } from './release-before.ts';
 

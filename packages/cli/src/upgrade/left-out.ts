@@ -1,5 +1,4 @@
 import {
-  type Desired,
   exitCodes,
   type Ip,
   isIp,
@@ -10,7 +9,7 @@ import {
   UserError,
   usageError,
 } from '@krillmanager/core';
-import type { WantedRelease } from '@krillmanager/plan';
+import type { Desired, WantedRelease } from '@krillmanager/plan';
 import type { Context } from '../run/context.ts';
 
 /** The nodes that `--without` names. @throws UserError (usage) */

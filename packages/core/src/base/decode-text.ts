@@ -37,3 +37,6 @@ export function encodingOf([first, second]: Uint8Array): string {
 
 /** For text of others that is printed on a terminal: control characters are replaced. */
 export const printable = (text: string): string => text.replaceAll(/[\p{Cc}\p{Cf}]/gu, ' ');
+
+/** The encoding of bytes in a string: text, or base64 for binary data. */
+export type FileEncoding = 'utf8' | 'base64';

@@ -1,6 +1,6 @@
 /** Polls a condition until it holds or a timeout passes. */
 
-import type { Clock } from '../ports/ports.ts';
+import type { Clock } from './clock.ts';
 import { exitCodes, messageOf, UserError } from './user-error.ts';
 
 export interface WaitOptions {

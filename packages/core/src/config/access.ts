@@ -1,6 +1,6 @@
 import { unmappedNetwork } from '../base/ip.ts';
-import type { AccessSettings } from '../model/cluster.ts';
 import { limits } from './limits.ts';
+import type { AccessSettings } from './settings.ts';
 
 export const everywhere: readonly string[] = ['0.0.0.0/0', '::/0'];
 

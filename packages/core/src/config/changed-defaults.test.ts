@@ -1,8 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import type { VolumeState } from '../ports/storage-pool.ts';
-import { describeMissingDefaults } from '../status/missing-defaults.ts';
-import { tlsOptions } from '../status/storage-trust.ts';
 import { settings } from '../testing/three-nodes.ts';
 import {
   type ChangedDefault,
@@ -10,8 +8,9 @@ import {
   defaultsVersion,
   releaseOfDefaults,
 } from './changed-defaults.ts';
+import { describeMissingDefaults } from './missing-defaults.ts';
 import { overlay } from './parse/overrides.ts';
-import { granularHealOption, healOptions } from './policy.ts';
+import { granularHealOption, healOptions, tlsOptions } from './policy.ts';
 import { configurationSchema } from './schema.ts';
 import { serviceSettings } from './service-settings.ts';
 

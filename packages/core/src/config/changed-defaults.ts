@@ -6,10 +6,8 @@
  */
 
 import { uriMaxLength } from '../base/validator-limits.ts';
-import type { ClusterSettings } from '../model/cluster.ts';
-import type { VolumeState } from '../ports/storage-pool.ts';
-import { hasTlsOptions } from '../status/storage-trust.ts';
-import { granularHealOption, healOptions } from './policy.ts';
+import { granularHealOption, hasTlsOptions, healOptions } from './policy.ts';
+import type { ClusterSettings } from './settings.ts';
 
 /** Of a new cluster. */
 export const defaultsVersion = 7;
@@ -22,6 +20,11 @@ export const releaseOfDefaults = {
   6: '1.4.0',
   7: '1.5.0',
 } as const;
+
+export interface VolumeProperties {
+  readonly replica: number;
+  readonly options: Readonly<Record<string, string>>;
+}
 
 export interface ChangedDefault {
   /** The first `defaultsVersion` with `value`. Earlier ones have `former`. */
@@ -36,7 +39,7 @@ export interface ChangedDefault {
   /** The values of `krill.mode` in which an older cluster lacks nothing. */
   readonly exceptModes?: readonly ClusterSettings['krill']['mode'][];
   /** For a property of the volume. The volume shows whether a cluster lacks it; the version does not. */
-  readonly isMissingFrom?: (volume: VolumeState) => boolean;
+  readonly isMissingFrom?: (volume: VolumeProperties) => boolean;
 }
 
 const switchedOn = { value: true, former: false };

@@ -1,6 +1,6 @@
 import { hourMs } from '../base/units.ts';
-import type { ClusterSettings, ServiceSettings } from '../model/cluster.ts';
 import { limits } from './limits.ts';
+import type { ClusterSettings, ServiceSettings } from './settings.ts';
 
 type OfKrill = Pick<ClusterSettings, 'krill'>;
 

@@ -101,3 +101,9 @@ export const healOptions: Readonly<Record<string, string>> = {
 
 /** An agent may begin it at any time, so commands wait for this holder of the cluster's lock. */
 export const repairOfBricks = 'repair of corrupt files in a brick';
+
+/** The options of a volume whose bricks and clients speak only TLS. */
+export const tlsOptions = { 'server.ssl': 'on', 'client.ssl': 'on' } as const;
+
+export const hasTlsOptions = (options: Readonly<Record<string, string>> = {}): boolean =>
+  options['server.ssl'] === 'on';

@@ -1,4 +1,4 @@
-import type { ServicePorts, ServiceSettings } from '../model/cluster.ts';
+import type { ServicePorts, ServiceSettings } from './settings.ts';
 
 export const agentPort = 9655;
 /** Between agents. */

@@ -1,4 +1,4 @@
-import type { ServiceSettings } from '../model/cluster.ts';
+import type { ServiceSettings } from './settings.ts';
 
 /** The beginnings of a repository's URIs. Both end in "/". */
 export interface RepositoryUris {

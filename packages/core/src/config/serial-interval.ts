@@ -1,5 +1,5 @@
-import type { ClusterSettings } from '../model/cluster.ts';
 import { krillNumber } from './krill-settings.ts';
+import type { ClusterSettings } from './settings.ts';
 
 /**
  * Each serial means a new snapshot on every node, which keeps it for two hours. A snapshot of this

@@ -1,5 +1,5 @@
-import type { ClusterSettings, ServiceSettings } from '../model/cluster.ts';
 import { type Configuration, configurationSchema } from './schema.ts';
+import type { ClusterSettings, ServiceSettings } from './settings.ts';
 
 /** The settings for all nodes, without their list and without files of this server. */
 export function serviceSettings(configuration: Configuration): ServiceSettings {

@@ -1,4 +1,4 @@
-import type { ClusterSettings } from '../model/cluster.ts';
+import type { ClusterSettings } from './settings.ts';
 
 interface Service {
   readonly name: string;

@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { type Ip, parseIp } from '../base/ip.ts';
 import { shutsOutDegraded } from '../config/changed-defaults.ts';
+import type { ClusterSettings } from '../config/settings.ts';
 import { fault } from '../faults/fault.ts';
 import { foldFaults } from '../faults/fold-faults.ts';
-import type { ClusterSettings } from '../model/cluster.ts';
 import { decideShutOut } from './decide-shut-out.ts';
 import { degradedFaults } from './degraded-faults.ts';
 import type { HealthPicture, HealthReport, ShutOut } from './health-report.ts';

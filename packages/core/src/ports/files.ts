@@ -1,3 +1,4 @@
+import type { FileEncoding } from '../base/decode-text.ts';
 import type { Ip } from '../base/ip.ts';
 
 /** Owner and mode of root's files and directories. */
@@ -71,9 +72,6 @@ export interface Units {
   restart(unit: string): Promise<void>;
   disable(unit: string): Promise<void>;
 }
-
-/** The encoding of bytes in a string: text, or base64 for binary data. */
-export type FileEncoding = 'utf8' | 'base64';
 
 /** Files on this machine's own disk, by absolute path. Never for files on the volume. */
 export interface HostFiles extends Pick<VolumeFiles, 'directory' | 'list' | 'remove'> {

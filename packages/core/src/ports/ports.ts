@@ -1,92 +1,25 @@
+import type { Clock } from '../base/clock.ts';
 import type { Ip } from '../base/ip.ts';
 import type { Secret } from '../base/secret.ts';
-import type { Unverified } from '../base/unverified.ts';
-import type { Desired } from '../model/cluster.ts';
-import type { Membership, PeerReport, ServerPair, ServingReport } from '../status/agent-answers.ts';
-import type { NodeFacts } from '../status/node-facts.ts';
-import type { NodeStatus } from '../status/node-status.ts';
-import type { StorageTrust, TrustOffer } from '../status/storage-trust.ts';
+import type { Release } from '../config/services.ts';
+import type { ClusterSettings } from '../config/settings.ts';
+import type { ServingSpec } from '../services/serving-spec.ts';
+import type { Agents } from './agents.ts';
+import type { Certificates } from './certificates.ts';
 import type { HostFiles, HostNames, Units, VolumeFiles, VolumeMount } from './files.ts';
 import type { KrillData, KrillLocks } from './krill-data.ts';
-import type { PoolRecord, StoragePool } from './storage-pool.ts';
+import type { StoragePool, StorageTls } from './storage-pool.ts';
 import type { Swarm } from './swarm.ts';
-
-export interface Clock {
-  /** Milliseconds since the epoch. */
-  now(): number;
-  sleep(ms: number): Promise<void>;
-}
-
-/** The agents of all servers; null if an agent does not connect within 2 s, or is late. */
-export interface Agents extends PlainAgents {
-  /** These two are authenticated. So only this server and the members of its cluster answer. */
-  facts(ip: Ip, timeoutMs?: number): Promise<NodeFacts | null>;
-  status(ip: Ip, timeoutMs?: number): Promise<NodeStatus | null>;
-}
-
-/** Over port 9655, which needs no certificate and proves nothing. */
-export interface PlainAgents {
-  plainFacts(ip: Ip, timeoutMs?: number): Promise<Unverified<NodeFacts> | null>;
-  plainStatus(ip: Ip): Promise<Unverified<NodeStatus> | null>;
-  /**
-   * Returns the server's facts. If it is in no cluster, it also learns the address family of its
-   * master, and the names of these nodes. With a pool, it takes the place of its lost member with
-   * this address.
-   */
-  recruit(ip: Ip, nodes?: readonly Ip[], pool?: PoolRecord): Promise<Unverified<NodeFacts> | null>;
-  /** Tells a server that is in no cluster whom its GlusterFS shall trust. It may refuse. */
-  offerTrust(ip: Ip, offer: TrustOffer): Promise<Unverified<NodeFacts> | null>;
-}
-
-/** What only agents ask each other. */
-export interface PeerQueries {
-  serving(ip: Ip): Promise<ServingReport | null>;
-  /** As another node reads it on the volume; null if it cannot. Only over mutual TLS. */
-  serverPair(ip: Ip): Promise<ServerPair | null>;
-  /** Unverified if only port 9655 answers. */
-  report(ip: Ip): Promise<PeerReport | Unverified<PeerReport> | null>;
-  /** Unverified only if port 9654 is open, and one side refuses the other's certificate. */
-  membership(ip: Ip): Promise<Membership | Unverified<Membership> | null>;
-}
-
-/** This server's part in the TLS of GlusterFS. */
-export interface StorageTls {
-  /** Makes the key, unless there is one. @returns its certificate */
-  prepare(): Promise<string>;
-  trust(): Promise<StorageTrust | null>;
-  /** It holds for each new connection at once. */
-  adopt(trust: StorageTrust): Promise<void>;
-  /** Restarts glusterd, and with it this server's brick, if that is a change. */
-  turn(isOn: boolean): Promise<void>;
-}
-
-export interface KeyPair {
-  readonly certificate: string;
-  readonly key: Secret;
-}
-
-export interface CertificateFacts {
-  /** Milliseconds since the epoch. */
-  readonly notBeforeMs: number;
-  readonly notAfterMs: number;
-  readonly names: readonly string[];
-}
-
-/** Issues X.509 certificates (PEM, ECDSA P-256). A key never appears on a command line. */
-export interface Certificates {
-  /** A certificate authority of the cluster. With its old key, all that it signed stays valid. */
-  authority(commonName: string, days: number, key?: Secret): Promise<KeyPair>;
-  /** A server certificate with these DNS names and addresses in its SAN. */
-  server(authority: KeyPair, names: readonly string[], days: number): Promise<KeyPair>;
-  inspect(certificate: string): Promise<CertificateFacts>;
-  /** A new account key for ACME (PEM), and its thumbprint (RFC 7638). */
-  accountKey(): Promise<{ readonly key: Secret; readonly thumbprint: string }>;
-  /** Whether this authority's key signed the certificate; false if the text is invalid. */
-  isSignedBy(authority: string, certificate: string): Promise<boolean>;
-}
 
 /** Proves that the sender knows the secret: HMAC-SHA-256 (RFC 2104) in hex. */
 export type SealText = (secret: Secret, text: string) => string;
+
+/** The files and containers that `init` is about to publish, and what they are made of. */
+export interface DesiredServing {
+  readonly serving: ServingSpec;
+  readonly release: Release;
+  readonly settings: ClusterSettings;
+}
 
 export interface Ports {
   readonly swarm: Swarm;
@@ -109,7 +42,10 @@ export interface Ports {
   /** Copies a large file of this server to the volume, for root only. */
   readonly copyToVolume: (file: string, path: string) => Promise<void>;
   /** Why the real program refuses the desired files; null if it takes them. */
-  readonly tryServing: (service: 'nginx' | 'rsyncd', desired: Desired) => Promise<string | null>;
+  readonly tryServing: (
+    service: 'nginx' | 'rsyncd',
+    desired: DesiredServing,
+  ) => Promise<string | null>;
   /** Lets a node's agent try `onVolume.trialOrder`. Returns why Krill refuses it, or null. */
   readonly tryKrill: (node: Ip, self: Ip) => Promise<string | null>;
   /** Whether the ACME certificate is missing, or due for its renewal. */
@@ -126,16 +62,4 @@ export interface Ports {
   /** 32 random bytes in hex. */
   readonly randomToken: () => Secret;
   readonly seal: SealText;
-}
-
-/** What only steps use. */
-export interface StepPorts extends Ports {
-  /** Calls a route that an agent has only for root. @throws Error if it does not answer */
-  readonly askControl: (node: Ip, path: string) => Promise<unknown>;
-  /** Saves the ROAs that this data is about to replace. It never throws. */
-  readonly saveRoas: (restored: string, say: (line: string) => void) => Promise<void>;
-  /** Writes the operator's files on this server. */
-  readonly saveConfiguration: (
-    desired: Pick<Desired, 'configuration' | 'krillSecrets'>,
-  ) => Promise<void>;
 }

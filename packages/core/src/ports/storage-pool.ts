@@ -1,4 +1,5 @@
 import { hostName, type Ip, type IpFamily, ipOfHost } from '../base/ip.ts';
+import type { StorageTrust } from '../status/storage-trust.ts';
 
 /** A directory on a node that holds one copy of the volume. */
 export interface Brick {
@@ -150,4 +151,15 @@ export interface Glusterd {
   writePeers(peers: PoolRecord['members']): Promise<void>;
   /** Leaves the pool without informing the peers, which still list this server. Its bricks end. */
   forgetPool(): Promise<void>;
+}
+
+/** This server's part in the TLS of GlusterFS. */
+export interface StorageTls {
+  /** Makes the key, unless there is one. @returns its certificate */
+  prepare(): Promise<string>;
+  trust(): Promise<StorageTrust | null>;
+  /** It holds for each new connection at once. */
+  adopt(trust: StorageTrust): Promise<void>;
+  /** Restarts glusterd, and with it this server's brick, if that is a change. */
+  turn(isOn: boolean): Promise<void>;
 }

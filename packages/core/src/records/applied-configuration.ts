@@ -1,9 +1,9 @@
+import { canonicalJson } from '../base/canonical-json.ts';
 import { onVolume } from '../config/paths.ts';
 import { openSettings, servicesOf } from '../config/service-settings.ts';
-import type { ServiceSettings } from '../model/cluster.ts';
+import type { ServiceSettings } from '../config/settings.ts';
 import type { VolumeFiles } from '../ports/files.ts';
 import { rootOnly } from '../ports/files.ts';
-import { canonicalJson } from '../services/container-spec.ts';
 import { readRecord } from './read-record.ts';
 import { replacedSettingsSchema } from './stored-records.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
+import { clusterSchema } from '../status/cluster-record.ts';
 import { damagedRecord, readRecord } from './read-record.ts';
-import { clusterSchema } from './stored-records.ts';
 
 const read = (text: string | null) =>
   readRecord({ read: async () => text }, 'a.json', clusterSchema);

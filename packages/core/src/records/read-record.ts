@@ -2,8 +2,8 @@ import type { RecordSchema } from '../base/record-schema.ts';
 import { UserError, type UserErrorDetails } from '../base/user-error.ts';
 import { onVolume, paths } from '../config/paths.ts';
 import { openSettings } from '../config/service-settings.ts';
+import type { ClusterSettings } from '../config/settings.ts';
 import { type Fault, fault } from '../faults/fault.ts';
-import type { ClusterSettings } from '../model/cluster.ts';
 import type { HostFiles, VolumeFiles } from '../ports/files.ts';
 import { settingsSchema } from './stored-records.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { paths } from '../config/paths.ts';
-import { desired, release, settings } from '../testing/three-nodes.ts';
+import { release, serving, settings } from '../testing/three-nodes.ts';
 import type { BindMount, ContainerSpec } from './container-spec.ts';
 import { krillSpec } from './krill.ts';
 import { krillsyncSpec, nginxSpec, rsyncdSpec } from './serving-containers.ts';
@@ -8,7 +8,7 @@ import { krillsyncSpec, nginxSpec, rsyncdSpec } from './serving-containers.ts';
 const krill = krillSpec(release, 'c1', settings);
 const krillsync = krillsyncSpec(release, settings);
 const [nginx, rsyncd] = [nginxSpec(release, settings), rsyncdSpec(release, settings)];
-const all = [krill, ...desired.serving.containers];
+const all = [krill, ...serving.containers];
 
 const binds = ({ mounts }: ContainerSpec): readonly BindMount[] =>
   mounts.filter((mount) => mount.type === 'bind');

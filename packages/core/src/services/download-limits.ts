@@ -7,7 +7,7 @@
  */
 
 import { limits } from '../config/limits.ts';
-import type { ClusterSettings } from '../model/cluster.ts';
+import type { ClusterSettings } from '../config/settings.ts';
 
 /** For net.ipv4.tcp_notsent_lowat. It does not bound data in flight, so distant clients stay fast. */
 export const unsentBytes = 32 * 1024;

@@ -1,18 +1,12 @@
+import { contentHash } from '../base/canonical-json.ts';
 import { mebibyte } from '../base/units.ts';
 import { comparesWithBgp, removesRefusedObjects } from '../config/changed-defaults.ts';
 import { ownKrillSettings } from '../config/krill-settings.ts';
 import { limits } from '../config/limits.ts';
 import { krillUid, onVolume, paths, supervisorReports } from '../config/paths.ts';
 import { executable, type Release, releaseDir, restartsOf } from '../config/services.ts';
-import type { ClusterSettings } from '../model/cluster.ts';
-import {
-  type BindMount,
-  contentHash,
-  readable,
-  type SingletonSpec,
-  tmpfs,
-  writable,
-} from './container-spec.ts';
+import type { ClusterSettings } from '../config/settings.ts';
+import { type BindMount, readable, type SingletonSpec, tmpfs, writable } from './container-spec.ts';
 
 export const krillLabel = 'krill';
 /** The label on a node that may run Krill, and on one that is spared as the Swarm's leader. */

@@ -1,8 +1,8 @@
 import { printable } from '../base/decode-text.ts';
 import { bracketed, type Ip, isIp } from '../base/ip.ts';
 import { paths } from '../config/paths.ts';
+import type { ClusterSettings, MirrorSettings } from '../config/settings.ts';
 import { type Fault, fault } from '../faults/fault.ts';
-import type { ClusterSettings, MirrorSettings } from '../model/cluster.ts';
 import { type BindMount, readable } from './container-spec.ts';
 
 /** A server from which a mirror copies. */

@@ -1,4 +1,4 @@
-import type { ServiceSettings } from '../model/cluster.ts';
+import type { ServiceSettings } from '../config/settings.ts';
 
 export type ProxySettings = ServiceSettings['proxy'];
 

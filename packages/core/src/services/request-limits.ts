@@ -11,7 +11,7 @@ import { mebibyte } from '../base/units.ts';
 import type { KrillCapabilities } from '../config/krill-capabilities.ts';
 import { messageBytes } from '../config/krill-settings.ts';
 import { limits } from '../config/limits.ts';
-import type { ClusterSettings } from '../model/cluster.ts';
+import type { ClusterSettings } from '../config/settings.ts';
 
 type Settings = Pick<ClusterSettings, 'krill' | 'limits' | 'nodes'>;
 

@@ -1,3 +1,4 @@
+import { contentHash } from '../base/canonical-json.ts';
 import { mebibyte } from '../base/units.ts';
 import {
   hasIndependentPublishers,
@@ -15,9 +16,9 @@ import {
   restartsOf,
   type ServingName,
 } from '../config/services.ts';
-import type { ClusterSettings } from '../model/cluster.ts';
+import type { ClusterSettings } from '../config/settings.ts';
 import { holdReviewSeconds } from '../status/held-update.ts';
-import { type ContainerSpec, contentHash, readable, tmpfs, writable } from './container-spec.ts';
+import { type ContainerSpec, readable, tmpfs, writable } from './container-spec.ts';
 import { mirrorOptions, originAuthority } from './mirror.ts';
 import { nginxMemoryBytes, spoolBytes } from './request-limits.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { servingNames } from '../config/services.ts';
-import type { ClusterSettings } from '../model/cluster.ts';
+import type { ClusterSettings } from '../config/settings.ts';
 import { h1, h2, h3, release, settings } from '../testing/three-nodes.ts';
 import { specHash } from './container-spec.ts';
 import { servingHash, servingSpec } from './serving-spec.ts';

@@ -1,9 +1,10 @@
+import { contentHash } from '../base/canonical-json.ts';
+import type { FileEncoding } from '../base/decode-text.ts';
 import { staysCurrent } from '../config/changed-defaults.ts';
 import { onVolume } from '../config/paths.ts';
 import { type Release, servingNames } from '../config/services.ts';
-import type { ClusterSettings } from '../model/cluster.ts';
-import type { FileEncoding } from '../ports/files.ts';
-import { type ContainerSpec, contentHash } from './container-spec.ts';
+import type { ClusterSettings } from '../config/settings.ts';
+import type { ContainerSpec } from './container-spec.ts';
 import { originAuthorityFile } from './mirror.ts';
 import { followerSpec, servingContainers } from './serving-containers.ts';
 import { servingView } from './serving-view.ts';

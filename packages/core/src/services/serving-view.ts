@@ -5,7 +5,7 @@ import { limits } from '../config/limits.ts';
 import { directivesNamed } from '../config/nginx-directives.ts';
 import { krillPortOf, krillTlsName, nginxHealthPort, servedPorts } from '../config/port-numbers.ts';
 import { notificationName } from '../config/repository-uris.ts';
-import type { ClusterSettings } from '../model/cluster.ts';
+import type { ClusterSettings } from '../config/settings.ts';
 import { downloadLimits } from './download-limits.ts';
 import { originAuthority, originsOf } from './mirror.ts';
 import { requestLimits, waitInPauses } from './request-limits.ts';

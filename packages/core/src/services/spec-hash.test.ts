@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { canonicalJson, contentHash } from './container-spec.ts';
+import { canonicalJson, contentHash } from '../base/canonical-json.ts';
 
 /** The same value with its keys in reverse order at every depth. */
 function reversed(value: unknown): unknown {

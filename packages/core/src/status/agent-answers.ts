@@ -1,7 +1,6 @@
 import { field, recordOf } from '../base/record-schema.ts';
 import { type Pause, pauseSchema } from '../events/pause.ts';
-import type { ClusterRecord } from '../model/cluster.ts';
-import { clusterSchema } from '../records/stored-records.ts';
+import { type ClusterRecord, clusterSchema } from './cluster-record.ts';
 import type { NodeFacts } from './node-facts.ts';
 import type { NodeStatus, RepositoryVersion } from './node-status.ts';
 

@@ -3,9 +3,8 @@ import type { Ip } from '../base/ip.ts';
 import { type Fault, fault } from '../faults/fault.ts';
 import type { FaultCode } from '../faults/fault-codes.ts';
 import type { FaultAt } from '../faults/fold-faults.ts';
-import type { Answers } from '../ports/status-of-all.ts';
 import { hasBarredBrick } from './copy-state.ts';
-import { exceptShutOut, hasFault, hasPart, type NodeStatus } from './node-status.ts';
+import { type Answers, exceptShutOut, hasFault, hasPart, type NodeStatus } from './node-status.ts';
 
 /** The faults that show only in the answers of all nodes together. */
 export const clusterFaults = (

@@ -5,11 +5,16 @@ import { servingNames } from '../config/services.ts';
 import { describePause } from '../events/pause.ts';
 import { describeFault, type Fault, fault } from '../faults/fault.ts';
 import { type FaultAt, foldFaults } from '../faults/fold-faults.ts';
-import type { Answers } from '../ports/status-of-all.ts';
 import { clusterFaults, serviceFaults } from './cluster-faults.ts';
 import type { SetupProgress } from './next-steps.ts';
 import { answersOfCluster, isSpared, nodeRows } from './node-rows.ts';
-import { describeRefusal, faultsOf, hasPart, type NodeStatus } from './node-status.ts';
+import {
+  type Answers,
+  describeRefusal,
+  faultsOf,
+  hasPart,
+  type NodeStatus,
+} from './node-status.ts';
 import { withPlainErrors } from './plain-errors.ts';
 
 export type ClusterSummary = ReturnType<typeof summarise>;

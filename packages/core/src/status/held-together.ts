@@ -1,7 +1,7 @@
 import type { Ip } from '../base/ip.ts';
 import { UserError } from '../base/user-error.ts';
-import type { Answers } from '../ports/status-of-all.ts';
 import type { HeldLoss, HeldUpdate } from './held-update.ts';
+import type { Answers } from './node-status.ts';
 
 export interface HeldTogether {
   /** An acceptance with these values covers the held update of every node. */

@@ -1,7 +1,7 @@
 import { count } from '../base/count.ts';
 import { hasIndependentPublishers } from '../config/changed-defaults.ts';
+import type { ClusterSettings } from '../config/settings.ts';
 import { type Fault, fault } from '../faults/fault.ts';
-import type { ClusterSettings } from '../model/cluster.ts';
 import { listNames } from './publishers.ts';
 
 /** An update that krillsync holds until it is accepted. It removes many objects. */

@@ -2,9 +2,8 @@
 
 import type { Ip } from '../base/ip.ts';
 import { describeFault, type Fault, fault } from '../faults/fault.ts';
-import type { Answers } from '../ports/status-of-all.ts';
 import { copyState, isSyncing } from './copy-state.ts';
-import { faultsOf, type NodeStatus } from './node-status.ts';
+import { type Answers, faultsOf, type NodeStatus } from './node-status.ts';
 import { releaseFaults } from './release-differs.ts';
 
 /**

@@ -1,9 +1,9 @@
 import type { Ip } from '../base/ip.ts';
+import type { KrillSettings, ServiceSettings } from '../config/settings.ts';
 import type { ShutOut } from '../degraded/health-report.ts';
 import type { Pause } from '../events/pause.ts';
 import { describeFault, type Fault, otherFault } from '../faults/fault.ts';
 import type { FaultCode } from '../faults/fault-codes.ts';
-import type { KrillSettings, ServiceSettings } from '../model/cluster.ts';
 import type { AuditSummary } from './audit.ts';
 import type { BrickReport } from './copy-state.ts';
 import type { HeldUpdate } from './held-update.ts';
@@ -241,3 +241,6 @@ export function isShutOut(node: Ip, answers: ReadonlyMap<Ip, NodeStatus>): boole
   const shutOut = shutOutIn(answers);
   return shutOut?.kind === 'node' && shutOut.nodes.includes(node);
 }
+
+/** The status of each node whose agent answers. */
+export type Answers = ReadonlyMap<Ip, NodeStatus>;

@@ -9,7 +9,7 @@ import { field, recordOf } from '../base/record-schema.ts';
 import { hourMs, minuteMs } from '../base/units.ts';
 import { hasIndependentPublishers } from '../config/changed-defaults.ts';
 import { manifestWarningMs } from '../config/krill-settings.ts';
-import type { ClusterSettings } from '../model/cluster.ts';
+import type { ClusterSettings } from '../config/settings.ts';
 import type { RepositoryVersion } from './node-status.ts';
 
 export interface Publisher {

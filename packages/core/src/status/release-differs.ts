@@ -1,6 +1,5 @@
 import { type Fault, fault } from '../faults/fault.ts';
-import type { Answers } from '../ports/status-of-all.ts';
-import type { NodeStatus } from './node-status.ts';
+import type { Answers, NodeStatus } from './node-status.ts';
 import { isRollbackTo } from './release-change.ts';
 
 /**

@@ -18,8 +18,8 @@ import {
   swarmPorts,
 } from '../config/port-numbers.ts';
 import { roleOf } from '../config/role.ts';
+import type { ServiceSettings } from '../config/settings.ts';
 import { type Fault, fault } from '../faults/fault.ts';
-import type { ServiceSettings } from '../model/cluster.ts';
 import type { NodeFacts } from './node-facts.ts';
 import { dockerFaults } from './server-faults.ts';
 

@@ -1,5 +1,5 @@
+import { canonicalJson } from '../base/canonical-json.ts';
 import type { Ip } from '../base/ip.ts';
-import { canonicalJson } from '../services/container-spec.ts';
 
 /** Self-signed certificates (PEM) of each node. A node has two while it changes its key. */
 export type NodeCertificateList = Readonly<Record<Ip, readonly string[]>>;
@@ -45,9 +45,3 @@ export const newerTrust = (
   one: StorageTrust | null = null,
   other: StorageTrust | null = null,
 ): StorageTrust | null => ((other?.serial ?? -1) > (one?.serial ?? -1) ? other : one);
-
-/** The options of a volume whose bricks and clients speak only TLS. */
-export const tlsOptions = { 'server.ssl': 'on', 'client.ssl': 'on' } as const;
-
-export const hasTlsOptions = (options: Readonly<Record<string, string>> = {}): boolean =>
-  options['server.ssl'] === 'on';

@@ -3,16 +3,10 @@
  * `facts` that the agent at each address reports. Each check returns its errors, or an empty list.
  */
 
-import {
-  type Desired,
-  finding,
-  type Ip,
-  isPeer,
-  type NodeFacts,
-  type Observed,
-  UserError,
-} from '@krillmanager/core';
+import { finding, type Ip, isPeer, type NodeFacts, UserError } from '@krillmanager/core';
 import { leavingNodes } from '../plans/plan-members.ts';
+import type { Desired } from '../state/desired.ts';
+import type { Observed } from '../state/observed.ts';
 
 /**
  * Refuses a member that is configured by another address than the one with which it joined. The new

@@ -1,7 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
-import { inNoSwarm, type Observed } from '@krillmanager/core';
-import * as three from '@krillmanager/core/testing/three-nodes';
+import { inNoSwarm } from '@krillmanager/core';
+import type { Observed } from '../state/observed.ts';
 import { steps } from '../testing/init-steps.ts';
+import * as three from '../testing/observations.ts';
 import { preflight } from './preflight.ts';
 
 const { desired, except, formed, h1, h2, h3 } = three;

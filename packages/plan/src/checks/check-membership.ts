@@ -12,17 +12,9 @@
  * reason: another check reports the daemon.
  */
 
-import {
-  type Desired,
-  finding,
-  type Ip,
-  isPeer,
-  isVolumeUnreadable,
-  type NodeFacts,
-  nodeOf,
-  type Observed,
-  UserError,
-} from '@krillmanager/core';
+import { finding, type Ip, isPeer, type NodeFacts, nodeOf, UserError } from '@krillmanager/core';
+import type { Desired } from '../state/desired.ts';
+import { isVolumeUnreadable, type Observed } from '../state/observed.ts';
 import { replacedNodes } from '../state/replaced-servers.ts';
 
 /** A check of one server, by its agent's facts. */

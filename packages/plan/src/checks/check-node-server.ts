@@ -9,19 +9,18 @@
 import {
   type CheckedServer,
   checkForInit,
-  type Desired,
   dockerFaults,
   finding,
   hostName,
   type Ip,
-  isVolumeUnreadable,
   type NodeFacts,
-  type Observed,
   paths,
   roleOf,
   type UserError,
 } from '@krillmanager/core';
 import { diffBricks, stoppedBricks } from '../plans/bricks.ts';
+import type { Desired } from '../state/desired.ts';
+import { isVolumeUnreadable, type Observed } from '../state/observed.ts';
 import { type CheckNode, isPoolKnown } from './check-membership.ts';
 
 /** Checks whether the server's daemons, routes, disks, ports, memory and clock suit the plan. */

@@ -1,12 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { KrillSettings, KrillState } from '@krillmanager/core';
-import {
-  contents,
-  desired,
-  formed,
-  settings,
-  withContents,
-} from '@krillmanager/core/testing/three-nodes';
+import { settings } from '@krillmanager/core/testing/three-nodes';
+import { contents, desired, formed, withContents } from '../testing/observations.ts';
 import { preflight, preflightHere } from './preflight.ts';
 
 const own: KrillSettings = { mode: 'own', ca: 'ca' };

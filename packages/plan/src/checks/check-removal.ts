@@ -6,15 +6,7 @@
  * Invariant: after the change, a majority of the nodes, of the bricks and of the managers is up.
  */
 
-import {
-  type Brick,
-  type Desired,
-  finding,
-  ipOfHost,
-  isVolumeUnreadable,
-  type Observed,
-  UserError,
-} from '@krillmanager/core';
+import { type Brick, finding, ipOfHost, UserError } from '@krillmanager/core';
 import {
   diffBricks,
   includesBrick,
@@ -25,6 +17,8 @@ import {
   wantedBricks,
 } from '../plans/bricks.ts';
 import { countRemainingManagers, leavingNodes } from '../plans/plan-members.ts';
+import type { Desired } from '../state/desired.ts';
+import { isVolumeUnreadable, type Observed } from '../state/observed.ts';
 
 /** Returns the reasons to refuse the change, or an empty list. */
 export function checkRemoval(observed: Observed, desired: Desired): readonly UserError[] {

@@ -8,15 +8,7 @@
  * - Facts: the report of a server's agent. A server without facts is unreachable.
  */
 
-import {
-  type Desired,
-  finding,
-  hostName,
-  type Ip,
-  isVolumeUnreadable,
-  type Observed,
-  type UserError,
-} from '@krillmanager/core';
+import { finding, hostName, type Ip, type UserError } from '@krillmanager/core';
 import { wantedBricks } from '../plans/bricks.ts';
 import {
   isVolumeInUse,
@@ -25,6 +17,8 @@ import {
   usesTls,
   wantsSwitch,
 } from '../plans/plan-storage-tls.ts';
+import type { Desired } from '../state/desired.ts';
+import { isVolumeUnreadable, type Observed } from '../state/observed.ts';
 
 /**
  * Refuses to give most bricks to newcomers while a member is down. That member would need the new

@@ -1,28 +1,18 @@
 import { describe, expect, test } from '@jest/globals';
-import {
-  type Desired,
-  hostName,
-  type Ip,
-  type NodeFacts,
-  type Observed,
-  parseIp,
-  paths,
-} from '@krillmanager/core';
+import { hostName, type Ip, type NodeFacts, parseIp, paths } from '@krillmanager/core';
+import { factsOf, h1, h2, h3, statusOf } from '@krillmanager/core/testing/three-nodes';
+import type { Desired } from '../state/desired.ts';
+import type { Observed } from '../state/observed.ts';
 import {
   contents,
   desired,
   except,
-  factsOf,
   formed,
-  h1,
-  h2,
-  h3,
   peer,
-  statusOf,
   thirdIsDead,
   untouched,
   withContents,
-} from '@krillmanager/core/testing/three-nodes';
+} from '../testing/observations.ts';
 import { preflight, preflightHere } from './preflight.ts';
 
 const said = (observed: Observed, wanted: Desired) =>

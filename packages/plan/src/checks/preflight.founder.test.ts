@@ -1,17 +1,15 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Observed } from '@krillmanager/core';
+import { h1, h2, h3 } from '@krillmanager/core/testing/three-nodes';
+import type { Observed } from '../state/observed.ts';
+import { steps } from '../testing/init-steps.ts';
 import {
   desired,
   formed,
-  h1,
-  h2,
-  h3,
   peer,
   swarmNode,
   untouched,
   withContents,
-} from '@krillmanager/core/testing/three-nodes';
-import { steps } from '../testing/init-steps.ts';
+} from '../testing/observations.ts';
 import { preflight, preflightHere } from './preflight.ts';
 
 const told = (observed: Observed): string =>

@@ -1,23 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
-import {
-  type GlusterFacts,
-  type Ip,
-  type NodeFacts,
-  type Observed,
-  parseIp,
-} from '@krillmanager/core';
-import {
-  cluster,
-  desired,
-  factsOf,
-  formed,
-  h1,
-  h2,
-  h3,
-  nodes,
-  untouched,
-} from '@krillmanager/core/testing/three-nodes';
+import { type GlusterFacts, type Ip, type NodeFacts, parseIp } from '@krillmanager/core';
+import { cluster, factsOf, h1, h2, h3, nodes } from '@krillmanager/core/testing/three-nodes';
 import { planInit } from '../plans/plan-init.ts';
+import type { Observed } from '../state/observed.ts';
+import { desired, formed, untouched } from '../testing/observations.ts';
 import { preflight } from './preflight.ts';
 
 type Changes = readonly (readonly [Ip, Partial<NodeFacts>])[];

@@ -1,20 +1,16 @@
 import { describe, expect, test } from '@jest/globals';
-import { type NodeFacts, type Observed, paths } from '@krillmanager/core';
+import { type NodeFacts, paths } from '@krillmanager/core';
 import {
   cluster,
-  desired,
-  except,
   factsOf,
-  formed,
   h1,
   h2,
   h3,
   nowMs,
-  peer,
   statusOf,
-  thirdIsDead,
-  untouched,
 } from '@krillmanager/core/testing/three-nodes';
+import type { Observed } from '../state/observed.ts';
+import { desired, except, formed, peer, thirdIsDead, untouched } from '../testing/observations.ts';
 import { preflight, preflightHere } from './preflight.ts';
 
 /** The clocks differ as the facts say. */

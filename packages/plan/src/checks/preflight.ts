@@ -8,19 +8,18 @@
  */
 
 import {
-  type Desired,
   finding,
   hasBarredBrick,
   hostName,
   ipOfHost,
-  isVolumeUnreadable,
-  type Observed,
   swarmLocked,
   UserError,
   type VolumeState,
 } from '@krillmanager/core';
 import { diffBricks, isArbiter, replacements } from '../plans/bricks.ts';
 import { hasKrillInitFailed } from '../plans/plan-krill.ts';
+import type { Desired } from '../state/desired.ts';
+import { isVolumeUnreadable, type Observed } from '../state/observed.ts';
 import {
   checkClones,
   checkDuplicateServers,

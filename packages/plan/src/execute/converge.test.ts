@@ -1,18 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Observed } from '@krillmanager/core';
-import {
-  desired,
-  except,
-  factsOf,
-  formed,
-  h1,
-  h3,
-  krillService,
-  statusOf,
-  untouched,
-} from '@krillmanager/core/testing/three-nodes';
+import { factsOf, h1, h3, statusOf } from '@krillmanager/core/testing/three-nodes';
 import { everything } from '../scopes/command-scope.ts';
+import type { Observed } from '../state/observed.ts';
 import type { Plan } from '../steps/step.ts';
+import { desired, except, formed, krillService, untouched } from '../testing/observations.ts';
 import { converge } from './converge.ts';
 
 /** Returns one observation after the other; the last one repeats. */

@@ -9,17 +9,10 @@
  * not helped, and the loop stops. Only waiting steps may be repeated.
  */
 
-import {
-  agentUnit,
-  canonicalJson,
-  type Desired,
-  exitCodes,
-  type Ip,
-  isVolumeUnreadable,
-  type Observed,
-  UserError,
-} from '@krillmanager/core';
+import { agentUnit, canonicalJson, exitCodes, type Ip, UserError } from '@krillmanager/core';
 import type { CommandScope } from '../scopes/command-scope.ts';
+import type { Desired } from '../state/desired.ts';
+import { isVolumeUnreadable, type Observed } from '../state/observed.ts';
 import type { Plan, Step } from '../steps/step.ts';
 
 export interface Convergence {

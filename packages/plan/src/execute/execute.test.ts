@@ -1,7 +1,8 @@
 import { describe as about, expect, test } from '@jest/globals';
-import { type StepPorts, UserError } from '@krillmanager/core';
-import { desired, h1, h2 } from '@krillmanager/core/testing/three-nodes';
-import type { Step } from '../steps/step.ts';
+import { UserError } from '@krillmanager/core';
+import { h1, h2 } from '@krillmanager/core/testing/three-nodes';
+import type { Step, StepPorts } from '../steps/step.ts';
+import { desired } from '../testing/observations.ts';
 import { execute, type StepEvent } from './execute.ts';
 
 const start: Step = { kind: 'swarm.init', advertise: h1, addressPool: '10.255.0.0/16' };

@@ -3,16 +3,10 @@
  * a failure: the next run of the command observes what was done, and plans the rest.
  */
 
-import {
-  type Desired,
-  exitCodes,
-  messageOf,
-  onChange,
-  type StepPorts,
-  UserError,
-} from '@krillmanager/core';
+import { exitCodes, messageOf, onChange, UserError } from '@krillmanager/core';
+import type { Desired } from '../state/desired.ts';
 import { describe, handlerOf } from '../steps/handlers.ts';
-import type { Plan, Step } from '../steps/step.ts';
+import type { Plan, Step, StepPorts } from '../steps/step.ts';
 
 interface NumberedStep {
   readonly step: Step;

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Ip, Ports, SwarmMembership } from '@krillmanager/core';
-import { factsOf, formed, h1, h2, h3, peer } from '@krillmanager/core/testing/three-nodes';
+import { factsOf, h1, h2, h3 } from '@krillmanager/core/testing/three-nodes';
+import { formed, peer } from '../testing/observations.ts';
 import { observe } from './observe.ts';
 
 interface Scene {

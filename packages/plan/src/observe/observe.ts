@@ -22,8 +22,6 @@ import {
   type Ip,
   inNoSwarm,
   type NodeFacts,
-  type Observed,
-  type ObservedFinish,
   onVolume,
   type Ports,
   paths,
@@ -32,11 +30,11 @@ import {
   type SwarmMembership,
   timeoutsMs,
   UserError,
-  type VolumeContents,
   type VolumeState,
   volumeName,
 } from '@krillmanager/core';
 import { leavingNodes } from '../plans/plan-members.ts';
+import type { Observed, ObservedFinish, VolumeContents } from '../state/observed.ts';
 import { recruitText } from '../steps/join.ts';
 import { isWaitingSlave } from './enrolment-facts.ts';
 import { agentRetryMs, fetchPeerFacts, isAddressReused, isImpostor } from './peer-facts.ts';

@@ -8,7 +8,8 @@
  * Invariant: a reply over plain HTTP is accepted only from a server outside this cluster.
  */
 
-import { type Ip, type NodeFacts, type Observed, type Ports, timeoutsMs } from '@krillmanager/core';
+import { type Ip, type NodeFacts, type Ports, timeoutsMs } from '@krillmanager/core';
+import type { Observed } from '../state/observed.ts';
 import { acceptFromOutsider } from './enrolment-facts.ts';
 
 export const agentRetryMs = 1000;

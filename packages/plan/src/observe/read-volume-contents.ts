@@ -17,8 +17,8 @@ import {
   Secret,
   servingSchema,
   trustSchema,
-  type VolumeContents,
 } from '@krillmanager/core';
+import type { VolumeContents } from '../state/observed.ts';
 import { isKrillCertified, readKrillState } from '../steps/krill.ts';
 
 /** Gathers the records for the planner. Each map by node leaves out nodes without that record. */

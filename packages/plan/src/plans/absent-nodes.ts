@@ -10,8 +10,10 @@
  * 1.4.0 would adopt any other one at its return, and could not create krillsync.
  */
 
-import { type Desired, type Ip, isShutOut, type Observed } from '@krillmanager/core';
+import { type Ip, isShutOut } from '@krillmanager/core';
 import type { CommandScope } from '../scopes/command-scope.ts';
+import type { Desired } from '../state/desired.ts';
+import type { Observed } from '../state/observed.ts';
 
 /** The nodes whose assignment is from another release, and that do not report this one either. */
 export function leftOutNodes(

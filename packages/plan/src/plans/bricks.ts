@@ -15,17 +15,16 @@
 
 import {
   type Brick,
-  type Desired,
   formatBrick,
   hostName,
   type Ip,
   ipOfHost,
   isMember as isConnectedPeer,
-  isVolumeUnreadable,
   type NodeFacts,
-  type Observed,
   type VolumeState,
 } from '@krillmanager/core';
+import type { Desired } from '../state/desired.ts';
+import { isVolumeUnreadable, type Observed } from '../state/observed.ts';
 import { isReinstalledPeer } from '../state/replaced-servers.ts';
 import type { Step } from '../steps/step.ts';
 

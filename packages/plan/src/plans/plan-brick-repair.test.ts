@@ -1,7 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
-import { hostName, type Ip, type NodeFacts, type Observed } from '@krillmanager/core';
-import * as three from '@krillmanager/core/testing/three-nodes';
+import { hostName, type Ip, type NodeFacts } from '@krillmanager/core';
 import { preflight } from '../checks/preflight.ts';
+import type { Observed } from '../state/observed.ts';
+import * as three from '../testing/observations.ts';
 import { planInit } from './plan-init.ts';
 
 const { h1, h2, h3, formed, desired, except } = three;

@@ -4,12 +4,11 @@ import {
   canonicalJson,
   certificateDays,
   covers,
-  type Desired,
   isLasting,
-  type Observed,
   type TlsSettings,
-  type VolumeContents,
 } from '@krillmanager/core';
+import type { Desired } from '../state/desired.ts';
+import type { Observed, VolumeContents } from '../state/observed.ts';
 import type { Step } from '../steps/step.ts';
 import { clusterOf } from './plan-krill.ts';
 

@@ -11,13 +11,12 @@ import {
   canonicalJson,
   comparesWithBgp,
   contentHash,
-  type Desired,
   type Ip,
-  type Observed,
   ownKrillSettings,
   servingHash,
-  type VolumeContents,
 } from '@krillmanager/core';
+import type { Desired } from '../state/desired.ts';
+import type { Observed, VolumeContents } from '../state/observed.ts';
 import type { Step } from '../steps/step.ts';
 
 /** Tries the custom lines of NGINX and rsyncd, if the specification of these services changes. */

@@ -1,14 +1,9 @@
 import { describe as about, expect, test } from '@jest/globals';
-import { type Ip, type Observed, parseIp } from '@krillmanager/core';
-import {
-  cluster,
-  contents,
-  desired,
-  factsOf,
-  formed,
-  swarmNode,
-} from '@krillmanager/core/testing/three-nodes';
+import { type Ip, parseIp } from '@krillmanager/core';
+import { cluster, factsOf } from '@krillmanager/core/testing/three-nodes';
 import { preflight } from '../checks/preflight.ts';
+import type { Observed } from '../state/observed.ts';
+import { contents, desired, formed, swarmNode } from '../testing/observations.ts';
 import { planInit } from './plan-init.ts';
 
 const seven = [1, 2, 3, 4, 5, 6, 7].map((n) => parseIp(`10.55.0.${n}`));

@@ -8,16 +8,17 @@
  * change that a brick missed before has no such record, so no heal would bring it. This planner
  * checks the nodes, and the step `volume.enableGranularHeal` waits for the heal when it runs.
  */
+
 import {
-  type Desired,
   granularHealOption,
   healOptions,
   healsFast,
   isMember,
   isPooled,
-  type Observed,
   shutOutIn,
 } from '@krillmanager/core';
+import type { Desired } from '../state/desired.ts';
+import type { Observed } from '../state/observed.ts';
 import type { Step } from '../steps/step.ts';
 
 /** These steps follow those that add bricks. An option that the operator has set stays as it is. */

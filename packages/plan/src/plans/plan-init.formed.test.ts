@@ -1,7 +1,8 @@
 import { describe as about, expect, test } from '@jest/globals';
-import { healOptions, type Observed } from '@krillmanager/core';
-import * as three from '@krillmanager/core/testing/three-nodes';
+import { healOptions } from '@krillmanager/core';
+import type { Observed } from '../state/observed.ts';
 import { certificate, steps } from '../testing/init-steps.ts';
+import * as three from '../testing/observations.ts';
 
 const { contents, desired, except, formed, h1, h2, h3, withContents } = three;
 

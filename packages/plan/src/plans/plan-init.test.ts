@@ -1,7 +1,8 @@
 import { describe as about, expect, test } from '@jest/globals';
-import { type Desired, parseIp, Secret } from '@krillmanager/core';
-import * as three from '@krillmanager/core/testing/three-nodes';
+import { parseIp, Secret } from '@krillmanager/core';
+import type { Desired } from '../state/desired.ts';
 import { brief, certificate, steps } from '../testing/init-steps.ts';
+import * as three from '../testing/observations.ts';
 import { planInit } from './plan-init.ts';
 
 const { contents, desired, except, formed, h1, h2, h3, untouched, withContents } = three;

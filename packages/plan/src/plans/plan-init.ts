@@ -13,7 +13,9 @@
  * The caller then observes and plans again.
  */
 
-import { type Desired, isVolumeUnreadable, type Observed, shutOutIn } from '@krillmanager/core';
+import { shutOutIn } from '@krillmanager/core';
+import type { Desired } from '../state/desired.ts';
+import { isVolumeUnreadable, type Observed } from '../state/observed.ts';
 import { replacedNodes, withoutLostNodes } from '../state/replaced-servers.ts';
 import type { Plan, Step } from '../steps/step.ts';
 import { planCluster } from './plan-cluster.ts';

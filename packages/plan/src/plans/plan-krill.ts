@@ -15,14 +15,13 @@
 
 import {
   type ClusterRecord,
-  type Desired,
   hasPart,
   type KrillRefusal,
   krillSpec,
-  type Observed,
   specHash,
-  type VolumeContents,
 } from '@krillmanager/core';
+import type { Desired } from '../state/desired.ts';
+import type { Observed, VolumeContents } from '../state/observed.ts';
 import type { Step } from '../steps/step.ts';
 
 /** The record on the volume, or that of a new cluster. */

@@ -1,15 +1,9 @@
 import { describe, expect, test } from '@jest/globals';
-import { hostName, type Observed, type PoolPeer } from '@krillmanager/core';
-import {
-  desired,
-  except,
-  formed,
-  h1,
-  h2,
-  h3,
-  thirdIsDead,
-} from '@krillmanager/core/testing/three-nodes';
+import { hostName, type PoolPeer } from '@krillmanager/core';
+import { h1, h2, h3 } from '@krillmanager/core/testing/three-nodes';
+import type { Observed } from '../state/observed.ts';
 import { describe as describeStep } from '../steps/handlers.ts';
+import { desired, except, formed, thirdIsDead } from '../testing/observations.ts';
 import { planLeaving } from './plan-leaving.ts';
 
 /** How a third node with a peer in this state is removed from the pool; undefined if not at all. */

@@ -7,7 +7,9 @@
  * Invariant: a node's records are deleted last, so the next run completes an interrupted removal.
  */
 
-import { type Desired, hostName, type Ip, isPeer, type Observed } from '@krillmanager/core';
+import { hostName, type Ip, isPeer } from '@krillmanager/core';
+import type { Desired } from '../state/desired.ts';
+import type { Observed } from '../state/observed.ts';
 import type { Step } from '../steps/step.ts';
 import { evictedNodes, leavingNodes, swarmNodeOf } from './plan-members.ts';
 

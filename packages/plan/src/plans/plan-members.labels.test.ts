@@ -1,6 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { inNoSwarm, type Observed } from '@krillmanager/core';
-import { desired, formed, h1, h2, h3, swarmNode } from '@krillmanager/core/testing/three-nodes';
+import { inNoSwarm } from '@krillmanager/core';
+import { h1, h2, h3 } from '@krillmanager/core/testing/three-nodes';
+import type { Observed } from '../state/observed.ts';
+import { desired, formed, swarmNode } from '../testing/observations.ts';
 import { planMembers } from './plan-members.ts';
 
 const unlabelled = { swarmNodes: [h1, h2, h3].map((ip) => swarmNode(ip, { labels: {} })) };

@@ -15,15 +15,15 @@
  */
 
 import {
-  type Desired,
   hostName,
   type Ip,
   krillLabel,
   krillLabelValues,
   nodeOf,
-  type Observed,
   type SwarmNode,
 } from '@krillmanager/core';
+import type { Desired } from '../state/desired.ts';
+import type { Observed } from '../state/observed.ts';
 import type { Step } from '../steps/step.ts';
 import { leftOutNodes } from './absent-nodes.ts';
 

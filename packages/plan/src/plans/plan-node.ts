@@ -1,14 +1,8 @@
 /** The first steps of `init`, which GlusterFS and Docker Swarm build on. */
 
-import {
-  type Desired,
-  familyOf,
-  type Ip,
-  type Ipv4Network,
-  isVolumeUnreadable,
-  type Observed,
-  overlaps,
-} from '@krillmanager/core';
+import { familyOf, type Ip, type Ipv4Network, overlaps } from '@krillmanager/core';
+import type { Desired } from '../state/desired.ts';
+import { isVolumeUnreadable, type Observed } from '../state/observed.ts';
 import type { Step } from '../steps/step.ts';
 import { leavingNodes } from './plan-members.ts';
 

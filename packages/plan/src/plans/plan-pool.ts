@@ -9,15 +9,9 @@
  * - `peers.await` waits until `node` is connected to all of `nodes`, by its agent's `facts`.
  */
 
-import {
-  type Desired,
-  type Ip,
-  ipOfHost,
-  isMember,
-  isPooled,
-  isVolumeUnreadable,
-  type Observed,
-} from '@krillmanager/core';
+import { type Ip, ipOfHost, isMember, isPooled } from '@krillmanager/core';
+import type { Desired } from '../state/desired.ts';
+import { isVolumeUnreadable, type Observed } from '../state/observed.ts';
 import { isReinstalledPeer, poolRecord } from '../state/replaced-servers.ts';
 import { isConnected } from '../steps/node.ts';
 import type { Step } from '../steps/step.ts';

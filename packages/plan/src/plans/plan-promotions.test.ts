@@ -1,7 +1,8 @@
 import { describe as about, expect, test } from '@jest/globals';
 import { parseIp } from '@krillmanager/core';
-import { desired, formed, h1, h3, untouched } from '@krillmanager/core/testing/three-nodes';
+import { h1, h3 } from '@krillmanager/core/testing/three-nodes';
 import type { Plan } from '../steps/step.ts';
+import { desired, formed, untouched } from '../testing/observations.ts';
 import { planInit } from './plan-init.ts';
 
 const told = ['service.apply', 'swarm.promote', 'swarm.demote', 'krill.await', 'node.evict'];

@@ -8,7 +8,9 @@
  * Invariant: available nodes change their specification one at a time, so the others keep serving.
  */
 
-import { type Desired, type Ip, type Observed, servingHash } from '@krillmanager/core';
+import { type Ip, servingHash } from '@krillmanager/core';
+import type { Desired } from '../state/desired.ts';
+import type { Observed } from '../state/observed.ts';
 import { serves } from '../steps/serving.ts';
 import type { Step } from '../steps/step.ts';
 import { leftOutNodes } from './absent-nodes.ts';

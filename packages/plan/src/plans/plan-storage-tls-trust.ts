@@ -10,14 +10,13 @@
 
 import {
   canonicalJson,
-  type Desired,
   type Ip,
   isMember as isConnectedPeer,
-  isVolumeUnreadable,
   type NodeCertificateList,
   newerTrust,
-  type Observed,
 } from '@krillmanager/core';
+import type { Desired } from '../state/desired.ts';
+import { isVolumeUnreadable, type Observed } from '../state/observed.ts';
 import type { Step } from '../steps/step.ts';
 import { leavingNodes } from './plan-members.ts';
 import { isVolumeInUse, newcomers, reachableNodes, tlsOf, usesTls } from './plan-storage-tls.ts';

@@ -5,14 +5,9 @@
  * Invariant: all nodes switch together, and never back.
  */
 
-import {
-  type Desired,
-  hasTlsOptions,
-  type Ip,
-  krillSpec,
-  type Observed,
-  tlsOptions,
-} from '@krillmanager/core';
+import { hasTlsOptions, type Ip, krillSpec, tlsOptions } from '@krillmanager/core';
+import type { Desired } from '../state/desired.ts';
+import type { Observed } from '../state/observed.ts';
 import type { Step } from '../steps/step.ts';
 import { clusterOf } from './plan-krill.ts';
 

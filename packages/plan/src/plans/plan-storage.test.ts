@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { hostName, type Observed, parseIp, paths } from '@krillmanager/core';
-import * as three from '@krillmanager/core/testing/three-nodes';
+import { hostName, parseIp, paths } from '@krillmanager/core';
+import type { Observed } from '../state/observed.ts';
+import * as three from '../testing/observations.ts';
 import { planStorage } from './plan-storage.ts';
 
 const { h1, h2, h3, formed, desired } = three;

@@ -14,15 +14,14 @@
 
 import {
   type Brick,
-  type Desired,
   healOptions,
   hostName,
   type Ip,
   ipOfHost,
-  isVolumeUnreadable,
-  type Observed,
   type VolumeState,
 } from '@krillmanager/core';
+import type { Desired } from '../state/desired.ts';
+import { isVolumeUnreadable, type Observed } from '../state/observed.ts';
 import type { Step } from '../steps/step.ts';
 import { diffBricks, planBrickRepair, replacements } from './bricks.ts';
 import { leavingNodes } from './plan-members.ts';

@@ -6,8 +6,10 @@
  * Invariant: only the given node is drained, readmitted or relabelled.
  */
 
-import { type Desired, type Ip, isShutOut, type Observed, shutOutIn } from '@krillmanager/core';
+import { type Ip, isShutOut, shutOutIn } from '@krillmanager/core';
 import { planKrillEvacuation, planLabels } from '../plans/plan-members.ts';
+import type { Desired } from '../state/desired.ts';
+import type { Observed } from '../state/observed.ts';
 import type { Plan, Step } from '../steps/step.ts';
 import { planSettings } from './command-scope-services.ts';
 

@@ -5,12 +5,14 @@
  * Invariant: the settings are published (written to the volume) before any service changes.
  */
 
-import { canonicalJson, type Desired, finding, type Observed, UserError } from '@krillmanager/core';
+import { canonicalJson, finding, UserError } from '@krillmanager/core';
 import { checkRelease } from '../checks/check-node.ts';
 import { checkManager } from '../checks/preflight.ts';
 import { planKrillSecrets } from '../plans/plan-custom-settings.ts';
 import { hasKrillInitFailed, planKrillService } from '../plans/plan-krill.ts';
 import { type IsUnavailable, planServing } from '../plans/plan-serving.ts';
+import type { Desired } from '../state/desired.ts';
+import type { Observed } from '../state/observed.ts';
 import type { Plan, Step } from '../steps/step.ts';
 
 export interface AffectedServices {

@@ -3,11 +3,13 @@
  * its `plan` the steps from the observed state to the desired one. Both are pure functions.
  */
 
-import type { Desired, Ip, Observed, UserError } from '@krillmanager/core';
+import type { Ip, UserError } from '@krillmanager/core';
 import { serverWarnings } from '../checks/check-node-server.ts';
 import { preflight } from '../checks/preflight.ts';
 import { ignoringShutOut } from '../plans/absent-nodes.ts';
 import { planInit } from '../plans/plan-init.ts';
+import type { Desired } from '../state/desired.ts';
+import type { Observed } from '../state/observed.ts';
 import type { Plan } from '../steps/step.ts';
 import { planDrainChange } from './command-scope-drain.ts';
 import {

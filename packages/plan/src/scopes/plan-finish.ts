@@ -1,11 +1,7 @@
-import {
-  type Desired,
-  isVolumeUnreadable,
-  nextReplaced,
-  type Observed,
-  servicesOf,
-} from '@krillmanager/core';
+import { nextReplaced, servicesOf } from '@krillmanager/core';
 import { planFastHeal } from '../plans/plan-fast-heal.ts';
+import type { Desired } from '../state/desired.ts';
+import { isVolumeUnreadable, type Observed } from '../state/observed.ts';
 import type { Step } from '../steps/step.ts';
 import type { CommandScope } from './command-scope.ts';
 

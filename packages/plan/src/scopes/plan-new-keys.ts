@@ -8,8 +8,10 @@
  * equal the desired ones prove that the keys are new, and an interrupted run starts over.
  */
 
-import { canonicalJson, type Desired, finding, type Observed } from '@krillmanager/core';
+import { canonicalJson, finding } from '@krillmanager/core';
 import { usesTls } from '../plans/plan-storage-tls.ts';
+import type { Desired } from '../state/desired.ts';
+import type { Observed } from '../state/observed.ts';
 import type { Step } from '../steps/step.ts';
 import { type CommandScope, checkServiceChange, planServices } from './command-scope.ts';
 

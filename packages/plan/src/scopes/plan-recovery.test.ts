@@ -1,15 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
-import { noSwarmLeader, type Observed } from '@krillmanager/core';
-import {
-  desired,
-  except,
-  formed,
-  h1,
-  h2,
-  h3,
-  peer,
-  statusOf,
-} from '@krillmanager/core/testing/three-nodes';
+import { noSwarmLeader } from '@krillmanager/core';
+import { h1, h2, h3, statusOf } from '@krillmanager/core/testing/three-nodes';
+import type { Observed } from '../state/observed.ts';
+import { desired, except, formed, peer } from '../testing/observations.ts';
 import { checkRecoveryNeeded, recovery } from './plan-recovery.ts';
 
 const wanted = { ...desired, nodes: [h1] };

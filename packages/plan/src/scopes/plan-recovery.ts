@@ -23,15 +23,12 @@
 import {
   type Brick,
   copyState,
-  type Desired,
   finding,
   hasFault,
   hostName,
   type Ip,
   inNoSwarm,
   ipOfHost,
-  isVolumeUnreadable,
-  type Observed,
   type UserError,
 } from '@krillmanager/core';
 import { checkGlusterVersion, checkRelease } from '../checks/check-node.ts';
@@ -40,6 +37,8 @@ import { checkBarredBricks } from '../checks/preflight.ts';
 import { diffBricks, hasQuorum, planBrickRepair } from '../plans/bricks.ts';
 import { planInit } from '../plans/plan-init.ts';
 import { planBrickRemoval } from '../plans/plan-storage.ts';
+import type { Desired } from '../state/desired.ts';
+import { isVolumeUnreadable, type Observed } from '../state/observed.ts';
 import type { Plan, Step } from '../steps/step.ts';
 import type { CommandScope } from './command-scope.ts';
 

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Installation, NodeStatus, Observed, ReleaseChange } from '@krillmanager/core';
-import * as three from '@krillmanager/core/testing/three-nodes';
+import type { Installation, NodeStatus, ReleaseChange } from '@krillmanager/core';
+import type { Observed } from '../state/observed.ts';
+import * as three from '../testing/observations.ts';
 import { releaseOnly } from './plan-release.ts';
 
 const { desired, except, formed, h1, h2, h3, nodes, statusOf } = three;

@@ -13,7 +13,6 @@
 
 import {
   canonicalJson,
-  type Desired,
   finding,
   hasPart,
   type Ip,
@@ -24,7 +23,6 @@ import {
   knownSettings,
   mebibyte,
   type NodeStatus,
-  type Observed,
   paths,
   type ReleaseOrder,
   type SchemaNode,
@@ -32,6 +30,8 @@ import {
   usageError,
 } from '@krillmanager/core';
 import { checkReliance } from '../checks/check-drain-safety.ts';
+import type { Desired } from '../state/desired.ts';
+import type { Observed } from '../state/observed.ts';
 import { hasRelease } from '../steps/release.ts';
 import type { Plan, Step } from '../steps/step.ts';
 import type { CommandScope } from './command-scope.ts';

@@ -12,10 +12,8 @@
  */
 
 import {
-  type Desired,
   finding,
   mebibyte,
-  type Observed,
   onVolume,
   paths,
   type RestoreRecord,
@@ -23,6 +21,8 @@ import {
   type UserError,
 } from '@krillmanager/core';
 import { planKrillTrials } from '../plans/plan-custom-settings.ts';
+import type { Desired } from '../state/desired.ts';
+import type { Observed } from '../state/observed.ts';
 import type { Plan, Step } from '../steps/step.ts';
 import { type CommandScope, checkServiceChange, planServices } from './command-scope.ts';
 

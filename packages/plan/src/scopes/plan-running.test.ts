@@ -1,11 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import {
-  type ClusterSettings,
-  type Observed,
-  servingSpec,
-  withRestarted,
-} from '@krillmanager/core';
-import * as three from '@krillmanager/core/testing/three-nodes';
+import { type ClusterSettings, servingSpec, withRestarted } from '@krillmanager/core';
+import type { Observed } from '../state/observed.ts';
+import * as three from '../testing/observations.ts';
 import { servicesOnly } from './command-scope.ts';
 
 const { contents, desired, except, factsOf, formed, h1, h2, release, settings, withContents } =

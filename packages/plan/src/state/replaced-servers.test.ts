@@ -1,10 +1,10 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Observed } from '@krillmanager/core';
-import * as three from '@krillmanager/core/testing/three-nodes';
 import { preflight } from '../checks/preflight.ts';
 import { planInit } from '../plans/plan-init.ts';
 import { questionsOf } from '../steps/handlers.ts';
 import { brief } from '../testing/init-steps.ts';
+import * as three from '../testing/observations.ts';
+import type { Observed } from './observed.ts';
 
 const { desired, except, factsOf, formed, h1, h2, h3 } = three;
 const identity = { uuid: 'uuid-1', opVersion: 100_000 };

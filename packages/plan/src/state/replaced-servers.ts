@@ -6,15 +6,9 @@
  * that it belongs to none of these.
  */
 
-import {
-  type Desired,
-  type Ip,
-  ipOfHost,
-  isMember,
-  isPeer,
-  type Observed,
-  type PoolRecord,
-} from '@krillmanager/core';
+import { type Ip, ipOfHost, isMember, isPeer, type PoolRecord } from '@krillmanager/core';
+import type { Desired } from './desired.ts';
+import type { Observed } from './observed.ts';
 
 /** The configured addresses at which a new server has replaced a recorded node. */
 export function replacedNodes({ self, contents, facts }: Observed, { nodes }: Desired) {

@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { cluster, desired } from '@krillmanager/core/testing/three-nodes';
+import { cluster } from '@krillmanager/core/testing/three-nodes';
+import { desired } from '../testing/observations.ts';
 import { clusterHandlers } from './cluster.ts';
 
 /** @returns when each path was created, if the third brick connects at `connectsAtMs` */

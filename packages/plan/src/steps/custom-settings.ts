@@ -11,7 +11,6 @@
  */
 
 import {
-  type Desired,
   type FormerKrill,
   type Ip,
   type KrillTrial,
@@ -25,6 +24,7 @@ import {
   usageError,
   type VolumeFiles,
 } from '@krillmanager/core';
+import type { Desired } from '../state/desired.ts';
 import type { Handlers, StepContext } from './step.ts';
 
 export type CustomSettingsStep = Readonly<

@@ -1,8 +1,9 @@
 import { describe as about, expect, test } from '@jest/globals';
-import { onChange, type StepPorts } from '@krillmanager/core';
-import { desired, formed, h2 } from '@krillmanager/core/testing/three-nodes';
+import { onChange } from '@krillmanager/core';
+import { h2 } from '@krillmanager/core/testing/three-nodes';
+import { desired, formed } from '../testing/observations.ts';
 import { handlerOf } from './handlers.ts';
-import type { Step } from './step.ts';
+import type { Step, StepPorts } from './step.ts';
 
 const silence = 'gluster has exited without an answer (exit 1)';
 

@@ -2,7 +2,6 @@ import { describe as about, expect, test } from '@jest/globals';
 import { krillSpec } from '@krillmanager/core';
 import {
   cluster,
-  desired,
   h1,
   h2,
   h3,
@@ -10,6 +9,7 @@ import {
   release,
   settings,
 } from '@krillmanager/core/testing/three-nodes';
+import { desired } from '../testing/observations.ts';
 import { describe } from './handlers.ts';
 import type { Step } from './step.ts';
 

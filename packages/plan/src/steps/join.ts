@@ -17,7 +17,6 @@ import {
   canonicalJson,
   clusterSchema,
   count,
-  type Desired,
   hostName,
   type Ip,
   type Ipv4Network,
@@ -36,6 +35,7 @@ import {
   UserError,
   until,
 } from '@krillmanager/core';
+import type { Desired } from '../state/desired.ts';
 import type { Handlers } from './step.ts';
 
 export type JoinStep = Readonly<

@@ -19,7 +19,6 @@ import {
   type ClusterRecord,
   type ClusterSettings,
   certificateDays,
-  type Desired,
   exitCodes,
   type KrillState,
   krillStateSchema,
@@ -34,6 +33,7 @@ import {
   UserError,
   until,
 } from '@krillmanager/core';
+import type { Desired } from '../state/desired.ts';
 import { type CertificatePorts, ensureTlsCa, writeKrillSettings } from './cluster.ts';
 import { KrillDoesNotStart, watchKrill } from './krill-watch.ts';
 import type { Handlers, StepContext } from './step.ts';

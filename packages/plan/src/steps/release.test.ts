@@ -1,7 +1,9 @@
 import { describe as about, expect, test } from '@jest/globals';
-import { type NodeStatus, onVolume, type ReleaseChange, type StepPorts } from '@krillmanager/core';
-import { desired, h2, statusOf } from '@krillmanager/core/testing/three-nodes';
+import { type NodeStatus, onVolume, type ReleaseChange } from '@krillmanager/core';
+import { h2, statusOf } from '@krillmanager/core/testing/three-nodes';
+import { desired } from '../testing/observations.ts';
 import { handlerOf } from './handlers.ts';
+import type { StepPorts } from './step.ts';
 
 const order = { id: 'o1', from: '1', to: '2', sha256: 'abc' };
 const change = (state: ReleaseChange['state'], problem = 'x'): Partial<NodeStatus> => ({

@@ -4,7 +4,8 @@
  * A step with `destructive: true` needs the operator's confirmation.
  */
 
-import type { Desired, Ip, StepPorts } from '@krillmanager/core';
+import type { Ip, Ports } from '@krillmanager/core';
+import type { Desired } from '../state/desired.ts';
 import type { ClusterStep } from './cluster.ts';
 import type { CustomSettingsStep } from './custom-settings.ts';
 import type { DataStep } from './data.ts';
@@ -72,3 +73,15 @@ export type Handlers<S extends { readonly kind: string }> = {
   readonly [K in S['kind']]: Handler<Extract<S, { readonly kind: K }>> &
     AskIfDestructive<Extract<S, { readonly kind: K }>>;
 };
+
+/** What only steps use. */
+export interface StepPorts extends Ports {
+  /** Calls a route that an agent has only for root. @throws Error if it does not answer */
+  readonly askControl: (node: Ip, path: string) => Promise<unknown>;
+  /** Saves the ROAs that this data is about to replace. It never throws. */
+  readonly saveRoas: (restored: string, say: (line: string) => void) => Promise<void>;
+  /** Writes the operator's files on this server. */
+  readonly saveConfiguration: (
+    desired: Pick<Desired, 'configuration' | 'krillSecrets'>,
+  ) => Promise<void>;
+}

@@ -1,7 +1,9 @@
 import { describe as about, expect, test } from '@jest/globals';
-import { formatBrick, type NodeStatus, onChange, type StepPorts } from '@krillmanager/core';
-import { desired, h1, h2, nodes } from '@krillmanager/core/testing/three-nodes';
+import { formatBrick, type NodeStatus, onChange } from '@krillmanager/core';
+import { h1, h2, nodes } from '@krillmanager/core/testing/three-nodes';
+import { desired } from '../testing/observations.ts';
 import { handlerOf } from './handlers.ts';
+import type { StepPorts } from './step.ts';
 
 const all = desired.volume.bricks.map(formatBrick);
 

@@ -1,7 +1,8 @@
-import type { Desired, Observed } from '@krillmanager/core';
-import { contents, desired, formed, withContents } from '@krillmanager/core/testing/three-nodes';
 import { planInit } from '../plans/plan-init.ts';
+import type { Desired } from '../state/desired.ts';
+import type { Observed } from '../state/observed.ts';
 import type { Step } from '../steps/step.ts';
+import { contents, desired, formed, withContents } from './observations.ts';
 
 /** The step's kind, and what distinguishes two steps of one kind. */
 export function brief(step: Step): string {

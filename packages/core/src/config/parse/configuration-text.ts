@@ -1,6 +1,6 @@
 import { Document, isCollection, isMap, isScalar, parseDocument, YAMLMap } from 'yaml';
+import { canonicalJson } from '../../base/canonical-json.ts';
 import { wrapText } from '../../base/wrap-text.ts';
-import { canonicalJson } from '../../services/container-spec.ts';
 import type { Configuration } from '../schema.ts';
 import { isMap as isObject } from './overrides.ts';
 import { parseConfiguration } from './parse-configuration.ts';

@@ -1,7 +1,7 @@
-import type { ClusterSettings } from '../../model/cluster.ts';
-import { canonicalJson } from '../../services/container-spec.ts';
+import { canonicalJson } from '../../base/canonical-json.ts';
 import { comparesWithBgp } from '../changed-defaults.ts';
 import { servicesOf } from '../service-settings.ts';
+import type { ClusterSettings } from '../settings.ts';
 import { isMap } from './overrides.ts';
 import { nodesAt, type SchemaNode } from './schema-tree.ts';
 

@@ -1,5 +1,5 @@
-import type { ServiceSettings } from '../../model/cluster.ts';
 import { type Directive, parseDirectives, unquoted } from '../nginx-directives.ts';
+import type { ServiceSettings } from '../settings.ts';
 import type { Risk } from './risk.ts';
 
 type Lines = ServiceSettings['nginx'];

@@ -1,6 +1,10 @@
-import { appliesTo, type ChangedDefault, changedDefaults } from '../config/changed-defaults.ts';
-import type { ClusterSettings } from '../model/cluster.ts';
-import type { VolumeState } from '../ports/storage-pool.ts';
+import {
+  appliesTo,
+  type ChangedDefault,
+  changedDefaults,
+  type VolumeProperties,
+} from './changed-defaults.ts';
+import type { ClusterSettings } from './settings.ts';
 
 /**
  * What a new cluster has and this one lacks, each with the way to switch it on. A row whose key is
@@ -9,7 +13,7 @@ import type { VolumeState } from '../ports/storage-pool.ts';
  */
 export function describeMissingDefaults(
   settings: ClusterSettings,
-  volume: VolumeState | null,
+  volume: VolumeProperties | null,
 ): readonly string[] {
   return Object.values<ChangedDefault>(changedDefaults)
     .filter((row) => appliesTo(row, settings) && !row.keys.some((key) => isSet(settings, key)))

@@ -1,0 +1,56 @@
+import { answersOf } from '../base/answers-of.ts';
+import type { Ip } from '../base/ip.ts';
+import type { Unverified } from '../base/unverified.ts';
+import type { Membership, PeerReport, ServerPair, ServingReport } from '../status/agent-answers.ts';
+import type { NodeFacts } from '../status/node-facts.ts';
+import type { Answers, NodeStatus } from '../status/node-status.ts';
+import type { TrustOffer } from '../status/storage-trust.ts';
+import type { PoolRecord } from './storage-pool.ts';
+
+/** The agents of all servers; null if an agent does not connect within 2 s, or is late. */
+export interface Agents extends PlainAgents {
+  /** These two are authenticated. So only this server and the members of its cluster answer. */
+  facts(ip: Ip, timeoutMs?: number): Promise<NodeFacts | null>;
+  status(ip: Ip, timeoutMs?: number): Promise<NodeStatus | null>;
+}
+
+/** Over port 9655, which needs no certificate and proves nothing. */
+export interface PlainAgents {
+  plainFacts(ip: Ip, timeoutMs?: number): Promise<Unverified<NodeFacts> | null>;
+  plainStatus(ip: Ip): Promise<Unverified<NodeStatus> | null>;
+  /**
+   * Returns the server's facts. If it is in no cluster, it also learns the address family of its
+   * master, and the names of these nodes. With a pool, it takes the place of its lost member with
+   * this address.
+   */
+  recruit(ip: Ip, nodes?: readonly Ip[], pool?: PoolRecord): Promise<Unverified<NodeFacts> | null>;
+  /** Tells a server that is in no cluster whom its GlusterFS shall trust. It may refuse. */
+  offerTrust(ip: Ip, offer: TrustOffer): Promise<Unverified<NodeFacts> | null>;
+}
+
+/** What only agents ask each other. */
+export interface PeerQueries {
+  serving(ip: Ip): Promise<ServingReport | null>;
+  /** As another node reads it on the volume; null if it cannot. Only over mutual TLS. */
+  serverPair(ip: Ip): Promise<ServerPair | null>;
+  /** Unverified if only port 9655 answers. */
+  report(ip: Ip): Promise<PeerReport | Unverified<PeerReport> | null>;
+  /** Unverified only if port 9654 is open, and one side refuses the other's certificate. */
+  membership(ip: Ip): Promise<Membership | Unverified<Membership> | null>;
+}
+
+/** Asks the agents of these nodes. */
+export const statusOfAll = (
+  nodes: readonly Ip[],
+  agents: Pick<Agents, 'status'>,
+): Promise<Answers> => answersOf(nodes, (ip) => agents.status(ip));
+
+/** For people only. It works without root, and also if certificates are the fault. */
+export const plainStatusOfAll = async (
+  own: NodeStatus,
+  agents: Pick<Agents, 'plainStatus'>,
+): Promise<Unverified<Answers>> => ({
+  unverified: await answersOf(own.nodes, async (ip) =>
+    ip === own.ip ? own : ((await agents.plainStatus(ip))?.unverified ?? null),
+  ),
+});

@@ -1,0 +1,34 @@
+import type { Secret } from '../base/secret.ts';
+
+export interface GivenCertificate {
+  readonly certificate: string;
+  readonly key: Secret;
+  readonly names: readonly string[];
+  /** Possible faults that cannot be checked here, in sentences for the operator. */
+  readonly warnings?: readonly string[];
+}
+
+export interface KeyPair {
+  readonly certificate: string;
+  readonly key: Secret;
+}
+
+export interface CertificateFacts {
+  /** Milliseconds since the epoch. */
+  readonly notBeforeMs: number;
+  readonly notAfterMs: number;
+  readonly names: readonly string[];
+}
+
+/** Issues X.509 certificates (PEM, ECDSA P-256). A key never appears on a command line. */
+export interface Certificates {
+  /** A certificate authority of the cluster. With its old key, all that it signed stays valid. */
+  authority(commonName: string, days: number, key?: Secret): Promise<KeyPair>;
+  /** A server certificate with these DNS names and addresses in its SAN. */
+  server(authority: KeyPair, names: readonly string[], days: number): Promise<KeyPair>;
+  inspect(certificate: string): Promise<CertificateFacts>;
+  /** A new account key for ACME (PEM), and its thumbprint (RFC 7638). */
+  accountKey(): Promise<{ readonly key: Secret; readonly thumbprint: string }>;
+  /** Whether this authority's key signed the certificate; false if the text is invalid. */
+  isSignedBy(authority: string, certificate: string): Promise<boolean>;
+}

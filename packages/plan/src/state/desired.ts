@@ -1,0 +1,37 @@
+import type {
+  AcmeFiles,
+  ClusterSettings,
+  GivenCertificate,
+  Ip,
+  Release,
+  Secret,
+  ServiceSettings,
+  ServingSpec,
+  VolumeSpec,
+} from '@krillmanager/core';
+
+/** The desired state, from the configuration and the command line, before any observation. */
+export interface Desired {
+  readonly self: Ip;
+  readonly nodes: readonly Ip[];
+  readonly settings: ClusterSettings;
+  /** Used if `init` creates a new cluster. */
+  readonly newClusterId: string;
+  /** `replica` is the desired number of copies. Existing bricks may stay. */
+  readonly volume: VolumeSpec;
+  readonly release: Release;
+  readonly serving: ServingSpec;
+  readonly managers: number;
+  readonly slaveTimeoutSeconds: number;
+  readonly adminToken?: Secret;
+  /** The text of `krill.secretsFile`; absent: the one on the volume stays. */
+  readonly krillSecrets?: Secret;
+  /** The secret that slaves require from their master, if the operator gives one. */
+  readonly joinSecret?: Secret;
+  readonly certificate?: GivenCertificate;
+  readonly acmeFiles?: AcmeFiles;
+  /** The file that `init` applies. Its comments may be secret. */
+  readonly configuration?: Secret;
+  /** The settings that `edit` replaces. */
+  readonly replaces?: ServiceSettings;
+}

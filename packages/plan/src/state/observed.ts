@@ -1,0 +1,99 @@
+import type {
+  AcmeFiles,
+  Brick,
+  CertificateFacts,
+  ClusterRecord,
+  ClusterSettings,
+  Ip,
+  KrillState,
+  MemberRecord,
+  NodeFacts,
+  NodeStatus,
+  PoolPeer,
+  RestoreRecord,
+  Secret,
+  ServiceSettings,
+  ServiceState,
+  StorageTrust,
+  SwarmMembership,
+  SwarmNode,
+  VolumeState,
+} from '@krillmanager/core';
+
+/** The contents of the volume; null in {@link Observed} while it is not mounted here. */
+export interface VolumeContents {
+  readonly cluster: ClusterRecord | null;
+  readonly settings: ClusterSettings | null;
+  readonly members: ReadonlyMap<Ip, MemberRecord>;
+  readonly wanted: ReadonlyMap<Ip, string>;
+  /** The release that has written each of these. Those up to 1.4.0 are missing. */
+  readonly wantedRelease: ReadonlyMap<Ip, string>;
+  /** Nodes that were told to leave, and whose records still exist. */
+  readonly evicted: readonly Ip[];
+  readonly joinOpen: boolean;
+  readonly trust: StorageTrust | null;
+  readonly restore: RestoreRecord | null;
+  /** The id of the last `reissue` that Krill has begun. */
+  readonly reissued: string | null;
+  /** The files that an `upgrade` has put on the volume. */
+  readonly releases: readonly string[];
+  readonly certificate: (CertificateFacts & { readonly pem: string }) | null;
+  /** Null without an account at a public certificate authority. */
+  readonly acmeFiles: AcmeFiles | null;
+  readonly krill: {
+    readonly state: KrillState;
+    readonly permit: boolean;
+    /** All that Krill needs beside its data exists, and this cluster made it. */
+    readonly prepared: boolean;
+    readonly token: Secret | null;
+  };
+  /** The copy of `krill.secretsFile`. */
+  readonly krillSecrets: Secret | null;
+  /** Other settings are published, and Krill has not started with them yet. */
+  readonly hasFormerKrill: boolean;
+  /** For each node, the hash of the settings with which Krill was tried there. */
+  readonly tried: ReadonlyMap<Ip, string>;
+}
+
+/** What `init` observes before it plans. */
+export interface Observed {
+  readonly self: Ip;
+  /** The clock of the observing machine, milliseconds since the epoch. */
+  readonly nowMs: number;
+  readonly facts: ReadonlyMap<Ip, NodeFacts>;
+  /** How far the other nodes' clocks were ahead of this one when they answered, in milliseconds. */
+  readonly skewMs: ReadonlyMap<Ip, number>;
+  readonly status: ReadonlyMap<Ip, NodeStatus>;
+  /** Servers that require another join secret than the given one, or any if none is given. */
+  readonly wrongSecret: readonly Ip[];
+  readonly agentEnabled: boolean;
+  readonly named: readonly Ip[];
+  readonly swarm: SwarmMembership;
+  readonly swarmNodes: readonly SwarmNode[];
+  readonly services: readonly ServiceState[];
+  /** Whom this server's GlusterFS trusts. */
+  readonly trust: StorageTrust | null;
+  readonly peers: readonly PoolPeer[];
+  readonly volume: VolumeState | null;
+  /** Bricks that run, as glusterd reports; null if it is silent, or no volume is started. */
+  readonly online: readonly Brick[] | null;
+  readonly mounted: boolean;
+  readonly contents: VolumeContents | null;
+  /** Only `init` looks for this, so a fault here stops no other command. */
+  readonly finish?: ObservedFinish;
+}
+
+/** What the last steps of `init` depend on. */
+export interface ObservedFinish {
+  readonly configuration: Secret | null;
+  readonly replaced: readonly ServiceSettings[];
+  readonly isRecovering: boolean;
+  readonly isAcmeDue: boolean;
+}
+
+/**
+ * There is a volume that may hold a cluster, but it cannot be read here. A plan must not assume
+ * that its data is missing, or `init` would found a second cluster on it.
+ */
+export const isVolumeUnreadable = ({ volume, contents }: Observed): boolean =>
+  volume !== null && volume.status !== 'created' && contents === null;
