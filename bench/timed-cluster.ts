@@ -118,14 +118,12 @@ export const awaitWhole = (): Promise<StatusJson> =>
 const krillsHost = async (): Promise<LabHost> =>
   cluster.hostOf((await awaitWhole()).krill.node ?? '');
 
-/** Takes the label from the other nodes until Krill runs on the Swarm's leader. */
 export async function moveKrillToLeader(): Promise<void> {
   await krillsHost();
-  await lab.sh(
-    'h1',
-    readFileSync(new URL('distance.d/krill-to-leader.sh', import.meta.url), 'utf8'),
-    patient,
-  );
+  const managers = await lab.sh('h1', `docker node ls --format '{{.Hostname}} {{.ManagerStatus}}'`);
+  await cluster.moveKrillOff(...(managers.match(/^h\d\b(?! Leader)/gm) as LabHost[]));
+  // The agents need some heartbeats to correct the labels.
+  await sleep(10_000);
 }
 
 /** From a power cut of Krill's host until Krill answers through another node. */

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { chmodSync, globSync, mkdirSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { type ClusterFault, type IpFamily, minuteMs } from '@krillmanager/core';
+import { type ClusterFault, type IpFamily, krillLabel, minuteMs } from '@krillmanager/core';
 import { Lab, type LabHost, type LabPlace } from '@krillmanager/testkit/lab';
 import {
   type RelyingPartyName,
@@ -156,6 +156,26 @@ export class Cluster {
     } catch (error) {
       throw new Error(`${(error as Error).message}; hangs: ${await this.#hanging()}`);
     }
+  }
+
+  /** Waits until the cluster is healthy. */
+  readonly krillHost = async (): Promise<LabHost> =>
+    this.hostOf((await this.awaitHealthy()).krill.node ?? '');
+
+  /**
+   * Moves Krill to any other host, unless it runs there. Swarm needs a node with Krill's label, and
+   * no agent gives that to a node that has none.
+   */
+  async moveKrillOff(...hosts: readonly LabHost[]): Promise<void> {
+    if (!hosts.includes(await this.krillHost())) return;
+    const changeLabels = (option: string) =>
+      this.lab.sh('h1', hosts.map((host) => `docker node update ${option} ${host}`).join(' && '));
+    await changeLabels(`--label-rm ${krillLabel}`);
+    const hasMoved = ({ krill: { node } }: StatusJson): boolean =>
+      node !== null && !hosts.includes(this.hostOf(node));
+    await eventually(() => this.status('h1'), hasMoved, 5 * minuteMs);
+    await changeLabels(`--label-add ${krillLabel}=ok`);
+    await this.awaitHealthy();
   }
 
   /** Resolves once the cluster is healthy, and no brick lacks anything. */

@@ -140,7 +140,7 @@ describe('nodes come and go', () => {
   }
 
   test('the slave on which Krill runs goes; Krill has been moved first', async () => {
-    await moveKrillOffTheMaster();
+    await cluster.moveKrillOff('h1');
     const { nodes, krill } = await cluster.awaitHealthy();
     removed = cluster.hostOf(krill.node ?? '');
     expect(removed).not.toBe('h1');
@@ -176,18 +176,3 @@ describe('nodes come and go', () => {
 
   test('one server again', () => become('h1', []));
 });
-
-/**
- * Swarm runs Krill on a node with its label. So the master loses its label until Krill has moved.
- */
-async function moveKrillOffTheMaster(): Promise<void> {
-  const { krill } = await cluster.status('h1');
-  if (krill.node !== cluster.ip('h1')) return;
-  await lab.sh('h1', 'docker node update --label-rm krill h1 >/dev/null');
-  await eventually(
-    () => cluster.status('h1'),
-    (status) => status.krill.node !== null && status.krill.node !== cluster.ip('h1'),
-    5 * minuteMs,
-  );
-  await lab.sh('h1', 'docker node update --label-add krill=ok h1 >/dev/null');
-}

@@ -60,10 +60,8 @@ test('a manager that a reverted majority has left behind is reported, and rejoin
 });
 
 test('with its vote, Krill fails over from a reverted manager', async () => {
-  const krillHost = async () => cluster.hostOf((await cluster.awaitHealthy()).krill.node ?? '');
-  if ((await krillHost()) === 'h1')
-    await lab.sh('h1', 'krillmanager drain --yes && krillmanager undrain --yes', { timeoutMs });
-  const lost = await krillHost();
+  await cluster.moveKrillOff('h1');
+  const lost = await cluster.krillHost();
   expect(reverted).toContain(lost);
   await lab.kill(lost);
   await changeSwarm('h1', 1);

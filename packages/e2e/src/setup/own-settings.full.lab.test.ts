@@ -71,15 +71,11 @@ async function apply(keys: Record<string, unknown>): Promise<void> {
   expect(await lab.sh('h2', 'krillmanager init --dry-run')).toBe('nothing to do\n');
 }
 
-const krillHost = async () => cluster.hostOf((await cluster.awaitHealthy()).krill.node ?? '');
+const { krillHost } = cluster;
 const krillsContainer = async () =>
   lab.sh(await krillHost(), 'docker ps -q --filter name=krillmanager-krill\\\\.');
 
-async function moveKrill(): Promise<void> {
-  const from = await krillHost();
-  await lab.sh(from, 'krillmanager drain --yes && krillmanager undrain --yes', slow);
-  expect(await krillHost()).not.toBe(from);
-}
+const moveKrill = async () => cluster.moveKrillOff(await krillHost());
 
 let origin = 65_000;
 const nextOrigin = (): number => {

@@ -12,7 +12,7 @@ export const outside: LabHost = 'h4';
 export function watchWriters(cluster: Cluster) {
   const { lab } = cluster;
   const run = (line: string) => lab.sh('h1', line, { timeoutMs: 15 * minuteMs });
-  const krillHost = async () => cluster.hostOf((await cluster.awaitHealthy()).krill.node ?? '');
+  const { krillHost } = cluster;
   const pidsOf = (names: string) =>
     Promise.all(nodes.map((node) => lab.sh(node, `pgrep -x '${names}' || true`)));
   const awaitEvent = (text: string) =>
