@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import { minuteMs, paths } from '@krillmanager/core';
 import type { LabHost } from '@krillmanager/testkit/lab';
 import { eventually } from '@krillmanager/testkit/until';
-import type { Cluster } from '../harness/cluster.ts';
+import type { Cluster, StatusJson } from '../harness/cluster.ts';
 import { changedRelease } from '../upgrade/changed-release.ts';
 
 const timeoutMs = 15 * minuteMs;
@@ -47,18 +47,14 @@ export function workBesideAbsent(cluster: Cluster): void {
     const [[before], ids] = [await releases(), await containerIds()];
     await lab.sh('h3', 'sync');
     await lab.kill('h3');
-    const hasKrill = ({ krill }: { krill: { node: string | null } }) => krill.node !== null;
-    await eventually(() => cluster.status('h1'), hasKrill, 3 * minuteMs);
     // The loss stalls the survivors' mounts, and may cause an election. Their bricks keep running.
-    const upgrade = ['sh', '-c', `krillmanager upgrade --without ${cluster.ip('h3')} ${words}`];
-    const { code, stderr } = await eventually(
-      () => lab.tryExec('h1', upgrade, { timeoutMs }),
-      (result) =>
-        !/nothing was changed\n.* is unhealthy/.test(result.stderr) ||
-        result.stderr.includes('brick is down'),
-      2 * minuteMs,
-    );
-    expect({ code, stderr }).toMatchObject({ code: 0 });
+    const hasSettled = ({ krill, nodes }: StatusJson): boolean => {
+      const problemsOfSurvivors = nodes.slice(0, 2).flatMap(({ problems }) => problems);
+      expect(problemsOfSurvivors.join()).not.toContain('brick is down');
+      return krill.node !== null && nodes[2]?.online === false && problemsOfSurvivors.length === 0;
+    };
+    await eventually(() => cluster.status('h1'), hasSettled, 3 * minuteMs);
+    await command(`upgrade --without ${cluster.ip('h3')} ${words}`);
     await lab.boot('h3');
     await awaitFaults(advice);
     await expectCurrentRoasOnReturned(asn);
