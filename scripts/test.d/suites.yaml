@@ -280,7 +280,7 @@ serving:
 
 apt-repository:
   needs: [hosts, optimised, syft]
-  releases: ["d81d9430"]
+  releases: ["5705f6f5"]
   minutes: 5
   proves: A release is signed with a throw-away key, and its SBOM has all kinds of parts. A new Debian without a compiler installs it as the README says, upgrades, rolls back, and refuses an altered package or index
   paths:
@@ -693,7 +693,7 @@ to-debian13:
     - scripts/{lab-base,lab.d/base}
 upgrade:
   needs: [hosts, routinator]
-  releases: ["d81d9430"]
+  releases: ["5705f6f5"]
   minutes: 15
   proves: A cluster of the last release is upgraded by hand, changes to TLS, is rolled back, and is upgraded by `upgrade FILE`. No request fails, no ROA is lost, the session stays
   paths:
@@ -708,9 +708,9 @@ upgrade:
 upgrade-all:
   needs: [hosts, routinator]
   releases: ["9a20383", "85a6ef85"]
-  releasesIfFull: ["5c30b340", "9de533c8", "89c7cb31", "33609a9a"]
+  releasesIfFull: ["5c30b340", "9de533c8", "89c7cb31", "33609a9a", "d81d9430"]
   minutes: 12
-  proves: The upgrade from the builds of 1.0.0, 9a20383 and 85a6ef85, with the same checks. `--full` adds a downgrade, 5c30b340 with its rollback, 9de533c8, 89c7cb31 and 33609a9a
+  proves: The upgrade from the first two builds of 1.0.0, with the same checks. `--full` adds a downgrade, a rollback, and each other release before the last
   paths:
     - packages/krillsync/src/objects/der
     - packages/{cli/src/upgrade/change-release,core/src/records,core/src/status/cluster-record,core/src/base/record-schema,core/src/status/agent-answers,docker/src/load-images,host/src/release,peers/src/cluster-port}
@@ -725,7 +725,7 @@ upgrade-command:
     - packages/cli/src/{upgrade,commands/upgrade}
 upgrade-repository:
   needs: [hosts, unpatched]
-  releases: ["d81d9430"]
+  releases: ["5705f6f5"]
   minutes: 8
   proves: A repository without a CA is upgraded while publishers write, and restored. The wizard migrates a plain one. No object is lost
   paths:

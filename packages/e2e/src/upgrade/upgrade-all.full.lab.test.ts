@@ -32,4 +32,5 @@ if (isFull) {
   clusterOf('9de533c8', () => upgradesByCommandOf('9de533c8'));
   clusterOf('89c7cb31', () => upgradesByCommandOf('89c7cb31'));
   clusterOf('33609a9a', () => upgradesByCommandOf('33609a9a'));
+  clusterOf('d81d9430', () => upgradesByCommandOf('d81d9430'));
 }
