@@ -76,7 +76,6 @@ function reasons(
       return (suite) => (turns[at]?.includes(suite) ? `turn ${at + 1} of ${turns.length}` : null);
     }
     case 'ci':
-      return (suite) => (needsAll(suite) ? null : '--ci');
     case 'all':
     case 'full':
       return (suite) => whyAgain(suite, table, proofs[suite.name], scope === 'full');

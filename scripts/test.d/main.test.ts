@@ -20,9 +20,9 @@ const chosen = (line: string): string => Object.keys(reasons(line)).join(' ');
 
 test.each([
   ['', 'unit cluster'],
-  ['--ci', 'unit cluster audit drill'],
+  ['--ci', 'unit cluster manual audit drill scale vm'],
   ['--all', 'unit cluster manual audit drill scale vm'],
-  ['--full --ci', 'unit cluster audit drill'],
+  ['--full --ci', 'unit cluster manual audit drill scale vm'],
   ['lab', 'cluster audit drill'],
   ['--full scale lint', 'scale'],
 ])('"scripts/test %s" runs %s', (line, wanted) => {
@@ -133,7 +133,9 @@ test("CI runs the README's tests, and the commit chooses the others and the seed
     const seed = Number.parseInt(clone.commit().slice(0, 6), 16);
     return { seed, ...clone.run('.ci/run', { FAILS: 'audit' }) };
   };
-  const [first, second] = [turn(), turn()];
+  const [last, first, second] = [turn(), turn(), turn()];
+  expect(last.said).toMatch(/turn 3 of 3.*Jest has unit .*\nJest runs every case/s);
+  expect(clone.run('scripts/test unit').said).not.toContain('every case');
   expect(first.said).toContain(`Jest has drill with seed ${first.seed} and trial 1`);
   expect(first.said).toMatch(/\n8 passed, 0 failed\ndrill .*\n10 passed, 0 failed$/s);
   expect(second.said).toMatch(/✓ scale.*\n10 passed, 1 failed$/s);
@@ -145,6 +147,8 @@ test('CI skips a suite that lacks the clone of Krill and says so, but a release 
     'scripts/test.d/suites.yaml': '\ntheirs: { needs: [clone], minutes: 1, proves: t }',
     'packages/a/src/theirs.lab.test.ts': '',
   });
+  // The next commit has its turn.
+  clone.commit();
   for (const [line, status] of Object.entries({ '--turn': 0, '--ci': 0, '--all': 1, theirs: 1 })) {
     const said = expect.stringContaining('set KRILLMANAGER_KRILL_CLONE');
     expect({ line, ...clone.run(`scripts/test ${line}`) }).toEqual({ line, status, said });

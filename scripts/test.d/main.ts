@@ -35,9 +35,9 @@ function setEnvironment(options: Options, suites: readonly Suite[]): void {
   const head = findCommit('HEAD');
   env['KRILLMANAGER_SEED'] ??= String(head === null ? 0 : seedOf(head));
   if (scope === 'full') env['KRILLMANAGER_FULL'] = '1';
-  if (isForRelease(options)) env['KRILLMANAGER_ALL'] = '1';
+  if (isForRelease(options) || scope === 'turn') env['KRILLMANAGER_ALL'] = '1';
   // The others share their Krill with the quickstart.
-  const isOptimised = scope === 'ci' || isForRelease(options) || anyNeeds(suites, 'optimised');
+  const isOptimised = isForRelease(options) || anyNeeds(suites, 'optimised');
   if (isOptimised) delete env['KRILLMANAGER_TRIAL'];
   else env['KRILLMANAGER_TRIAL'] = '1';
 }

@@ -57,4 +57,4 @@ function parseOrRefuse(args: readonly string[]) {
 }
 
 /** Only these runs count as proof for a release. */
-export const isForRelease = ({ scope }: Options): boolean => scope === 'all' || scope === 'full';
+export const isForRelease = ({ scope }: Options): boolean => ['ci', 'all', 'full'].includes(scope);

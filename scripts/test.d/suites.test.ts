@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
-import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { globSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { isProductFile, selectingPaths } from './selects.ts';
-import { isInReadme, needsAll, readSuites, type Suite } from './suites.ts';
+import { isInReadme, readSuites, type Suite } from './suites.ts';
 import { sumOfMinutes, turnsOf } from './turns.ts';
 
 const suites = readSuites();
@@ -36,8 +36,10 @@ test("each product file selects a suite beyond the README's, so that no release 
 
 test("CI's turns reach each suite without a VM once, and none takes more than a quarter of an hour", () => {
   const turns = turnsOf(suites);
-  const others = suites.filter((suite) => !isInReadme(suite) && !suite.needs.includes('vm'));
-  expect(names(turns.flat())).toEqual(names(others).filter((name) => name !== 'manual'));
+  const others = suites.filter(({ needs }) => !needs.includes('vm'));
+  expect(names(turns.flat())).toEqual(
+    names(others).filter((name) => name !== 'manual' && name !== 'cluster'),
+  );
   expect(turns.filter((turn) => sumOfMinutes(turn) > 15).map(names)).toEqual([]);
 });
 
@@ -45,32 +47,4 @@ test('the suites that replace the cluster take three minutes, and need only a Kr
   const replacements = suites.filter(({ replacesCluster }) => replacesCluster);
   expect(sumOfMinutes(replacements)).toBeLessThanOrEqual(3);
   expect(new Set(replacements.flatMap(({ needs }) => needs))).toEqual(new Set(['krill']));
-});
-
-const page = 'docs/dev/testing.md';
-const [begin, end] = ['<!-- suites -->', '<!-- end of suites -->'];
-
-/** With KRILLMANAGER_WRITE=1, the test writes the table instead of comparing it. */
-test('the manual has the table of all suites', () => {
-  const shown = {
-    root: 'root',
-    krill: 'Krill',
-    hosts: 'hosts',
-    vm: 'VM',
-    clone: 'a clone of Krill',
-  } as Record<string, string>;
-  const rows = suites.map((suite) => {
-    const { name, needs, releases, minutes, proves } = suite;
-    const wants = [
-      ...needs.flatMap((need) => shown[need] ?? []),
-      ...(releases.length > 0 ? ['history'] : []),
-    ];
-    return `| \`${name}\`${needsAll(suite) ? ' (`--all`)' : ''} | ${wants.join(', ')} | ${minutes} | ${proves} |`;
-  });
-  const table = [begin, '| suite | needs | minutes | proves |', '|---|---|---|---|', ...rows, end];
-  const text = readFileSync(page, 'utf8');
-  expect(text).toContain(begin);
-  const current = text.replace(new RegExp(`${begin}[\\s\\S]*${end}`), () => table.join('\n'));
-  if (process.env['KRILLMANAGER_WRITE'] === '1') writeFileSync(page, current);
-  else expect(text).toBe(current);
 });

@@ -66,7 +66,7 @@ export function readSuites(): readonly Suite[] {
 /** `scripts/test` without options runs these. */
 export const isInReadme = ({ name }: Suite): boolean => name === 'unit' || name === 'cluster';
 
-/** `--ci` leaves these out. */
+/** The name "lab" leaves these out, and Jest finds them only with KRILLMANAGER_ALL=1. */
 export const needsAll = ({ file }: Suite): boolean => file?.includes('.full.') === true;
 
 export const anyNeeds = (suites: readonly Suite[], need: Need): boolean =>

@@ -1,4 +1,4 @@
-# All suites. The suite NAME is the file NAME.lab.test.ts, or NAME.full.lab.test.ts if --ci leaves it out.
+# All suites. The suite NAME is the file NAME.lab.test.ts, or NAME.full.lab.test.ts if the name "lab" leaves it out.
 #
 # needs     root; krill: a real one on loopback; hosts: the lab; vm: an emulated machine, with nothing beside it;
 #           optimised: the Krill of a release, which has logins; unpatched (a second Krill), routinator, pebble, syft: these are compiled first
@@ -6,17 +6,16 @@
 # releases  earlier releases that it builds from the history; releasesIfFull: more of them for --full
 # replacesCluster  scripts/test runs it where hosts cannot run
 # minutes   measured on two cores with warm caches. "scripts/test --all" prints them
+# proves    what its tests show
 # paths     a changed file that begins with one of them selects the suite. So does the suite's own file, and each
 #           file that it imports by a relative path or from the helpers of tests.
 #           A page selects it only if one of its code blocks has changed.
 #           A product file that no suite lists selects each suite with a path or its own file in that package
-#
-# After a change, write the table of docs/dev/testing.md: KRILLMANAGER_WRITE=1 npx pnpm@12.21.0 test test.d/suites
 
 unit:
   needs: [pebble]
   minutes: 11
-  proves: Each package by itself, and the commands on [a simulated cluster](#unit)
+  proves: Each package by itself, and the commands on a simulated cluster
 cluster:
   needs: [hosts]
   minutes: 7
@@ -93,13 +92,13 @@ interrupted-krill:
 krills-own-tests:
   needs: [root, clone]
   minutes: 10
-  proves: Krill's unit and functional tests pass [with our patches](#krills-own-tests), and so do the tests in the patches
+  proves: Krill's unit and functional tests pass with our patches, and so do the tests in the patches
   paths:
     - "{docker/krill/patches,docker/krill/Cargo.lock,docker/images.lock.json,scripts/krill-tests}"
 lifetimes:
   needs: [root, krill]
   minutes: 1
-  proves: With [the lifetimes for a weekend](../krill-settings.md#survive-a-weekend), rpki-client has a real Krill's ROAs 72 hours after the worst moment for an outage. With Krill's defaults it has none
+  proves: With the lifetimes for a weekend, rpki-client has a real Krill's ROAs 72 hours after the worst moment for an outage. With Krill's defaults it has none
   paths:
     - packages/core/src/config/krill-settings
     - docker/{krill,images.lock.json}
@@ -195,7 +194,7 @@ silent-servers:
 strangers:
   needs: [root, krill, unpatched]
   minutes: 1
-  proves: A real Krill refuses a stranger's large message within the memory that [the limits](../requests-to-krill.md#limits) assume
+  proves: A real Krill refuses a stranger's large message within the memory that the limits assume
   paths:
     - packages/core/src/services/request-limits
     - docker/{krill,images.lock.json}
@@ -299,7 +298,7 @@ backup:
 first-roa:
   needs: [hosts, routinator]
   minutes: 2
-  proves: "[The first ROA](../first-roa.md): a new server, a second one as its RIR, and rpki-client"
+  proves: "The first ROA: a new server, a second one as its RIR, and rpki-client"
   paths:
     - packages/{core/src/status/next-steps,supervisor/src/watch-ca,supervisor/src/initialise,cli/src/krillc}
 crowd:
@@ -314,7 +313,7 @@ crowd:
 mirror:
   needs: [hosts, routinator]
   minutes: 4
-  proves: "A [mirror](../mirrors.md) of one node: wrong origins, validators, no key, files that it lacks, `probe`, a power cut without its origin, a high-latency link"
+  proves: "A mirror of one node: wrong origins, validators, no key, files that it lacks, `probe`, a power cut without its origin, a high-latency link"
   paths:
     - packages/cli/src/{init/mirror,init/try-origins}
     - packages/probe
@@ -381,7 +380,7 @@ wizard:
 any-krill:
   needs: [hosts, unpatched]
   minutes: 14
-  proves: "`upgrade` changes to [the unpatched Krill](../which-krill.md) and back, and no request fails. Between the two come a failover, a power cut, a revert and a restore. rpki-client keeps its cache"
+  proves: "`upgrade` changes to the unpatched Krill and back, and no request fails. Between the two come a failover, a power cut, a revert and a restore. rpki-client keeps its cache"
   paths:
     - packages/storage/src/{brick/synchronous-directories,tasks/krill-writes}
     - packages/core/src/config/krill-capabilities
@@ -469,7 +468,7 @@ drain:
 drill:
   needs: [hosts, routinator]
   minutes: 10
-  proves: Three minutes of [the drill](drill.md). Then an agent whose volume hangs, `drain`, and `recover` without two servers. With `--full` also a restore of damaged data
+  proves: Three minutes of the drill. Then an agent whose volume hangs, `drain`, and `recover` without two servers. With `--full` also a restore of damaged data
   paths:
     - packages/krillsync/src/objects/der
     - packages/agent/src/{cluster,reconcile,run-agent,wire-parts,api/agent-parts,api/all-routes,tasks/all-tasks,tasks/task-ports,tasks/krill/docker,tasks/swarm/swarm-state}
@@ -614,7 +613,7 @@ survivors-five:
 histories:
   needs: [hosts, routinator]
   minutes: 14
-  proves: Five histories of [the model of bricks](#the-model-of-bricks) have the same marks, files and repairs on real hosts. Among them are a lost key and stale marks
+  proves: Five histories of the model of bricks have the same marks, files and repairs on real hosts. Among them are a lost key and stale marks
   paths:
     - packages/storage/src/{survivors,brick/repair-record,brick/saved-keys}
 replace:
@@ -648,7 +647,7 @@ scale:
 security:
   needs: [hosts, routinator]
   minutes: 5
-  proves: The claims of [security](../security.md), on four hosts, and [the page about a theft](../after-a-theft.md) as written
+  proves: The claims of security, on four hosts, and the page about a theft as written
   paths:
     - packages/cli/src/{commands/replace-keys,open-cluster-ports}
     - packages/storage/src/{glusterd/glusterfs-tls-files,glusterd/storage-tls}

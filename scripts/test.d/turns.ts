@@ -3,8 +3,8 @@ import { isInReadme, type Suite } from './suites.ts';
 const minutesPerTurn = 11;
 
 /**
- * Divides the suites beyond the README's into groups of about ten minutes. Those with a VM take too
- * long, and only run for a release.
+ * Divides the suites beyond the README's into groups of about ten minutes. The last turn has `unit`,
+ * of which the README's command runs only a sample. Suites with a VM take too long for a turn.
  */
 export function turnsOf(suites: readonly Suite[]): readonly (readonly Suite[])[] {
   const others = suites.filter(
@@ -16,7 +16,7 @@ export function turnsOf(suites: readonly Suite[]): readonly (readonly Suite[])[]
     if (roomy === undefined) turns.push([suite]);
     else roomy.push(suite);
   }
-  return turns;
+  return [...turns, suites.filter(({ name }) => name === 'unit')];
 }
 
 export const sumOfMinutes = (suites: readonly Suite[]): number =>
