@@ -51,7 +51,7 @@ export const factsSchema = recordOf<NodeFacts>(() => ({
   named: texts,
 }));
 
-/** What an agent reports to the others at `/heartbeats`. Agents of release 9a20383 leave it out. */
+/** What an agent reports to the others at `/heartbeats`. The first build of 1.0.0 leaves it out. */
 export interface PeerReport {
   readonly cluster?: ClusterRecord | null;
   readonly serves?: RepositoryVersion | null;
