@@ -12,6 +12,7 @@ import {
   taskHistory,
 } from './policy.ts';
 import { type NodeObject, swarmNodes } from './swarm-nodes.ts';
+import { swarmReplication } from './swarm-replication.ts';
 import { swarmServices } from './swarm-services.ts';
 
 /** The Swarm of one dockerd, before and after it joins. */
@@ -31,6 +32,7 @@ export function dockerSwarm(socket: DockerSocket): Swarm {
     ...joinTokens(led),
     ...swarmNodes(led),
     ...swarmServices(led),
+    tryReplication: swarmReplication(socket),
   };
 }
 

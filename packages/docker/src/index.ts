@@ -3,4 +3,3 @@ export { containerLogs, type Frame, type ReadContainerLog } from './container-ou
 export { dockerContainers } from './docker-containers.ts';
 export { dockerSwarm } from './docker-swarm.ts';
 export { imagesToLoad, loadImages } from './load-images.ts';
-export { type Replication, swarmReplication } from './swarm-replication.ts';

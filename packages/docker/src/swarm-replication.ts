@@ -6,18 +6,11 @@
  */
 import type { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { UserError } from '@krillmanager/core';
+import { type Replication, UserError } from '@krillmanager/core';
 import type Dockerode from 'dockerode';
 import { type DockerSocket, Engine } from './engine.ts';
 import { requestTimeoutMs } from './policy.ts';
 import type { NodeObject } from './swarm-nodes.ts';
-
-/**
- * - `replicated`: the leader has committed a change, and this manager has applied it.
- * - `missed`: the leader has committed it, but this manager has not applied it in time.
- * - `refused`: the leader has not committed it.
- */
-export type Replication = 'replicated' | 'missed' | 'refused';
 
 /** @param eventTimeoutMs a healthy manager applies a change within milliseconds */
 export function swarmReplication(socket: DockerSocket, eventTimeoutMs = 10_000) {

@@ -219,7 +219,6 @@ const notSimulated = {
   readLog: refuse,
   readRunbooks: refuse,
   memoryOf: refuse,
-  tryReplication: refuse,
   jobs: { run: refuse },
   roaSources: refuse,
   presentData: refuse,

@@ -105,7 +105,6 @@ export function simulatedTaskPorts({
       sharesTime: () => true,
     },
     memoryOf: async () => ({ usedBytes: 0, limitBytes: Number.POSITIVE_INFINITY }),
-    tryReplication: async () => 'replicated',
     obtainCertificate: async () => 'later',
   };
 }

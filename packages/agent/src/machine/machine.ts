@@ -6,7 +6,6 @@ import {
   containerMemory,
   dockerContainers,
   dockerSwarm,
-  swarmReplication,
 } from '@krillmanager/docker';
 import {
   allListeningPorts,
@@ -62,7 +61,6 @@ export const openMachine = (role: Role = presentRole(), timeout: VolumeTimeout =
 
 const openAdapters = (role: Role, timeout: VolumeTimeout) => ({
   swarm: dockerSwarm(dockerSocket),
-  tryReplication: swarmReplication(dockerSocket),
   containers: dockerContainers(dockerSocket),
   readLog: containerLogs(dockerSocket),
   memoryOf: containerMemory(dockerSocket),

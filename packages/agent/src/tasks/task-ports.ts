@@ -21,7 +21,7 @@ type SubjectPorts = AuditTaskPorts &
 export type TaskPorts = SubjectPorts &
   Probes &
   Readings &
-  Pick<Machine, 'swarm' | 'tryReplication' | 'containers' | 'memoryOf'> & {
+  Pick<Machine, 'swarm' | 'containers' | 'memoryOf'> & {
     readonly actions: Automation;
     readonly link: Pick<ClusterLink, 'health'> & {
       /** @returns why Krill cannot run on this node */

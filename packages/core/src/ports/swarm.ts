@@ -25,6 +25,13 @@ export const inNoSwarm: SwarmMembership = {
   problem: null,
 };
 
+/**
+ * - `replicated`: the leader has committed a change, and this manager has applied it.
+ * - `missed`: the leader has committed it, but this manager has not applied it in time.
+ * - `refused`: the leader has not committed it.
+ */
+export type Replication = 'replicated' | 'missed' | 'refused';
+
 export interface SwarmNode {
   readonly id: string;
   readonly address: string;
@@ -76,6 +83,8 @@ export interface Swarm {
    */
   changeLabel(nodeId: string, label: string, from: string, to: string): Promise<boolean>;
   removeNode(nodeId: string): Promise<void>;
+  /** Writes that node back unchanged, to see whether this manager's replica follows the leader. */
+  tryReplication(nodeId: string): Promise<Replication>;
   services(): Promise<readonly ServiceState[]>;
   /** Creates or updates the service, stop-first, with one replica. No change if the hash agrees. */
   applyService(spec: SingletonSpec): Promise<void>;

@@ -139,6 +139,21 @@ export function swarmContract(make: () => Promise<SwarmSubject>): void {
       await soon(async () => !(await swarm(2).membership()).manager);
     });
 
+    test("replicates the Swarm's state only as a manager, and is unchanged by that test", async () => {
+      const specifications = async () =>
+        (await swarm(0).nodes()).map(({ role, labels, availability }) => ({
+          role,
+          labels,
+          availability,
+        }));
+      const before = await specifications();
+      const outcomes = [];
+      for (const at of [0, 1, 2]) outcomes.push(await swarm(at).tryReplication(await nodeId(at)));
+      expect(outcomes).toEqual(['replicated', 'replicated', 'refused']);
+      expect(await swarm(0).tryReplication('unknown')).toBe('refused');
+      expect(await specifications()).toEqual(before);
+    });
+
     test('is drained, and made active again', async () => {
       for (const availability of ['drain', 'active'] as const) {
         await swarm(0).setAvailability(await nodeId(2), availability);

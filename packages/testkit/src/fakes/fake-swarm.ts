@@ -1,6 +1,7 @@
 import {
   type Ip,
   inNoSwarm,
+  type Replication,
   Secret,
   type ServiceState,
   type SingletonSpec,
@@ -128,6 +129,13 @@ export class FakeSwarm implements Swarm {
       throw new UserError(`${what}: it is a cluster manager and is a member of the raft cluster`);
     }
     if (at >= 0) nodes.splice(at, 1);
+  }
+
+  /** No replica of this world falls behind. */
+  async tryReplication(nodeId: string): Promise<Replication> {
+    this.#own("waiting for the Swarm's events");
+    const nodes = await this.nodes().catch(() => []);
+    return nodes.some(({ id }) => id === nodeId) ? 'replicated' : 'refused';
   }
 
   async services(): Promise<readonly ServiceState[]> {

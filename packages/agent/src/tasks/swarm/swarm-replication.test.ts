@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
+import type { Replication } from '@krillmanager/core';
 import { minuteMs } from '@krillmanager/core';
-import type { Replication } from '@krillmanager/docker';
 import { tryTasks } from '../testing/try-tasks.ts';
 import { checkSwarmReplication } from './swarm-replication.ts';
 
@@ -23,11 +23,13 @@ function manager(outcome: Replication, more = {}) {
     ...more,
   };
   const tried = tryTasks(checkSwarmReplication, {
-    tryReplication: async () => {
-      world.tests += 1;
-      return world.outcome;
+    swarm: {
+      leave: async () => void world.leaves++,
+      tryReplication: async () => {
+        world.tests += 1;
+        return world.outcome;
+      },
     },
-    swarm: { leave: async () => void world.leaves++ },
     containers: { singletons: async () => world.containers as never },
     stopKrill: async (id: string) => void (await world.stop(id)),
     agents: {

@@ -4,15 +4,14 @@
  * answers the leader's heartbeats, and Docker calls it reachable. If one more manager is lost, the
  * leader stays but commits nothing, and Krill cannot fail over.
  */
-import { type Fault, fault, membersOnly, minuteMs } from '@krillmanager/core';
-import type { Replication } from '@krillmanager/docker';
+import { type Fault, fault, membersOnly, minuteMs, type Replication } from '@krillmanager/core';
 import { managerCountFor } from '@krillmanager/plan';
 import { hasSettings, type NodeView, settingsOf, type Task } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 import { mayLeaveSwarm, otherManagers } from './may-leave-swarm.ts';
 import { type ResetPorts, resetSwarm } from './reset-swarm.ts';
 
-type ReplicationPorts = ResetPorts & Pick<TaskPorts, 'tryReplication' | 'actions'>;
+type ReplicationPorts = ResetPorts & Pick<TaskPorts, 'actions'>;
 
 const notReplicated = fault(
   'swarm-not-replicated',
@@ -50,7 +49,7 @@ function extendStreak(former: Streak, outcome: Replication): Streak {
 
 /** Each test is a write to Raft's log, so it is rare while nothing happens to a manager. */
 export function checkSwarmReplication(ports: ReplicationPorts): Task {
-  const { tryReplication, link, actions } = ports;
+  const { swarm, link, actions } = ports;
   let streak = healthy;
 
   const rejoin = async (view: NodeView): Promise<void> => {
@@ -77,7 +76,7 @@ export function checkSwarmReplication(ports: ReplicationPorts): Task {
     // The others may have been reverted so quickly that this node never saw itself without a leader.
     dependsOn: () => otherManagers(link).join(),
     run: async (view) => {
-      streak = extendStreak(streak, await tryReplication(view.swarm?.nodeId ?? ''));
+      streak = extendStreak(streak, await swarm.tryReplication(view.swarm?.nodeId ?? ''));
       const { outcome, times, faults } = streak;
       if (outcome === 'missed' && times >= missesBeforeRejoin) await rejoin(view);
       return { faults };
