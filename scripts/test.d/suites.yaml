@@ -418,11 +418,12 @@ broken-release:
 changed-servers:
   needs: [hosts]
   minutes: 7
-  proves: "`status` reports a former resolver, a taken port, autolock and a reset Docker. Damaged images stop `drain`, and are loaded again. `restore` outlasts its terminal, and `logs` a damaged line"
+  proves: "`status` reports a former resolver, a closed firewall, a taken port, autolock and a reset Docker. Damaged images stop `drain`, and are loaded again. `restore` outlasts its terminal, and `logs` a damaged line"
   paths:
-    - packages/agent/src/{machine/resolvers,tasks/server/images,tasks/server/server-checks,tasks/serving/serving-ports}
+    - packages/agent/src/{machine/resolvers,tasks/server/blocked-clients,tasks/server/images,tasks/server/server-checks,tasks/serving/serving-ports}
     - packages/{core/src/status/server-checks,trial/src/try-image,docker/src/discard-images,docker/src/log-files}
     - packages/cli/src/{hang-up,run/on-interrupt,run/check-failover}
+    - packages/host/src/firewall/foreign
 clients:
   needs: [hosts, routinator]
   minutes: 8

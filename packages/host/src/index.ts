@@ -31,6 +31,8 @@ export { removeTree, withWorkDirectory } from './files/work-directory.ts';
 export { type Archive, timeInName, writeArchive, writeArchivePart } from './files/write-archive.ts';
 export { writeDurably } from './files/write-durably.ts';
 export * from './firewall/firewall-record.ts';
+export { type ClientAccess, clientAccess } from './firewall/foreign/client-access.ts';
+export { type ForeignFirewalls, readForeignFirewalls } from './firewall/foreign/read-firewalls.ts';
 export type { Scope as FirewallScope } from './firewall/nft-ruleset.ts';
 export { rangeText, type Scope, worldPorts } from './firewall/nft-ruleset.ts';
 export {

@@ -85,6 +85,7 @@ export function simulatedTaskPorts({
     krillOnBrick: { identity: async () => null, isSet: refuse, set: refuse, clear: refuse },
     rotateLogs: async () => undefined,
     requests: { look: async () => undefined, metrics: () => [] },
+    readFirewalls: async () => ({ chains: [], server: { addresses: [], interfaces: [] } }),
     firewall: { apply: async () => undefined, isLoaded: async () => true },
     accountsOf: async () => '',
     refreshParents: async () => undefined,

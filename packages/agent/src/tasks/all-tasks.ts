@@ -44,6 +44,7 @@ import { keepLink } from './link.ts';
 import { pruneRecords } from './prune.ts';
 import { checkAccounts } from './server/accounts.ts';
 import { checkAddress } from './server/address.ts';
+import { checkBlockedClients } from './server/blocked-clients.ts';
 import { checkClock, markClockUnverified } from './server/clock.ts';
 import { checkClosedPorts } from './server/closed-ports.ts';
 import { checkDisks } from './server/disks.ts';
@@ -116,6 +117,7 @@ const allTasks: readonly ((ports: TaskPorts) => Task<View> | readonly Task<View>
   fetchPeerCertificate,
   checkServedCertificate,
   keepFirewall,
+  checkBlockedClients,
   rotateLogs,
   copyLogs,
   countRequests,

@@ -18,6 +18,7 @@ import {
   listenerUids,
   ownIpv4Routes,
   planClusterPorts,
+  readForeignFirewalls,
   readTimeSync,
   resolveName,
   runCommand,
@@ -89,6 +90,7 @@ export const openProbes = (
   krillOnBrick: synchronousDirectories(join(paths.brick, onVolume.krill)),
   rotateLogs: logRotation(machine),
   requests: requestCounts(machine.clock),
+  readFirewalls: readForeignFirewalls,
   firewall: {
     apply: async (scope: FirewallScope, wish: FirewallWish) =>
       applyClusterPorts(await planClusterPorts(scope, wish)),

@@ -223,6 +223,10 @@ const table = {
     means: 'The agent cannot set the firewall',
     manual: 'runbooks/port-taken.md',
   },
+  'clients-blocked': {
+    means: 'Another firewall on a node admits no clients',
+    manual: 'runbooks/probe-fails.md',
+  },
   'port-taken': {
     means: "Another program listens on Krill's port or on the agent's",
     manual: 'runbooks/port-taken.md',

@@ -58,6 +58,17 @@ describe('one server', () => {
     expect(await outputOf('krillmanager init --dry-run')).not.toContain('resolver');
   });
 
+  test('status reports a firewall that admits no clients, and not an allow-list', async () => {
+    await sh(`iptables -A INPUT -m conntrack --ctstate ESTABLISHED -j ACCEPT
+      iptables -A INPUT -i lo -j ACCEPT; iptables -P INPUT DROP`);
+    await awaitStatus(/chain ip filter INPUT\) admits no clients to 443\/tcp 873\/tcp/);
+    await sh('curl -fsS --noproxy "*" localhost:9655/ready');
+    await sh('iptables -A INPUT -s 192.0.2.7 -p tcp -m multiport --dports 443,873 -j ACCEPT');
+    await awaitHealthy();
+    expect(await outputOf('krillmanager status')).not.toContain('firewall');
+    await sh('iptables -P INPUT ACCEPT; iptables -F INPUT');
+  });
+
   test('restore runs to its end after its terminal has closed', async () => {
     const { nodes } = await awaitHealthy();
     await sh(`krillmanager backup --yes /root/b.tgz

@@ -12,6 +12,9 @@ import { hostFiles } from '../files/host-files.ts';
 import { orWhenMissing } from '../files/read-text.ts';
 import { type Argv, runCommand } from '../run.ts';
 import type { FirewallWish } from './firewall-record.ts';
+import { admittedShare } from './foreign/admitted-share.ts';
+import type { Packet } from './foreign/match-packet.ts';
+import { type ForeignFirewalls, readForeignFirewalls } from './foreign/read-firewalls.ts';
 import {
   formerMembersPort,
   nftRuleset,
@@ -37,7 +40,8 @@ export async function planClusterPorts(
   wish: FirewallWish,
 ): Promise<FirewallPlan> {
   const commands = await commandsHere(scope ?? [], wish);
-  const closed = commands.length > 0 ? [] : await closedHere();
+  const closed =
+    commands.length > 0 ? [] : await stillClosed(await closedHere(), scope ?? [], wish);
   const ruleset =
     scope === null ? withoutTable : nftRuleset(scope, wish.ports, wish.networks, wish.former);
   return { ruleset, commands, closed };
@@ -82,6 +86,35 @@ async function closedHere(): Promise<readonly string[]> {
       cause,
     });
   }
+}
+
+/** Leaves out the chains in which the operator has opened all ports. */
+async function stillClosed(titles: readonly string[], scope: Scope, { ports }: FirewallWish) {
+  const firewalls = titles.length === 0 ? null : await readForeignFirewalls().catch(() => null);
+  const opened = firewalls === null ? [] : chainsThatAdmit(firewalls, scope, ports);
+  return titles.filter((title) => !opened.includes(title));
+}
+
+export function chainsThatAdmit(
+  { chains, server: to }: ForeignFirewalls,
+  scope: Scope,
+  ports: FirewallWish['ports'],
+): readonly string[] {
+  const peers = scope === 'world' ? [] : scope.filter((ip) => !to.addresses.includes(ip));
+  const clients = to.addresses.map((ip) => ({ family: familyOf(ip), from: { allBut: peers } }));
+  const servers =
+    scope === 'world' ? clients : peers.map((from) => ({ family: familyOf(from), from }));
+  const packets = (
+    ranges: readonly PortRange[],
+    senders: readonly Pick<Packet, 'family' | 'from'>[],
+  ) =>
+    ranges.flatMap(({ protocol, first, last = first }) =>
+      senders.flatMap((sender) => [first, last].map((port) => ({ ...sender, protocol, port, to }))),
+    );
+  const needed = [...packets(worldPorts(ports), clients), ...packets(serverPorts(ports), servers)];
+  return chains
+    .filter((chain) => needed.every((each) => ['all', 'some'].includes(admittedShare(chain, each))))
+    .map(({ title }) => title);
 }
 
 /** Admits a port to one address, or to all. */

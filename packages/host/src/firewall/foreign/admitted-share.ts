@@ -1,0 +1,75 @@
+/*
+ * Follows a packet through a chain, as the kernel does.
+ *
+ * Invariant: `none` is said only if every path ends in a drop. So a rule that is not understood never
+ * drops, and if it may accept, the result is at least `unclear`.
+ */
+import {
+  elementsOf,
+  least,
+  matchStatement,
+  most,
+  type Packet,
+  type Share,
+} from './match-packet.ts';
+import { type InputChain, type JsonObject, listOf, objectOf, type Rule } from './rules.ts';
+
+/** To whom this chain admits the packet. */
+export function admittedShare(chain: InputChain, packet: Packet): Share {
+  if (chain.family === (packet.family === 'ipv4' ? 'ip6' : 'ip')) return 'all';
+  let accepted: Share = 'none';
+
+  /** @returns who leaves the chain without a verdict */
+  const follow = (name: string, entering: Share): Share => {
+    let remaining = entering;
+    let returned: Share = 'none';
+    for (const rule of (chain.chains.get(name) ?? []).flatMap((each) => expandMap(each, chain))) {
+      const { verdict, target, share } = judgeRule(rule, packet, chain);
+      const matching = least(remaining, share);
+      if (matching === 'none') continue;
+      if (verdict === 'accept') accepted = most([accepted, matching]);
+      if (verdict === 'return') returned = most([returned, matching]);
+      if (verdict === 'goto') returned = most([returned, follow(target, matching)]);
+      const continuing = verdict === 'jump' ? follow(target, matching) : 'none';
+      if (share === 'all') remaining = continuing;
+    }
+    return most([returned, remaining]);
+  };
+
+  const undecided = follow(chain.name, 'all');
+  return chain.policy === 'drop' ? accepted : most([accepted, undecided]);
+}
+
+const verdicts = ['accept', 'drop', 'reject', 'return', 'jump', 'goto', 'continue'];
+/** Another program, or an extension of iptables, gives the verdict. */
+const isDelegated = (statement: JsonObject): boolean =>
+  'queue' in statement || 'synproxy' in statement || objectOf(statement['xt'])['type'] === 'target';
+
+function judgeRule(rule: Rule, packet: Packet, chain: InputChain) {
+  const end = rule.findIndex((each) => isDelegated(each) || verdicts.some((name) => name in each));
+  const [verdict = 'continue', details] = Object.entries(rule[end] ?? {})[0] ?? [];
+  const target = String(objectOf(details)['target']);
+  if (verdict === 'continue') return { verdict, target, share: 'none' as Share };
+  const conditions = rule.slice(0, end);
+  const share = least(...conditions.map((each) => matchStatement(each, packet, chain)));
+  if (!verdicts.includes(verdict))
+    return { verdict: 'accept', target, share: least(share, 'unclear') };
+  if (share !== 'somewhere') return { verdict, target, share };
+  // A rule that trusts a whole interface is as likely for a VPN as for a balancer.
+  const isBlanket = verdict === 'accept' && !/"(dport|saddr)"/.test(JSON.stringify(conditions));
+  return { verdict, target, share: (isBlanket ? 'unclear' : 'some') as Share };
+}
+
+/** A verdict map is a rule for each of its elements. */
+function expandMap(rule: Rule, chain: InputChain): readonly Rule[] {
+  const at = rule.findIndex((statement) => 'vmap' in statement);
+  if (at < 0) return [rule];
+  const { key: left = null, data } = objectOf(rule[at]?.['vmap']);
+  const conditions = rule.slice(0, at);
+  return (
+    elementsOf(data, chain)?.map((element) => {
+      const [right = null, verdict] = listOf(element);
+      return [...conditions, { match: { op: '==', left, right } }, objectOf(verdict)];
+    }) ?? [[...conditions, { queue: null }]]
+  );
+}

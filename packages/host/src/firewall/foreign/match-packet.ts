@@ -1,0 +1,188 @@
+/*
+ * Whether the conditions of a rule hold for the first packet of a connection. Unless the packet names its
+ * sender, it stands for all clients at once: every address but those of the nodes and of this server.
+ */
+import { type Ip, type IpFamily, isNodeAddress, resourceRange } from '@krillmanager/core';
+import { fieldOf, type InputChain, type Json, type JsonObject, listOf, objectOf } from './rules.ts';
+
+export interface Packet {
+  readonly family: IpFamily;
+  readonly protocol: 'tcp' | 'udp';
+  readonly port: number;
+  readonly from: Ip | { readonly allBut: readonly Ip[] };
+  /** This server's addresses, and the interfaces on which a packet from outside may come. */
+  readonly to: { readonly addresses: readonly Ip[]; readonly interfaces: readonly string[] };
+}
+
+/**
+ * For whom it holds, in rising order. `somewhere`: for some interfaces or destinations, or for an ipset.
+ * Whether clients are among those is not known.
+ */
+const shares = ['none', 'unclear', 'somewhere', 'some', 'all'] as const;
+export type Share = (typeof shares)[number];
+
+export const least = (...all: readonly Share[]): Share =>
+  shares.find((share) => all.includes(share)) ?? 'all';
+export const most = (all: readonly Share[]): Share =>
+  shares.findLast((share) => all.includes(share)) ?? 'none';
+
+const allIf = (holds: boolean): Share => (holds ? 'all' : 'none');
+const opposite = (share: Share): Share =>
+  share === 'all' || share === 'none' ? allIf(share === 'none') : share;
+
+type Table = Pick<InputChain, 'sets' | 'hasDnat'>;
+
+const idleStatements = ['counter', 'log', 'mangle', 'notrack', 'ct helper'];
+const rateLimits = ['limit', 'meter', 'set', 'ct count', 'quota'];
+
+export function matchStatement(statement: JsonObject, packet: Packet, table: Table): Share {
+  const [kind = ''] = Object.keys(statement);
+  if (kind === 'match') return matchCondition(objectOf(statement[kind]), packet, table);
+  if (kind === 'ipset') return 'somewhere';
+  if (rateLimits.includes(kind)) return 'some';
+  return idleStatements.includes(kind) ? 'all' : 'unclear';
+}
+
+function matchCondition({ op, left, right }: JsonObject, packet: Packet, table: Table): Share {
+  const fields = listOf(objectOf(left)['concat'] ?? left).map(fieldOf);
+  if (fields.some((field) => lacksHeader(packet, field))) return 'none';
+  if (JSON.stringify(left).includes('"field":"flags"'))
+    return packet.protocol === 'tcp' ? matchSyn(op, left, right) : 'none';
+  const elements = elementsOf(right, table);
+  const comparison = comparisons[String(op)];
+  if (elements === undefined || (comparison && typeof right !== 'number')) return 'unclear';
+  const matchElement = (element: Json): Share => {
+    const value = objectOf(objectOf(element)['elem'])['val'] ?? element;
+    const values = listOf(objectOf(value)['concat'] ?? value);
+    return least(...fields.map((field, at) => matchValue(field, values[at], packet, table)));
+  };
+  if (comparison) return matchElement({ range: comparison(Number(right)) });
+  const share = matchInterfaces(fields, elements, packet) ?? matchList(elements, matchElement);
+  return op === '==' || op === 'in' ? share : opposite(share);
+}
+
+/** It ends at the first client, because a country's networks are many. */
+function matchList(elements: readonly Json[], matchElement: (element: Json) => Share): Share {
+  let share: Share = 'none';
+  for (const element of elements) {
+    share = most([share, matchElement(element)]);
+    if (share === 'some' || share === 'all') break;
+  }
+  return share;
+}
+
+const comparisons: Readonly<Record<string, (bound: number) => readonly number[]>> = {
+  '<': (bound) => [0, bound - 1],
+  '<=': (bound) => [0, bound],
+  '>': (bound) => [bound + 1, Infinity],
+  '>=': (bound) => [bound, Infinity],
+};
+
+/** Undefined for a named set that was not read. */
+export const elementsOf = (value: Json | undefined, { sets }: Table) =>
+  typeof value === 'string' && value.startsWith('@')
+    ? sets.get(value)
+    : listOf(objectOf(value)['set'] ?? value);
+
+const otherHeaders = /^(icmp|icmpv6|igmp|esp|ah|comp|sctp|dccp|udplite|gre|frag|rt|hbh|mh) /;
+
+/** nft adds a test for the header to each match, also to a negated one. */
+const lacksHeader = ({ family, protocol }: Packet, field: string): boolean =>
+  otherHeaders.test(field) ||
+  field.startsWith(family === 'ipv4' ? 'ip6 ' : 'ip ') ||
+  field.startsWith(protocol === 'tcp' ? 'udp ' : 'tcp ');
+
+function matchSyn(op: Json | undefined, left: Json | undefined, right: Json | undefined): Share {
+  const flagsIn = (value: Json | undefined): readonly string[] =>
+    JSON.stringify(value).match(/\b(fin|syn|rst|psh|ack|urg|ecn|cwr|set|[1-9]\d*)\b/g) ?? [];
+  const [, mask = 'syn'] = listOf(objectOf(left)['&']);
+  const [masked, wanted] = [flagsIn(mask), flagsIn(right)];
+  if ([...masked, ...wanted].some((flag) => /set|\d/.test(flag))) return 'unclear';
+  const present = masked.includes('syn') ? 'syn' : '';
+  const holds = op === '==' || op === '!=' ? wanted.join() === present : wanted.includes(present);
+  return allIf(holds === (op === '==' || op === 'in'));
+}
+
+/** Nothing from outside comes in on these. */
+export const innerInterface = /^(lo$|docker|br-|veth)/;
+
+/** The elements may only together cover all interfaces. Null for a condition on something else. */
+function matchInterfaces(fields: readonly string[], elements: readonly Json[], packet: Packet) {
+  if (!/^meta iif(name)?$/.test(fields.join())) return null;
+  const names = elements.map(String);
+  const isNamed = (name: string): boolean =>
+    names.some((each) => (each.endsWith('*') ? name.startsWith(each.slice(0, -1)) : name === each));
+  const { interfaces } = packet.to;
+  if (interfaces.some(isNamed)) return interfaces.every(isNamed) ? 'all' : 'somewhere';
+  // An interface without an address may be a VRF.
+  return names.every((name) => innerInterface.test(name)) ? 'none' : 'unclear';
+}
+
+const ephemeralPort = 50_000;
+
+function matchValue(field: string, value: Json | undefined, packet: Packet, table: Table): Share {
+  if (/^ip6? saddr$/.test(field)) return matchSource(blockOf(value), packet);
+  if (/^ip6? daddr$/.test(field)) return matchDestination(blockOf(value), packet);
+  if (/^(tcp|udp|th) [sd]port$/.test(field)) {
+    const port = field.endsWith('dport') ? packet.port : ephemeralPort;
+    const [first, last = first] = listOf(objectOf(value)['range'] ?? value);
+    if (typeof first !== 'number' || typeof last !== 'number') return 'unclear';
+    return allIf(first <= port && port <= last);
+  }
+  if (field === 'ct status' && value === 'dnat' && !table.hasDnat) return 'none';
+  if (field === 'meta iiftype' && value === 'loopback') return 'none';
+  const known: Readonly<Record<string, string>> = {
+    'meta l4proto': packet.protocol,
+    'ip protocol': packet.protocol,
+    'ip6 nexthdr': packet.protocol,
+    'meta nfproto': packet.family,
+    'meta protocol': packet.family === 'ipv4' ? 'ip' : 'ip6',
+    'meta pkttype': 'host',
+    'ct state': 'new',
+    'fib daddr type': 'local',
+  };
+  // Without /etc/protocols, nft prints numbers.
+  const name = { 6: 'tcp', 17: 'udp' }[String(value)] ?? value;
+  if (field in known && typeof value !== 'object') return allIf(known[field] === name);
+  return matchInterfaces([field], listOf(value), packet) ?? 'unclear';
+}
+
+/** An address, a prefix or a range; null if it is none of these. */
+function blockOf(value: Json | undefined) {
+  const { prefix, range } = objectOf(value);
+  const { addr, len } = objectOf(prefix);
+  const text = prefix ? `${addr}/${len}` : listOf(range ?? value).join('-');
+  if (!/^[\da-f.:]+(\/\d+|-[\da-f.:]+)?$/.test(text)) return null;
+  const { bits, first, last } = resourceRange(text);
+  const [start = ''] = text.split(/[/-]/);
+  const has = (ip: Ip): boolean => {
+    const address = resourceRange(ip);
+    return address.bits === bits && first <= address.first && address.first <= last;
+  };
+  const size = last - first + 1n;
+  return {
+    has,
+    size,
+    isEverything: size === 2n ** BigInt(bits),
+    /** Loopback, link-local or multicast. A block that begins at zero may reach beyond these. */
+    isSpecial: !isNodeAddress(start) && (first > 0n || size === 1n),
+  };
+}
+
+type Block = ReturnType<typeof blockOf>;
+
+function matchSource(block: Block, { from, to }: Packet): Share {
+  if (block === null) return 'unclear';
+  if (typeof from === 'string') return allIf(block.has(from));
+  if (block.isEverything) return 'all';
+  const nodes = new Set([...from.allBut, ...to.addresses].filter(block.has));
+  return block.isSpecial || block.size === BigInt(nodes.size) ? 'none' : 'some';
+}
+
+function matchDestination(block: Block, { family, to }: Packet): Share {
+  if (block === null) return 'unclear';
+  if (block.isSpecial) return 'none';
+  const addresses = to.addresses.filter((ip) => ip.includes(':') === (family === 'ipv6'));
+  // A floating address may be on another node just now.
+  return addresses.every(block.has) ? 'all' : 'somewhere';
+}
