@@ -60,6 +60,7 @@ export function simulatedTaskPorts({
     hasFreshTroubles: async () => true,
     readSupervisorActions: async () => [],
     readTimeSync: async () => ({ hasService: true, isSynchronised: true }),
+    dockerUnit: { hasFailed: async () => false, stop: refuse, start: refuse },
     raftState: {
       rememberRoot: async () => undefined,
       hasCrashed: async () => false,

@@ -51,6 +51,7 @@ import { checkDisks } from './server/disks.ts';
 import { keepFirewall } from './server/firewall.ts';
 import { checkImages } from './server/images.ts';
 import { followRelease, readInstallation } from './server/release.ts';
+import { restartDocker } from './server/restart-docker.ts';
 import {
   checkDocker,
   checkGluster,
@@ -74,6 +75,7 @@ const allTasks: readonly ((ports: TaskPorts) => Task<View> | readonly Task<View>
   checkClock,
   checkMemoryAndClock,
   checkDocker,
+  restartDocker,
   checkSwarmLock,
   checkImages,
   checkServingPorts,

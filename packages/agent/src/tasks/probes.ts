@@ -44,6 +44,7 @@ import { stopKrill } from '../cluster/stop-krill.ts';
 import { readSupervisorActions } from '../events/collect-events.ts';
 import type { Machine } from '../machine/machine.ts';
 import { hasFreshTroubles } from '../status/supervisor-reports.ts';
+import { dockerUnit } from './server/docker-unit.ts';
 import { raftState } from './swarm/raft-state.ts';
 
 /** What only tasks ask of the real server. simulation/src/simulated-tasks.ts has their fakes. */
@@ -67,6 +68,7 @@ export const openProbes = (
   hasFreshTroubles,
   readSupervisorActions,
   readTimeSync,
+  dockerUnit: dockerUnit(),
   raftState: raftState(machine.local),
   checkReverts,
   admissionFaults,

@@ -232,8 +232,9 @@ const table = {
   },
   'docker-restart': {
     does: 'Restarts dockerd',
-    trigger: 'it has crashed on its Raft log, and the other managers have no quorum',
-    limit: 'every 5 s',
+    trigger:
+      'it has failed, or has crashed on its Raft log while the other managers have no quorum',
+    limit: 'back-off from 10 s to 10 min; every 5 s after such a crash',
     isPausable: true,
   },
   'swarm-reset': {

@@ -1,8 +1,9 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { HostFiles } from '@krillmanager/core';
-import { minuteMs, paths, rootOnly } from '@krillmanager/core';
+import { paths, rootOnly } from '@krillmanager/core';
 import { runCommand, systemctl } from '@krillmanager/host';
+import { dockerUnit } from '../server/docker-unit.ts';
 
 const unit = 'docker.service';
 /** Raft panics if the leader remembers entries of this node that it lacks, or has in another form. */
@@ -43,13 +44,10 @@ export const raftState = (files: Pick<HostFiles, 'read' | 'write'>) => ({
   },
   /** @param isDiscarded dockerd starts outside of any Swarm. Containers and images stay */
   restart: async (isDiscarded: boolean): Promise<void> => {
-    // Any request would start it through its socket.
-    const units = ['docker.socket', unit];
-    const longTimeout = { timeoutMs: 3 * minuteMs };
     const stateDirectory = await swarmDirectory(files);
-    await runCommand(systemctl('stop', ...units), longTimeout);
+    const { stop, start } = dockerUnit();
+    await stop();
     if (isDiscarded) await rm(stateDirectory, { recursive: true, force: true });
-    await runCommand(systemctl('reset-failed', ...units), { accept: [1] });
-    await runCommand(systemctl('start', ...units), longTimeout);
+    await start();
   },
 });

@@ -1,0 +1,33 @@
+import { allRoles, minuteMs } from '@krillmanager/core';
+import type { Task } from '@krillmanager/tasks';
+import { backOff, hasSettings } from '@krillmanager/tasks';
+import type { TaskPorts } from '../task-ports.ts';
+
+type DockerPorts = Pick<TaskPorts, 'dockerUnit' | 'raftState' | 'actions'>;
+
+/**
+ * Starts a Docker that has failed. systemd gives up after three starts in a minute, and dockerd exits
+ * at once while it has no route to the Swarm's managers. A Docker that was stopped stays stopped.
+ */
+export function restartDocker({ dockerUnit, raftState, actions }: DockerPorts): Task {
+  const everyMs = backOff(10_000, 10 * minuteMs);
+  return {
+    name: 'docker-unit',
+    roles: allRoles,
+    everyMs,
+    retryMs: everyMs,
+    timeoutMs: 10 * minuteMs,
+    isNeeded: (view) =>
+      hasSettings(view) && view.containers === null && actions.permits('docker-restart'),
+    // An address that comes late does not wait for the back-off.
+    dependsOn: ({ addresses }) => addresses.join(),
+    run: async () => {
+      // The task "swarm-state" repairs a crash on the Raft log.
+      if (!(await dockerUnit.hasFailed()) || (await raftState.hasCrashed())) return;
+      actions.record('docker-restart', 'starting Docker again: it has failed');
+      await dockerUnit.start();
+    },
+    // `status` reports `docker-down` already.
+    explain: () => ({}),
+  };
+}
