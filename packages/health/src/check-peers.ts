@@ -165,7 +165,7 @@ function foreignClusterFault(own: ClusterRecord, others: readonly ClusterRecord[
   return fault(
     'node-outdated',
     `this server belongs to ${here}, but a majority of the nodes to ${there}: what it serves is out of date`,
-    'run "krillmanager leave --force" here, then add it with "krillmanager init"',
+    `run "krillmanager backup" here, because its brick may have the last copy of its keys. If the others' cluster is the right one, run "krillmanager leave --force" here, then add it with "krillmanager init"`,
   );
 }
 

@@ -1,4 +1,5 @@
 export * from './checks/check-drain-safety.ts';
+export { inOtherClusterHint } from './checks/check-membership.ts';
 export * from './checks/check-permanent.ts';
 export * from './checks/preflight.ts';
 export * from './execute/converge.ts';

@@ -4,7 +4,7 @@ import { crashPoints } from '@krillmanager/testkit/counts';
 import { addresses, formedWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { seenFrom } from './listed-nodes.ts';
-import { initWith } from './run-command.ts';
+import { initWith, krillmanager } from './run-command.ts';
 
 const [h1, h2, h3, h4] = addresses(4) as unknown as [Ip, Ip, Ip, Ip];
 
@@ -33,6 +33,44 @@ async function requireWhole(world: FakeWorld, nodes: readonly [Ip, ...Ip[]]): Pr
   expect(world.at(h2).mount.tree?.files.has(onVolume.joinMaterial)).toBe(false);
   expect(world.krill.initialised).toBe(1);
 }
+
+describe('init on a reinstalled first server', () => {
+  const rebuilt = async () => {
+    const world = await formed();
+    world.at(h1).machine.host.powerOff();
+    await world.pass(60_000);
+    await world.at(h1).replaceMachine();
+    await world.settle();
+    return world;
+  };
+  const advice = (on: Ip, manager: Ip) => ({
+    findings: [
+      {
+        message: expect.stringContaining(`${h1}, is a node of the cluster on ${on},`),
+        hint: expect.stringContaining(`init" here, then "krillmanager init" on ${manager},`),
+      },
+    ],
+  });
+
+  test.each(['--yes', '--dry-run'])(
+    '%s names only the replacement, which works',
+    async (options) => {
+      const world = await rebuilt();
+      await expect(initWith(world, [h1, h2, h3], { options })).rejects.toMatchObject(
+        advice(h2, h2),
+      );
+      await krillmanager(world, h1, '--slave=1 init');
+      await krillmanager(world, h2, 'init --yes');
+      await requireWhole(world, [h1, h2, h3]);
+    },
+  );
+
+  test('names it also while one survivor is down', async () => {
+    const world = await rebuilt();
+    world.at(h2).machine.host.powerOff();
+    await expect(initWith(world, [h1, h2, h3])).rejects.toMatchObject(advice(h3, h3));
+  });
+});
 
 describe('a dead server is replaced by one init on another manager', () => {
   test.each([h1, h3])('%s, by a new server with its address', async (dead) => {

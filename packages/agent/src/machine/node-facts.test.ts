@@ -7,6 +7,7 @@ import {
   swarmPorts,
   usualSettings,
 } from '@krillmanager/core';
+import { MissingProgramError } from '@krillmanager/host';
 import { recruitText } from '@krillmanager/plan';
 import { type FactSources, nodeFacts } from './node-facts.ts';
 
@@ -24,9 +25,18 @@ interface Node {
   /** What `init --slave=1` stored. */
   readonly terms?: { readonly master: string | null; readonly secret: string | null };
   readonly serving?: object;
+  readonly peers?: () => Promise<readonly never[]>;
 }
 
-async function factsOf({ running = [], swarm = 'inactive', cluster, terms, serving }: Node) {
+async function factsOf(node: Node) {
+  const {
+    running = [],
+    swarm = 'inactive',
+    cluster,
+    terms,
+    serving,
+    peers = async () => [],
+  } = node;
   const absent = async () => null;
   const list = async () => {
     if (running === null) throw new Error('Docker does not answer');
@@ -45,9 +55,9 @@ async function factsOf({ running = [], swarm = 'inactive', cluster, terms, servi
     ports: {
       containers: { list, singletons: async () => [], info: absent },
       swarm: { membership: async () => ({ clusterId: null, state: swarm }) },
-      pool: { peers: async () => [], version: absent },
+      pool: { peers, version: absent },
       storageTls: { facts: async () => null },
-      glusterd: { family: absent, uuid: absent, hasFailed: absent },
+      glusterd: { family: absent, uuid: absent, opVersion: absent, hasFailed: absent },
       local: { read },
       seal: (secret: Secret, text: string) => `${secret.reveal()} sealed ${text}`,
     },
@@ -90,4 +100,12 @@ test.each<readonly [string, Node, object | undefined]>([
   ],
 ])('a server that waits for %s says so, and never its secret', async (_what, node, recruit) => {
   expect((await factsOf(node)).recruit).toEqual(recruit);
+});
+
+test.each([
+  [new MissingProgramError('gluster'), true],
+  [new Error('Connection failed'), undefined],
+])('a missing gluster is told from a silent glusterd, case %#', async (error, expected) => {
+  const { gluster, lacksGluster } = await factsOf({ peers: () => Promise.reject(error) });
+  expect([gluster, lacksGluster]).toEqual([null, expected]);
 });

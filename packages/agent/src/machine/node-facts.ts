@@ -11,7 +11,7 @@ import {
   swarmPorts,
   usualSettings,
 } from '@krillmanager/core';
-import { localStore } from '@krillmanager/host';
+import { localStore, MissingProgramError } from '@krillmanager/host';
 import { recruitText } from '@krillmanager/plan';
 import type { OwnStorageTls } from '@krillmanager/storage/glusterd/storage-tls';
 import { type RecruitTerms, readTerms } from './recruitment.ts';
@@ -44,11 +44,11 @@ export async function nodeFacts(sources: FactSources): Promise<NodeFacts> {
   const { containers, swarm, local } = ports;
   // Read first. Otherwise a service that starts a moment later would look like another program.
   const listeningPorts = await sources.listening();
-  const [memory, runningNames, docker, gluster, membership] = await Promise.all([
+  const [memory, runningNames, docker, glusterAnswer, membership] = await Promise.all([
     localStore(local).recall(),
     runningParts(containers).catch(() => null),
     dockerSetup(ports),
-    glusterFacts(ports).catch(() => null),
+    askGlusterd(ports),
     swarm.membership().catch(() => null),
   ]);
   const state = membership?.state ?? 'unknown';
@@ -60,7 +60,9 @@ export async function nodeFacts(sources: FactSources): Promise<NodeFacts> {
     ...(memory.cluster === null ? [] : [clusterPort]),
   ];
   const offlineGluster =
-    gluster === null ? await offlineGlusterFacts(ports, memory.settings !== null) : {};
+    glusterAnswer.gluster === null
+      ? await offlineGlusterFacts(ports, memory.settings !== null)
+      : {};
   const risks = await readRisks(ports, docker, memory.settings, membership?.leader);
   const storageTls = await ports.storageTls.facts();
   // Read last, because the caller compares this clock with its own.
@@ -69,7 +71,7 @@ export async function nodeFacts(sources: FactSources): Promise<NodeFacts> {
     ...machine,
     release,
     ...docker,
-    gluster,
+    ...glusterAnswer,
     ...offlineGluster,
     ...risks,
     ...(storageTls === null && { hasOwnGlusterTls: true }),
@@ -128,6 +130,17 @@ export function portsOf(
   // While one container takes over from another, their names have a suffix.
   return parts.flatMap((part) => portsByService[part.replace(/\..*/, '')] ?? []);
 }
+
+type GlusterAnswer = Pick<NodeFacts, 'gluster' | 'lacksGluster'>;
+
+/** The facts after a question to glusterd has failed. */
+export const withoutGluster = (error: unknown): GlusterAnswer => ({
+  gluster: null,
+  ...(error instanceof MissingProgramError && { lacksGluster: true }),
+});
+
+const askGlusterd = (ports: FactPorts): Promise<GlusterAnswer> =>
+  glusterFacts(ports).then((gluster) => ({ gluster }), withoutGluster);
 
 async function glusterFacts({ pool, glusterd }: FactPorts): Promise<NodeFacts['gluster']> {
   const [peers, version, family, uuid, opVersion] = await Promise.all([

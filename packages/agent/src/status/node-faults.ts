@@ -43,7 +43,7 @@ const doubtedBy = (ip: Ip): Fault =>
   fault(
     'node-doubted',
     `${ip} says that the cluster went on without this server, but cannot be authenticated: Krill does not start here`,
-    `if that is true, run "krillmanager leave --force" here. If not, stop what answers on port 9655 of ${ip}`,
+    `see "krillmanager status" on another node. If it lists this server, stop what answers on port 9655 of ${ip}. Only if it does not, run "krillmanager leave --force" here`,
   );
 
 const dockerDown = fault(

@@ -75,11 +75,11 @@ export async function requireUnwanted(
   const counting = others.filter((ip) => answers.get(ip)?.nodes.includes(self));
   if (counting.length > 0) {
     throw new UserError(`${counting.join(', ')} still have ${self} in their list of nodes`, {
-      hint: 'run "krillmanager init" without this server in the list on a manager first, or use --force',
+      hint: 'run "krillmanager init" without this server in the list on a manager first. Only to dissolve the whole cluster, run "krillmanager backup", and then use --force',
     });
   }
   if (others.length === 0 || answers.size > 0) return;
   throw new UserError(`no other node answers, so ${self} may still be a node of the cluster`, {
-    hint: 'look at "krillmanager status" on another node, or use --force',
+    hint: 'look at "krillmanager status" on another node. If they are lost, this server may have the last copy of Krill\'s keys: "krillmanager recover" goes on with it. Use --force only after "krillmanager backup"',
   });
 }

@@ -9,7 +9,7 @@ import {
   UserError,
   until,
 } from '@krillmanager/core';
-import type { Desired } from '@krillmanager/plan';
+import { type Desired, inOtherClusterHint } from '@krillmanager/plan';
 
 type Probe = (ip: Ip) => Promise<boolean>;
 
@@ -29,7 +29,7 @@ async function requireJoinable(
   const refusing = await filterAsync(silent, foreign);
   if (refusing.length === 0) return;
   throw new UserError(`in another cluster: ${refusing.join(', ')}`, {
-    hint: 'run "krillmanager leave" there, or choose another server',
+    hint: inOtherClusterHint,
   });
 }
 
@@ -104,7 +104,7 @@ export async function waitForSlaves(
   ).catch((error: unknown) => {
     refuseLossy(self, lossy);
     throw new UserError(`no agent answers on ${missing.join(', ')}`, {
-      hint: 'run "krillmanager --slave=1 init" there and check that port 9655 is open to this server. If the server is in another cluster, run "krillmanager leave" there first',
+      hint: `run "krillmanager --slave=1 init" there and check that port 9655 is open to this server. ${inOtherClusterHint}`,
       cause: error,
       exitCode: exitCodes.notConverged,
     });

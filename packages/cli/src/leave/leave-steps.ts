@@ -124,6 +124,8 @@ function isHere({ host }: Brick, peers: readonly PoolPeer[]): boolean {
   return !peers.some((peer) => peer.hosts.includes(host) || (ip !== null && isPeer(peer, ip)));
 }
 
+const backupFirst = `it can make no backup afterwards: unless other nodes have Krill's keys, run "krillmanager backup" first`;
+
 /** What the operator has to confirm. @param hasCopy this server has a copy of the volume */
 export const severity = (self: Ip | null, { told }: PoolExit, hasCopy: boolean): SevereAct => ({
   what: `Leaving the cluster`,
@@ -132,6 +134,7 @@ export const severity = (self: Ip | null, { told }: PoolExit, hasCopy: boolean):
     'it leaves its Docker Swarm, even if the other nodes then lose their quorum',
     ...(told === null ? [] : [told]),
     `the files that it serves and its records of the cluster are deleted${hasCopy ? `; ${paths.brick} is kept` : ''}`,
+    ...(hasCopy ? [backupFirst] : []),
   ],
   word: 'leave',
 });
@@ -146,4 +149,4 @@ export const severityOnMirror: SevereAct = {
 };
 
 /** Printed at the end if a copy of the volume is left. */
-export const copyLeft = `  Its brick is left in ${paths.brick}: move it away before this server joins another cluster.\n`;
+export const copyLeft = `  Its brick is left in ${paths.brick}, and may be the last copy of Krill's keys.\n  Rename it to brick.old before this server joins a cluster.\n`;

@@ -115,7 +115,7 @@ const ofCommands: Readonly<Record<string, readonly string[]>> = {
     'krillmanager logs agent',
     'krillmanager logs krill --json',
   ],
-  leave: ['krillmanager leave --dry-run', 'krillmanager leave', 'krillmanager leave --force --yes'],
+  leave: ['krillmanager leave --dry-run', 'krillmanager leave', 'krillmanager leave --force'],
   config: ['krillmanager config check', 'krillmanager config show --private'],
   show: ['krillmanager config show', 'krillmanager config show --private --json'],
   check: ['krillmanager config check --config=new.yaml'],

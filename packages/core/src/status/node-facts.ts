@@ -20,6 +20,8 @@ export interface NodeFacts {
   readonly hasOwnGlusterTls?: true;
   /** Absent then, and in older releases. */
   readonly storageTls?: StorageTlsFacts;
+  /** The program `gluster` is missing, so glusterd cannot be asked. */
+  readonly lacksGluster?: true;
   /** The identity of a glusterd that does not answer. */
   readonly glusterUuid?: string;
   /** glusterd has failed, and the agent is starting it. */

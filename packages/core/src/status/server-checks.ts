@@ -127,6 +127,10 @@ const checkPorts: Check<Fault> = ({ name, facts: { takenPorts = [] }, settings }
 
 const checkGlusterd: Check<Advice> = ({ name, facts }) => {
   if (facts.gluster !== null) return [];
+  if (facts.lacksGluster) {
+    const what = `the program "gluster" is not installed on ${name}`;
+    return [{ what, todo: 'install the package glusterfs-server there' }];
+  }
   return [
     { what: `glusterd does not answer on ${name}`, todo: 'run "systemctl start glusterd" there' },
   ];
@@ -140,15 +144,16 @@ const checkBrick: Check<Advice> = ({ name, facts: { brick = 'absent' }, brickUse
   if (brick === 'broken') {
     return advise(
       'cannot be read',
-      'replace the disk, mount the new one in its place, and run "krillmanager init": it is filled from the other bricks',
+      'mount a new disk in its place, and run "krillmanager init": it is filled from the other bricks. Keep the old disk until then. If it has the only brick, repair it, or restore a backup',
     );
   }
   // GlusterFS would mix the directory's contents with the volume, even those of an earlier brick.
   if (brickUse === 'new') {
-    return advise(
-      'is not empty',
-      'it may have an old brick, or other data: check it, move it away, and run this command again',
-    );
+    const todo =
+      brick === 'used'
+        ? `it is an old brick, and may be the last copy of Krill's keys: see "An old brick" in docs/install.md. Rename it to brick.old, do not delete it, and run this command again`
+        : 'it has other data: move that elsewhere, and run this command again';
+    return advise('is not empty', todo);
   }
   if (brick === 'used') return [];
   return advise(

@@ -12,10 +12,22 @@
  * reason: another check reports the daemon.
  */
 
-import { finding, type Ip, isPeer, type NodeFacts, nodeOf, UserError } from '@krillmanager/core';
+import {
+  finding,
+  hostName,
+  type Ip,
+  isPeer,
+  type NodeFacts,
+  nodeOf,
+  UserError,
+} from '@krillmanager/core';
 import type { Desired } from '../state/desired.ts';
 import { isVolumeUnreadable, type Observed } from '../state/observed.ts';
 import { replacedNodes } from '../state/replaced-servers.ts';
+
+/** The operator may be on the wrong server, and that cluster may have the only copies of its keys. */
+export const inOtherClusterHint =
+  'If that server is in a cluster that you need, run this command on a manager of that cluster, or choose another server. Only otherwise run "krillmanager backup" there, and then "krillmanager leave"';
 
 /** A check of one server, by its agent's facts. */
 export type CheckNode = (
@@ -92,11 +104,36 @@ export function checkUnfinishedRemovals(observed: Observed, desired: Desired) {
 const finishRemovalHint =
   'run "krillmanager init" without that server in the list, then add it again; if only two nodes remain, add another server in its place, or set storage.allowTwo until it is back';
 
+/**
+ * Refuses to found a cluster on a reinstalled node. The servers that still list it have the last
+ * copies of Krill's keys, so no other finding may advise to clear them. Their answers are not
+ * authenticated, and only choose the advice: they would be refused in any case.
+ */
+export function checkReinstalledSelf(observed: Observed): readonly UserError[] {
+  const { self, facts, volume } = observed;
+  if (facts.get(self)?.cluster !== null || volume !== null) return [];
+  const survivors = [...facts].filter(
+    ([, { cluster, gluster, named }]) =>
+      cluster !== null && (gluster?.peers.includes(hostName(self)) ?? named.includes(self)),
+  );
+  // Only a manager knows the id of its Swarm.
+  const [manager] =
+    survivors.find(([, { swarm }]) => swarm.clusterId !== null) ?? survivors[0] ?? [];
+  if (manager === undefined) return [];
+  const names = survivors.map(([ip]) => ip).join(', ');
+  return finding(
+    `this server, ${self}, is a node of the cluster on ${names}, but has lost its records, as after a reinstallation`,
+    {
+      hint: `to replace that node, run "krillmanager --slave=1 init" here, then "krillmanager init" on ${manager}, both with your --join-secret-file. Keep the bricks there: they have Krill's keys`,
+    },
+  );
+}
+
 /** A member may be down. A new server must answer before it is added. */
 export function checkUnreachableNode(ip: Ip, observed: Observed): readonly UserError[] {
   if (mayBeMember(ip, observed)) return [];
   return finding(`the agent of ${ip} does not answer`, {
-    hint: `run "krillmanager --slave=1 init" there, and see that port 9655 is open to this server; if it is a member of another cluster, run "krillmanager leave" there first`,
+    hint: `run "krillmanager --slave=1 init" there, and see that port 9655 is open to this server. ${inOtherClusterHint}`,
   });
 }
 
@@ -123,11 +160,14 @@ export const checkForeignMembership: CheckNode = (ip, facts, observed) => {
   if (isInOtherSwarm(ip, facts, observed))
     problems.push(`${ip} is a member of another Docker Swarm`);
   if (isInOtherPool(ip, facts, observed)) problems.push(`${ip} belongs to another storage pool`);
-  const hint = `run "krillmanager leave" on ${ip}, or choose another server`;
+  const hint =
+    facts.cluster === null
+      ? `choose another server; or, if that is not needed, run "krillmanager leave" on ${ip}`
+      : inOtherClusterHint;
   return problems.map((problem) => new UserError(problem, { hint }));
 };
 
-function isInOtherCluster({ cluster }: NodeFacts, observed: Observed): boolean {
+export function isInOtherCluster({ cluster }: NodeFacts, observed: Observed): boolean {
   const { mounted, volume, contents } = observed;
   // If our pool has no volume, we have no cluster id yet, so any id that a server has is foreign.
   const hasNoVolumeYet = isPoolKnown(observed) && volume === null;

@@ -21,7 +21,7 @@ import {
 import { diffBricks, stoppedBricks } from '../plans/bricks.ts';
 import type { Desired } from '../state/desired.ts';
 import { isVolumeUnreadable, type Observed } from '../state/observed.ts';
-import { type CheckNode, isPoolKnown } from './check-membership.ts';
+import { type CheckNode, isInOtherCluster, isPoolKnown } from './check-membership.ts';
 
 /** Checks whether the server's daemons, routes, disks, ports, memory and clock suit the plan. */
 export const checkServer: CheckNode = (ip, facts, observed, desired) =>
@@ -36,12 +36,25 @@ export const checkDaemons: CheckNode = (ip, { swarm: _swarm, ...facts }, _observ
   refusalsOf({ name: ip, facts: { ...facts, disks: [], takenPorts: [] }, settings, peers: [] });
 
 /** Problems of the servers that are shown, but do not stop the command. */
-export const serverWarnings = (observed: Observed, desired: Desired): readonly string[] =>
-  [...observed.facts].flatMap(([ip, facts]) =>
+export const serverWarnings = (observed: Observed, desired: Desired): readonly string[] => [
+  ...[...observed.facts].flatMap(([ip, facts]) =>
     checkForInit(toCheckedServer(ip, facts, observed, desired), 'warns').map(
       ({ what, todo }) => `${ip}: ${what}; ${todo}`,
     ),
-  );
+  ),
+  ...sharedHostnames(observed, desired),
+];
+
+/** A remote has one directory for each host name. Cloned servers often keep theirs. */
+function sharedHostnames({ facts }: Observed, { nodes, settings }: Desired): readonly string[] {
+  if (settings.log.remote === undefined && settings.backup.remote === undefined) return [];
+  return [...Map.groupBy(nodes, (ip) => facts.get(ip)?.hostname)]
+    .filter(([hostname, ips]) => hostname !== undefined && ips.length > 1)
+    .map(
+      ([hostname, ips]) =>
+        `${ips.join(', ')} have the same host name, ${hostname}, so their logs and backups share one directory of the remote; run "hostnamectl set-hostname NAME" on each`,
+    );
+}
 
 /** Adds to a server's facts what the plan intends for it. That decides which checks apply. */
 function toCheckedServer(
@@ -71,7 +84,8 @@ function toCheckedServer(
     ...server,
     facts,
     krillHost,
-    brickUse: brickUseOf(ip, observed, desired),
+    // The brick of another cluster is in use, and must not be moved.
+    brickUse: isInOtherCluster(facts, observed) ? undefined : brickUseOf(ip, observed, desired),
     skew: { from: 'this server', ms: Math.abs(observed.skewMs.get(ip) ?? 0) },
   };
 }

@@ -11,6 +11,7 @@ import {
 } from '@krillmanager/core/testing/three-nodes';
 import type { Observed } from '../state/observed.ts';
 import { desired, except, formed, peer, thirdIsDead, untouched } from '../testing/observations.ts';
+import { serverWarnings } from './check-node-server.ts';
 import { preflight, preflightHere } from './preflight.ts';
 
 /** The clocks differ as the facts say. */
@@ -220,6 +221,11 @@ describe('membership of a cluster', () => {
     only(member({ cluster: { id: 'other', epoch: 1 } }), 'belongs to cluster other', 'leave');
   });
 
+  test('a cluster that does not list this server keeps its brick, and is backed up first', () => {
+    const stranger = second({ cluster, brick: 'used', ...gluster('10.3') });
+    only(stranger, 'belongs to cluster', '"krillmanager backup" there, and then');
+  });
+
   test('a worker of this cluster is recognised although it cannot name its Swarm', () => {
     expect(findings(member({ swarm: { clusterId: null, state: 'active' } }))).toEqual([]);
   });
@@ -276,4 +282,27 @@ test('a barred brick is refused while its server is up with it', () => {
   // The facts of a node without the volume may come too late.
   status.set(h3, { ...statusOf(h3), brick: { complete: true, aheadOf: [] } });
   expect(refusals(null)).toHaveLength(1);
+});
+
+test("an old brick is called a copy of Krill's keys, and other data is not", () => {
+  only(second({ brick: 'used' }), 'is not empty', "the last copy of Krill's keys");
+  only(second({ brick: 'foreign' }), 'is not empty', 'it has other data');
+});
+
+test('a missing program is not taken for a silent glusterd', () => {
+  only(second({ gluster: null, lacksGluster: true }), '"gluster" is not installed', 'install');
+});
+
+test('equal host names get a warning, if logs or backups go to a remote', () => {
+  const clones = second({ hostname: factsOf(h1).hostname });
+  const { settings } = desired;
+  const copying = {
+    ...desired,
+    settings: { ...settings, log: { ...settings.log, remote: 's3:' } },
+  };
+  expect(serverWarnings(clones, copying)).toEqual([
+    expect.stringContaining(`${h1}, ${h2} have the same host name`),
+  ]);
+  expect(serverWarnings(clones, desired)).toEqual([]);
+  expect(serverWarnings(untouched, copying)).toEqual([]);
 });

@@ -28,6 +28,7 @@ import {
 } from './check-addresses.ts';
 import {
   checkMembership,
+  checkReinstalledSelf,
   checkUnfinishedRemovals,
   checkUnreachableNode,
 } from './check-membership.ts';
@@ -42,6 +43,7 @@ type Check = (observed: Observed, desired: Desired) => readonly UserError[];
 export const preflight: Check = (observed, desired) => {
   // A failure of one of these would make the other checks misleading, so it is reported alone.
   for (const check of [
+    checkReinstalledSelf,
     checkManager,
     checkIncompleteBricks,
     checkBarredBricks,
@@ -78,8 +80,8 @@ const checkNodes: Check = (observed, desired) =>
  * The checks that run before `init` waits for the other servers, because waiting would not help.
  */
 export const preflightHere: Check = (observed, desired) => {
-  const aliasErrors = checkMemberAliases(observed, desired);
-  if (aliasErrors.length > 0) return aliasErrors;
+  const soleErrors = [...checkReinstalledSelf(observed), ...checkMemberAliases(observed, desired)];
+  if (soleErrors.length > 0) return soleErrors;
   const { self } = desired;
   const facts = observed.facts.get(self);
   return [
@@ -117,7 +119,7 @@ export const checkBarredBricks = ({ facts, status }: Observed): readonly UserErr
   [...status].flatMap(([ip, { brick }]) =>
     (brick || facts.get(ip)?.brick === 'used') && hasBarredBrick(ip, status)
       ? finding(`the brick on ${ip} is barred, and cannot return to the volume`, {
-          hint: 'see docs/runbooks/brick-barred.md. Unless it is the last brick with data, move it away, or switch that server off. Then run this command again',
+          hint: 'see docs/runbooks/brick-barred.md. Switch that server off; or, unless it is the last brick with data, rename it to brick.old. Then run this command again',
         })
       : [],
   );

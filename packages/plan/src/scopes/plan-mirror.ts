@@ -34,7 +34,7 @@ export const mirrorOnly: CommandScope = {
     if (peers.length === 0 && volume !== null) {
       const glusterCommand = (verb: string) => `gluster --mode=script volume ${verb} ${volumeName}`;
       return finding(`this server, ${self}, still has the volume of a cluster, with Krill's keys`, {
-        hint: `if that cluster is no longer needed, run "${glusterCommand('stop')}; ${glusterCommand('delete')}". Then move ${paths.brick} off this server, and run this command again`,
+        hint: `choose another server. Only if that cluster is no longer needed, and you have a backup of it, run "${glusterCommand('stop')}; ${glusterCommand('delete')}". Then move ${paths.brick} off this server, and run this command again`,
       });
     }
     if (peers.length > 0) {

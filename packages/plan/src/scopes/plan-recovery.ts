@@ -147,7 +147,7 @@ function checkOwnBrick(
   const nodesWithData = nodesOfBricks(dataBricks ?? []).filter((ip) => desired.nodes.includes(ip));
   if (nodesWithData.length === 0) {
     return finding('no server that answers has a brick', {
-      hint: 'form a new cluster with "krillmanager init", and bring a backup back with "krillmanager restore FILE"',
+      hint: 'start a server that has one. Only if that is impossible, form a new cluster with "krillmanager init", and bring a backup back with "krillmanager restore FILE"',
     });
   }
   const completeNodes = nodesWithData.filter((ip) => hasCompleteBrick(observed, ip));

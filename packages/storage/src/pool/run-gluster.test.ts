@@ -6,3 +6,7 @@ test('child processes of gluster, as for "heal info", end with it at the deadlin
   const { exitCode } = await runGluster(['sh', '-c', 'sleep 1h & wait'], { timeoutMs: 300 });
   expect(exitCode).toBe(-1);
 });
+
+test('a missing program is named', async () => {
+  await expect(runGluster(['no-gluster'], { timeoutMs: 5000 })).rejects.toThrow('is not installed');
+});

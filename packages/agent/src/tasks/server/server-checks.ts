@@ -10,7 +10,7 @@ import {
 } from '@krillmanager/core';
 import type { NodeView, Task } from '@krillmanager/tasks';
 import { hasSettings, heartbeatTimeoutMs } from '@krillmanager/tasks';
-import { dockerSetup } from '../../machine/node-facts.ts';
+import { dockerSetup, withoutGluster } from '../../machine/node-facts.ts';
 import { findFormerResolvers, resolvConf } from '../../machine/resolvers.ts';
 import type { TaskPorts } from '../task-ports.ts';
 
@@ -114,8 +114,9 @@ export function checkGluster({
     isNeeded: (view) => hasSettings(view) && !isDegraded(),
     dependsOn: () => String(isBrickDown()),
     run: async (view) => {
-      isAnswering = (await pool.peers().catch(() => null)) !== null;
-      if (!isAnswering) return checkFacts(view, { gluster: null });
+      const silence = await pool.peers().then(() => null, withoutGluster);
+      isAnswering = silence === null;
+      if (silence !== null) return checkFacts(view, silence);
       // After failed polls, even a node that has no brick counts as down.
       if (!isBrickDown() || !view.mount.answering) return {};
       return checkFacts(view, { brick: await brickState() }, { brickUse: 'idle' });
