@@ -183,13 +183,13 @@ export const proxyExceptions = z
   .array(
     z
       .string()
-      .regex(/^[A-Za-z0-9:][A-Za-z0-9.:-]*$/)
-      .meta({ title: 'a domain name or an address' }),
+      .refine((text) => /^(\*?\.)?[A-Za-z0-9:][A-Za-z0-9.:-]*$/.test(text) || isNetwork(text))
+      .meta({ title: 'a domain name, an address or a network' }),
   )
   .max(64)
   .default([])
   .meta({
-    title: 'a list of domain names and addresses',
+    title: 'a list of domain names, addresses and networks',
     description:
-      'servers that are reached without the proxy; a domain name includes its subdomains',
+      'servers that are reached without the proxy, as in `no_proxy`; a domain name includes its subdomains',
   });

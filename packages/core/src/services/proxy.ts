@@ -1,3 +1,4 @@
+import { resourceRange } from '../base/prefixes.ts';
 import type { ServiceSettings } from '../config/settings.ts';
 
 export type ProxySettings = ServiceSettings['proxy'];
@@ -5,8 +6,7 @@ export type ProxySettings = ServiceSettings['proxy'];
 /** The variables by which programs find a proxy. Some read only one of the two spellings. */
 export function proxyEnvironment({ url, except }: ProxySettings): Readonly<Record<string, string>> {
   if (url === undefined) return {};
-  // Without the dot, Node matches only the name itself.
-  const direct = except.flatMap((name) => (/^[\d.]+$|:/.test(name) ? [name] : [name, `.${name}`]));
+  const direct = except.flatMap(spellingsOf);
   const variables = {
     http_proxy: url,
     https_proxy: url,
@@ -15,3 +15,17 @@ export function proxyEnvironment({ url, except }: ProxySettings): Readonly<Recor
   const capitals = Object.entries(variables).map(([name, value]) => [name.toUpperCase(), value]);
   return { ...variables, ...Object.fromEntries(capitals) };
 }
+
+/** Krill and rclone understand the first spelling. Node needs the second. */
+function spellingsOf(exception: string): readonly string[] {
+  if (/^[\d.]+$|:/.test(exception)) return [exception];
+  if (exception.includes('/')) {
+    const { first, last } = resourceRange(exception);
+    return [exception, `${ipv4Text(first)}-${ipv4Text(last)}`];
+  }
+  const name = exception.replace(/^\*?\./, '');
+  return [name, `.${name}`];
+}
+
+const ipv4Text = (address: bigint): string =>
+  [24n, 16n, 8n, 0n].map((shift) => (address >> shift) & 255n).join('.');

@@ -80,8 +80,19 @@ export function readAllAs(value: unknown, path: KeyPath): unknown {
   if (typeof value === 'string') return readAs(value, path);
   if (Array.isArray(value)) return value.map((each, at) => readAllAs(each, [...path, at]));
   if (!isMap(value)) return value;
-  const read = Object.entries(value).map(([key, each]) => [key, readAllAs(each, [...path, key])]);
+  const read = Object.entries(value)
+    .filter(([key, each]) => each !== null || !isSection([...path, key]))
+    .map(([key, each]) => [key, readAllAs(each, [...path, key])]);
   return Object.fromEntries(read);
+}
+
+/**
+ * A template may leave a section without keys, which then has its defaults. An empty value is still
+ * refused: an unset variable must not open `access.krill` to everybody.
+ */
+function isSection(path: KeyPath): boolean {
+  const nodes = nodesAt(path);
+  return nodes.length > 0 && nodes.every(({ type }) => type === 'object');
 }
 
 const isNumber = (value: unknown): boolean => typeof value === 'number';

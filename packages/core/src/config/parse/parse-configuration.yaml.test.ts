@@ -70,6 +70,18 @@ access: { krill: "192.0.2.0/24, 2001:db8::/32" }
     });
   });
 
+  test('a section without keys has its defaults, but a list without items is refused', () => {
+    expect(parse(`${smallest}backup:\n  # remote: vault\nproxy:\n`)).toEqual(parse(smallest));
+    expect(faults(`${smallest}access:\n  krill:\n`)).toEqual([expect.stringMatching(/nothing$/)]);
+    expect(faults(`${smallest}bakup:\n`)).toEqual([expect.stringContaining('backup')]);
+  });
+
+  test('exceptions of the proxy as in no_proxy', () => {
+    const except = ['localhost', '.example.net', '*.example.org', '10.0.0.0/8', 'fd00::/8'];
+    expect(parse(`${smallest}proxy: { except: "${except}" }`).proxy.except).toEqual(except);
+    expect(faults(`${smallest}proxy: { except: [10.0.0.0/33, a/b, .] }`)).toHaveLength(3);
+  });
+
   test('an empty value is not a text', () => {
     expect(faults(smallest.replace('own', ''))).toEqual([expect.stringMatching(/found nothing$/)]);
   });
