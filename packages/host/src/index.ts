@@ -73,7 +73,7 @@ export { detachChildren, interruptChildren } from './programs/child-sessions.ts'
 export { ourselves } from './programs/ourselves.ts';
 export { below, hasOtherPassword, lastWords, rclone } from './programs/rclone.ts';
 export { isRefusal, remoteAdvice } from './programs/rclone-advice.ts';
-export { locateRemote, type RemoteLocation } from './programs/rclone-location.ts';
+export { allAddressesOf, locateRemote, type RemoteLocation } from './programs/rclone-location.ts';
 export { runContainer } from './programs/run-container.ts';
 export { runTar } from './programs/tar.ts';
 export { changeFile, changeUnit, changeUnitFile, changeUnitText } from './release/change-unit.ts';

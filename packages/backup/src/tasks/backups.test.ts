@@ -73,6 +73,7 @@ function keeper(own = nodes[1], change: object = {}, records = new Map<string, s
     jobs: jobDoes(backupJob, backUp),
     // As on a node that follows its peers, where only the parked note tells of the hold.
     served: { held: async (options) => (options?.orParked ? state.held : null) },
+    agents: { facts: async () => null },
     uploadBackups,
     hasShutOut: () => state.hasShutOut,
     brick: { report: async () => ({ complete: state.complete, aheadOf: [] }) },

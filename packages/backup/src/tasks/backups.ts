@@ -25,6 +25,7 @@ type BackupPorts = Pick<
   | 'jobs'
   | 'served'
   | 'uploadBackups'
+  | 'agents'
   | 'clusterOfArchive'
   | 'isChosen'
   | 'brick'

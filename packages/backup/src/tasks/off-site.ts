@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { dayMs, fault, hourMs, membersOnly, messageOf, minuteMs } from '@krillmanager/core';
-import { remoteAdvice } from '@krillmanager/host';
+import { allAddressesOf, remoteAdvice } from '@krillmanager/host';
 import type { NodeView, Task } from '@krillmanager/tasks';
 import { backOff, settingsOf } from '@krillmanager/tasks';
 import { recallCopies } from '../retention/copies-record.ts';
@@ -11,7 +11,7 @@ import type { BackupTaskPorts } from './ports.ts';
 
 type Ports = Pick<
   BackupTaskPorts,
-  'local' | 'served' | 'clock' | 'uploadBackups' | 'isChosen' | 'say'
+  'local' | 'served' | 'clock' | 'uploadBackups' | 'isChosen' | 'say' | 'agents'
 >;
 
 /**
@@ -39,8 +39,9 @@ export function copyOffSite(ports: Ports, made: () => readonly MadeBackup[]): Ta
     }));
     try {
       const kept = await keptBackups(ports, settings);
+      const nodes = await allAddressesOf(settings.nodes, ports.agents);
       return await uploadBackups(
-        { ...settings, ...backup, remote, cluster, kept },
+        { ...settings, ...backup, remote, cluster, kept, nodes },
         archives,
         local,
       );

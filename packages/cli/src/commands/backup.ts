@@ -15,7 +15,7 @@ import {
   messageOf,
   UserError,
 } from '@krillmanager/core';
-import { recallMembership, remoteAdvice } from '@krillmanager/host';
+import { allAddressesOf, recallMembership, remoteAdvice } from '@krillmanager/host';
 import { presentSettings } from '../configuration/present-settings.ts';
 import { confirmReplacing } from '../run/confirm-replacing.ts';
 import type { Context } from '../run/context.ts';
@@ -79,7 +79,8 @@ async function copyTo(
 ) {
   const { cluster } = await recallMembership(machine.local);
   const kept = await keptBackups(machine, settings);
-  const target = { ...settings, ...settings.backup, remote, cluster: cluster.id, kept };
+  const nodes = await allAddressesOf(settings.nodes, machine.agents);
+  const target = { ...settings, ...settings.backup, remote, cluster: cluster.id, kept, nodes };
   try {
     const { isOffSite, notes } = await uploadBackups(target, [archive], machine.local);
     for (const note of notes) say(`! ${note}`);

@@ -1,9 +1,10 @@
 import { symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
+import { type NodeFacts, parseIp } from '@krillmanager/core';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { withProgram } from '../testing/planted-links.ts';
-import { locateRemote } from './rclone-location.ts';
+import { allAddressesOf, locateRemote } from './rclone-location.ts';
 
 // No test connects to a store, and none resolves a name but localhost.
 const node = '198.51.100.2';
@@ -102,4 +103,16 @@ test.each([
     () => locate('type = local', 'it:/mnt/share'),
   );
   expect(whyHere === null).toBe(isOffSite);
+});
+
+test("a store at a node's second address is not off site", async () => {
+  const nodes = [node, '10.55.0.99'].map(parseIp);
+  const facts = async (ip: string) =>
+    ip === node
+      ? ({ addresses: [node, '198.51.100.9'].map(parseIp) } as unknown as NodeFacts)
+      : null;
+  expect((await locate('type = alias; remote = s3:')).whyHere).toBeNull();
+  const addresses = await allAddressesOf(nodes, { facts });
+  expect((await locateRemote('it:', addresses)).whyHere).toContain('a node of this cluster');
+  expect(addresses).toContain('10.55.0.99');
 });

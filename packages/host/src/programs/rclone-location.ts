@@ -3,7 +3,7 @@
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { dirname, posix, resolve } from 'node:path';
-import { UserError } from '@krillmanager/core';
+import { type Agents, answersOf, type Ip, UserError } from '@krillmanager/core';
 import { resolveName } from '../network/network.ts';
 import { runCommand } from '../run.ts';
 import { below, rclone } from './rclone.ts';
@@ -27,7 +27,7 @@ interface Surroundings {
 
 /**
  * It sends nothing to the store.
- * @param nodes the cluster's addresses
+ * @param nodes from {@link allAddressesOf}
  * @throws UserError if rclone is missing, or does not know a remote on the way
  */
 export async function locateRemote(
@@ -160,4 +160,14 @@ async function whyServerIsHere(server: string, nodes: readonly string[]): Promis
   return addresses.some((ip) => nodes.includes(ip))
     ? `the store at ${host} runs on a node of this cluster`
     : null;
+}
+
+/** A store may listen on another address of a node than the one in the cluster's list. */
+export async function allAddressesOf(
+  nodes: readonly Ip[],
+  agents: Pick<Agents, 'facts'>,
+): Promise<readonly Ip[]> {
+  // A node that does not answer keeps its listed address. If it is down, so is its store.
+  const facts = await answersOf(nodes, (ip) => agents.facts(ip));
+  return [...nodes, ...[...facts.values()].flatMap(({ addresses }) => addresses)];
 }
