@@ -27,7 +27,7 @@ export function parseSlaveIps(text: string, own: readonly Ip[]): readonly Ip[] {
   if (faults.length > 0) {
     throw usageError(
       `--slave-ips: ${faults.join('; ')}`,
-      'list the other nodes only, by their addresses: --slave-ips=10.0.0.2,10.0.0.3',
+      'list the other nodes only, by their addresses: --slave-ips=10.0.0.2,10.0.0.3; for one server, --slave-ips=none',
     );
   }
   return ips;
