@@ -454,7 +454,7 @@ degraded:
   minutes: 8
   proves: The healthy nodes shut out a starved node, and keep out a stalled one whose agent has died. `drain`, `undrain` and a replacement work meanwhile
   paths:
-    - packages/health/src/{shut-out,gauges}
+    - packages/health/src/shut-out
     - packages/core/src/{degraded,events/automatic-actions}
     - packages/plan/src/checks/check-drain-safety
 drain:
@@ -473,7 +473,7 @@ drill:
   paths:
     - packages/krillsync/src/objects/der
     - packages/agent/src/{cluster,reconcile,run-agent,wire-parts,api/agent-parts,api/all-routes,tasks/all-tasks,tasks/task-ports,tasks/krill/docker,tasks/swarm/swarm-state}
-    - packages/health/src/{failover,gauges,heartbeats,lag,membership,peer-table,pulse,shut-out,watch-peers}
+    - packages/health/src/{failover,heartbeats,lag,membership,peer-table,pulse,shut-out,watch-peers}
     - packages/storage/src/{brick,compare,glusterd/storage-tls,jobs,reverts,tasks,volume}
     - packages/{core/src/config/policy,host/src/files/confined-files,supervisor,tasks}
     - "{docker/krill,scripts/lab.d/power}"
@@ -510,7 +510,7 @@ ipv6:
   paths:
     - packages/host/src/{files/host-names,firewall,network/network}
     - packages/{health/src/heartbeats,cli/src/open-cluster-ports,core/src/base/ip,peers/src/cluster-port,storage/src/glusterd/glusterd-options}
-    - packages/health/src/{shut-out,gauges}
+    - packages/health/src/shut-out
 killed-init:
   needs: [hosts, routinator]
   minutes: 10

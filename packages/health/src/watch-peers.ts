@@ -5,7 +5,7 @@ import type { MajorityRecord } from '@krillmanager/supervisor/majority';
 import type { Logger } from 'pino';
 import { krillCallsEveryMs, krillCallsWatch, readKrillPhase } from './failover/krill-calls.ts';
 import { startHeartbeats } from './heartbeats/heartbeats.ts';
-import { writeMajority } from './heartbeats/majority-record.ts';
+import { writeMajority } from './heartbeats/majority.ts';
 import { PeerTable } from './peer-table.ts';
 import { type HealthPorts, watchHealth } from './shut-out/health-watch.ts';
 

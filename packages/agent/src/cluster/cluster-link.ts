@@ -26,8 +26,8 @@ import { keptContext } from '@krillmanager/tls/certificates/kept-context';
 import type { Logger } from 'pino';
 import { nodeListAge } from '../reconcile/node-list-age.ts';
 import type { View } from '../reconcile/view.ts';
-import { identityKeeper } from './identity-keeper.ts';
 import { leadership, requestAnswers } from './leadership.ts';
+import { identityKeeper } from './port-keeper.ts';
 import { type RejoinPorts, swarmRejoin } from './swarm-rejoin.ts';
 
 export type LinkPorts = IdentityPorts &

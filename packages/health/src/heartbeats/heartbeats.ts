@@ -12,7 +12,7 @@ import type { MajorityRecord } from '@krillmanager/supervisor/majority';
 import { heartbeatTimeoutMs } from '@krillmanager/tasks';
 import { type Layout, PeerTable } from '../peer-table.ts';
 import { type Pulse, pulse } from '../pulse.ts';
-import { extendMajority } from './majority-record.ts';
+import { extendMajority } from './majority.ts';
 
 const beatEveryMs = 500;
 /** Longer than a restart of the other agents. */

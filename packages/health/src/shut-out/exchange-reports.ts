@@ -8,12 +8,12 @@ import {
   type Suspicion,
 } from '@krillmanager/core';
 import type { TcpCounters } from '@krillmanager/host';
-import { lossGauge } from '../gauges/loss-gauge.ts';
-import type { BrickPinger } from '../gauges/peer-gauge.ts';
-import { openPeerLink, type PeerLink } from '../gauges/peer-link.ts';
-import { nextStrain, strainGauge } from '../gauges/strain.ts';
 import { pulse } from '../pulse.ts';
 import { type HealthAnswer, lineOf, questionSchema, readLines } from './health-frames.ts';
+import { lossGauge } from './measure/loss-gauge.ts';
+import type { BrickPinger } from './measure/peer-gauge.ts';
+import { openPeerLink, type PeerLink } from './measure/peer-link.ts';
+import { nextStrain, strainGauge } from './measure/strain.ts';
 
 /** An older report is not known. One that a third node passes on is up to three ticks old. */
 const reportValidMs = 8000;

@@ -26,10 +26,10 @@ import type { OwnBrick } from '@krillmanager/storage/brick/own-brick';
 import { brickPinger, connectToBrick } from '@krillmanager/storage/brick/ping-brick';
 import { readBrickWaits } from '@krillmanager/storage/volume/brick-waits';
 import type { NodeView } from '@krillmanager/tasks';
-import { measureNode } from '../gauges/measure-node.ts';
-import { strainGauge, tickMs } from '../gauges/strain.ts';
 import { enforceShutOut } from './enforce-shut-out.ts';
 import { healthMetrics } from './health-metrics.ts';
+import { measureNode } from './measure/measure-node.ts';
+import { strainGauge, tickMs } from './measure/strain.ts';
 import { shutOutVoter } from './shut-out-voter.ts';
 
 export interface HealthPorts {

@@ -8,9 +8,9 @@ import {
   usualSettings,
 } from '@krillmanager/core';
 import { shutOutExpiresSeconds } from '@krillmanager/host';
-import { nextStrain, tickMs } from '../../gauges/strain.ts';
 import { type StepAside, stepAside, stepAsideEveryMs } from '../../step-aside/step-aside.ts';
 import { enforceShutOut } from '../enforce-shut-out.ts';
+import { nextStrain, tickMs } from '../measure/strain.ts';
 import { shutOutVoter } from '../shut-out-voter.ts';
 
 export type LinkState = 'ok' | 'cut' | 'small' | 'lossy';

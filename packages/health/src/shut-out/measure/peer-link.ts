@@ -1,13 +1,13 @@
 import type { RequestOptions } from 'node:https';
 import type { Ip } from '@krillmanager/core';
-import type { Pulse, pulse } from '../pulse.ts';
+import type { Pulse, pulse } from '../../pulse.ts';
 import {
   answerSchema,
   type HealthAnswer,
   healthProtocol,
   lineOf,
   readLines,
-} from '../shut-out/health-frames.ts';
+} from '../health-frames.ts';
 import { type BrickPinger, type PeerGauge, peerGauge } from './peer-gauge.ts';
 
 /** The connection to one other agent, and what is measured on it. */

@@ -6,7 +6,7 @@ import { majorityReader } from '@krillmanager/supervisor/lock-keeper';
 import type { MajorityRecord } from '@krillmanager/supervisor/majority';
 import { parseMajority } from '@krillmanager/supervisor/majority';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
-import { extendMajority, writeMajority } from './majority-record.ts';
+import { extendMajority, writeMajority } from './majority.ts';
 
 const directory = temporaryDirectory();
 const path = join(directory, 'majority.json');
