@@ -33,7 +33,7 @@ import { watchFreshness } from './status/watch-freshness.ts';
 import { openTasks, startTasks } from './tasks/all-tasks.ts';
 import { openProbes } from './tasks/probes.ts';
 import { agentReadings } from './tasks/readings.ts';
-import { agentPorts, keepBarrierPeers, watchServing, watchSilentVolume } from './wire-parts.ts';
+import { keepBarrierPeers, loopPorts, watchServing, watchSilentVolume } from './wire-parts.ts';
 
 /** The daemon on every node. It ends when the signal is aborted. */
 export async function runAgent(
@@ -62,10 +62,10 @@ export async function runAgent(
   const actions = await openAutomation({ ...adapters, isDiskStalled, say: warn });
   const containers = { ...adapters.containers, list: services.list };
   const machine = { ...adapters, actions, containers };
-  const ports = agentPorts(machine, release, state, readings);
+  const ports = loopPorts(machine, release, state, readings);
 
   // The parts that observe this node and the others.
-  const link = clusterLink(ports, log, lookSoon);
+  const link = clusterLink({ ...machine, ...readings, volume: machine.files, log, lookSoon });
   const admission = watchAdmission({ ...machine, link, say });
   const reverts = revertWatch(
     { ...machine, isBarred: admission.isBarred },
@@ -75,7 +75,7 @@ export async function runAgent(
   );
   const probes = openProbes(machine, release, reverts.check, admission.faults);
   const view = () => state.tick?.view ?? null;
-  const freshness = watchFreshness({ ...machine, serving, view, isDiskStalled, warn });
+  const freshness = watchFreshness({ ...machine, ...readings, serving, view, warn });
   timers.defer(freshness.close);
   const taskPorts = { ...machine, ...probes, ...readings, link, monotonicMs, say, warn };
   const tasks = openTasks(taskPorts);
@@ -89,9 +89,9 @@ export async function runAgent(
   });
 
   // What they report, and the tasks. One of these opens the cluster's port, with its routes.
-  const reporters = { machine, release, tasks, link, serving, freshness, admission };
+  const reporters = { machine, release, tasks, link, serving, freshness, admission, readings };
   const status = () => agentStatus(state, reporters);
-  const parts: AgentParts = { ...reporters, state, readings, wakeUp, probes, reverts, status };
+  const parts: AgentParts = { ...reporters, state, wakeUp, probes, reverts, status };
   const routes = routesByCaller(parts);
   await startTasks(tasks, {
     ...taskPorts,

@@ -3,11 +3,11 @@ import { agentReports, paths, usualSettings } from '@krillmanager/core';
 import { barrierPeers, keepPeerList } from '@krillmanager/health/heartbeats/barrier-peers';
 import { lagAfterMs } from '@krillmanager/health/lag/lag';
 import { membershipWatch } from '@krillmanager/health/membership/membership-watch';
+import { reportedNames } from '@krillmanager/health/peer-table';
 import { type InstalledRelease, monotonicMs } from '@krillmanager/host';
 import { keptContext } from '@krillmanager/tls/certificates/kept-context';
 import type { Logger } from 'pino';
 import type { AgentParts, AgentState } from './api/agent-parts.ts';
-import type { LinkPorts } from './cluster/cluster-link.ts';
 import type { Machine } from './machine/machine.ts';
 import type { NodePorts } from './reconcile/node-ports.ts';
 import { watchKrillKill } from './reconcile/watch-reports.ts';
@@ -34,24 +34,21 @@ export function watchServing(adapters: Machine, state: Readonly<AgentState>, rea
   return { serving, services: watchServices(adapters.containers, checks) };
 }
 
-/** What the loop and the cluster's link use. */
-export const agentPorts = (
+export const loopPorts = (
   machine: AgentParts['machine'],
   release: InstalledRelease,
   state: Readonly<AgentState>,
   readings: Readings,
-): Omit<NodePorts, 'withKrillPortTaken'> & LinkPorts => ({
+): Omit<NodePorts, 'withKrillPortTaken'> => ({
   ...machine,
   recruitedOver: () => state.recruitedOver,
   membership: membershipWatch({
     ...machine.peers,
+    peerTable: readings.peerTable,
     pool: machine.pool,
     monotonicMs,
     isOutdated: () => readings.peerState().isOutdated,
   }),
-  setDiskStalled: readings.setDiskStalled,
-  isKrillPortTaken: readings.isKrillPortTaken,
-  isKrillImageDamaged: readings.isKrillImageDamaged,
   lag: () => readings.peerState().lag,
   release: () => release.release,
   peerCertificate: readings.peerCertificate,
@@ -67,7 +64,7 @@ export const agentPorts = (
 export const keepBarrierPeers = ({ link, readings }: AgentParts, warn: (line: string) => void) =>
   keepPeerList(
     `${paths.heartbeats}/${agentReports.barrierPeers}`,
-    () => barrierPeers(link.seen(), readings.peerState().barrierNames),
+    () => barrierPeers(link.seen(), reportedNames(readings.peerTable, 'barrierName')),
     warn,
   );
 

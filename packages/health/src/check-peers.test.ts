@@ -4,6 +4,7 @@ import { type Ip, parseIp } from '@krillmanager/core';
 import type { NodeView } from '@krillmanager/tasks';
 import { problemIn } from '@krillmanager/tasks/testing/problem-in';
 import { checkPeers } from './check-peers.ts';
+import { reportedNames } from './peer-table.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 
 const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp);
@@ -79,7 +80,7 @@ test.each<[string, readonly (PeerReport | null)[], RegExp | null, boolean]>([
 
 test('the host names of the other nodes are noted', async () => {
   const { ports } = await watched([{ ...report('old', 5), hostname: 'rpki-b' }, report('old', 5)]);
-  expect(ports.peerState().hostnames).toEqual({ '10.0.0.2': 'rpki-b' });
+  expect(reportedNames(ports.peerTable, 'hostname')).toEqual({ '10.0.0.2': 'rpki-b' });
 });
 
 test.each([
@@ -96,7 +97,7 @@ test.each([
 
 test('the names of the markers are noted, for the nodes that have one', async () => {
   const { ports } = await watched([report('old', 5), { ...report('old', 5), barrierName: 'c-1' }]);
-  expect(ports.peerState().barrierNames).toEqual({ '10.0.0.3': 'c-1' });
+  expect(reportedNames(ports.peerTable, 'barrierName')).toEqual({ '10.0.0.3': 'c-1' });
 });
 
 test.each([

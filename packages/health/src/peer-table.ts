@@ -1,89 +1,103 @@
-import type { Ip } from '@krillmanager/core';
-import type { Echo, NodeState } from '@krillmanager/peers/cluster-port/heartbeat-frame';
-import { heartbeatTimeoutMs } from '@krillmanager/tasks';
+/**
+ * What each other node has last answered. The table has one column for each question.
+ * - An answer is *authenticated* if it came over mutual TLS.
+ * - Any other answer is a *claim*. It may raise a fault or a doubt, but it proves nothing.
+ *
+ * Invariant: an answer has the time of its question, so a delayed one never looks newer than it is.
+ * Times are monotonic milliseconds.
+ */
+import {
+  answersOf,
+  type HealthReport,
+  type Ip,
+  isUnverified,
+  type Membership,
+  type PeerReport,
+  type RepositoryVersion,
+  type Unverified,
+} from '@krillmanager/core';
+import type { NodeState } from '@krillmanager/peers/cluster-port/heartbeat-frame';
+
+interface Answer<Value> {
+  readonly value: Value;
+  readonly atMs: number;
+  readonly isAuthenticated: boolean;
+}
+
+export class Column<Value extends object> {
+  #nodes: readonly Ip[] = [];
+  #answers = new Map<Ip, Answer<Value>>();
+
+  get nodes(): readonly Ip[] {
+    return this.#nodes;
+  }
+
+  /** The nodes that are asked. Answers of any others are deleted. */
+  set nodes(nodes: readonly Ip[]) {
+    this.#nodes = nodes;
+    for (const ip of this.#answers.keys()) if (!nodes.includes(ip)) this.#answers.delete(ip);
+  }
+
+  /** Takes an authenticated answer, unless a newer one is known. */
+  note(ip: Ip, value: Value, atMs: number): void {
+    if (this.#nodes.includes(ip) && atMs > (this.of(ip)?.atMs ?? 0))
+      this.#answers.set(ip, { value, atMs, isAuthenticated: true });
+  }
+
+  /** Asks all nodes, and replaces the column. A silent node has no answer afterwards. */
+  async poll(ask: (ip: Ip) => Promise<Value | Unverified<Value> | null>, atMs: number) {
+    const answerOf = (reply: Value | Unverified<Value>): Answer<Value> =>
+      isUnverified(reply)
+        ? { value: reply.unverified, atMs, isAuthenticated: false }
+        : { value: reply, atMs, isAuthenticated: true };
+    const replies = [...(await answersOf(this.#nodes, ask))];
+    this.#answers = new Map(replies.map(([ip, reply]) => [ip, answerOf(reply)]));
+  }
+
+  /** Undefined if there is none, or only a claim. */
+  of(ip: Ip): Answer<Value> | undefined {
+    const answer = this.#answers.get(ip);
+    return answer?.isAuthenticated ? answer : undefined;
+  }
+
+  /** @param isWanted usually limits the age */
+  authenticated(isWanted = (_answer: Answer<Value>, _ip: Ip) => true): ReadonlyMap<Ip, Value> {
+    return this.#select((answer, ip) => answer.isAuthenticated && isWanted(answer, ip));
+  }
+
+  claims(): ReadonlyMap<Ip, Value> {
+    return this.#select(({ isAuthenticated }) => !isAuthenticated);
+  }
+
+  #select(isWanted: (answer: Answer<Value>, ip: Ip) => boolean): ReadonlyMap<Ip, Value> {
+    const answers = [...this.#answers].filter(([ip, answer]) => isWanted(answer, ip));
+    return new Map(answers.map(([ip, { value }]) => [ip, value]));
+  }
+}
 
 interface Heartbeat {
-  /** When the answered question was sent, in monotonic milliseconds. The node was alive then. */
-  readonly at: number;
-  /** How far its clock is ahead of this one. The error is at most the time that the echo took. */
+  /** How far its clock is ahead of this one. The error is at most one round trip. */
   readonly skewMs: number;
   readonly state: NodeState;
+  /** The latest round trips, oldest first. */
+  readonly roundTripsMs: readonly number[];
 }
 
-export interface Layout {
-  readonly self: Ip;
-  /** The nodes with a brick; null if they are not known. */
-  readonly bricks: readonly Ip[] | null;
-}
+export type PeerTable = Readonly<ReturnType<typeof newPeerTable>>;
 
-/** A Swarm elects its next leader this long after it has lost one. */
-const electionMs = { from: 9000, to: 30_000 };
+/** One for each agent. The README says who asks each question, and how often. */
+export const newPeerTable = () => ({
+  heartbeats: new Column<Heartbeat>(),
+  healthReports: new Column<HealthReport>(),
+  peerReports: new Column<PeerReport>(),
+  substituteVersions: new Column<RepositoryVersion>(),
+  memberships: new Column<Membership>(),
+});
 
-/** Those of 15 seconds. */
-const roundTripSamples = 30;
-
-/** When each node of the cluster was last seen. This node always counts as seen. */
-export class PeerTable {
-  #heartbeats = new Map<Ip, Heartbeat | null>();
-  readonly #roundTrips = new Map<Ip, readonly number[]>();
-
-  get others(): readonly Ip[] {
-    return [...this.#heartbeats.keys()];
-  }
-
-  /** The other nodes of the cluster. Heartbeats of any others are deleted. */
-  set others(others: readonly Ip[]) {
-    this.#heartbeats = new Map(others.map((ip) => [ip, this.of(ip)]));
-  }
-
-  note(ip: Ip, { askedAt, clockMs, state }: Echo, nowMs: number): void {
-    if (!this.#heartbeats.has(ip) || askedAt <= (this.of(ip)?.at ?? 0)) return;
-    this.#heartbeats.set(ip, { at: askedAt, skewMs: clockMs - nowMs, state });
-  }
-
-  noteRoundTrip(ip: Ip, ms: number): void {
-    this.#roundTrips.set(ip, [...(this.#roundTrips.get(ip) ?? []), ms].slice(-roundTripSamples));
-  }
-
-  /** The shortest of the last ones, because a busy server adds to the others. */
-  get roundTrips(): ReadonlyMap<Ip, number> {
-    const shortestTrips = this.others.flatMap((ip) => {
-      const samples = this.#roundTrips.get(ip) ?? [];
-      return samples.length < roundTripSamples ? [] : [[ip, Math.min(...samples)] as const];
-    });
-    return new Map(shortestTrips);
-  }
-
-  of(ip: Ip): Heartbeat | null {
-    return this.#heartbeats.get(ip) ?? null;
-  }
-
-  isSeen(ip: Ip, nowMs: number): boolean {
-    return nowMs - (this.of(ip)?.at ?? Number.NEGATIVE_INFINITY) <= heartbeatTimeoutMs;
-  }
-
-  /** Whether a manager was lost so long ago that the Swarm may have a new leader any moment. */
-  expectsElection(nowMs: number): boolean {
-    const isElectionDue = (ageMs: number) => ageMs > electionMs.from && ageMs < electionMs.to;
-    return [...this.#heartbeats.values()].some(
-      (beat) => beat?.state.manager && isElectionDue(nowMs - beat.at),
-    );
-  }
-
-  /**
-   * The latest time at which a majority lived, with this node alive at `at`; null if never.
-   *
-   * The bricks keep Krill's locks. So of more than three nodes, only those with a brick count. Hearing
-   * all nodes is enough, too: the bricks may be unknown, or on nodes that `init` is removing.
-   */
-  majorityAt(at: number, { self, bricks }: Layout): number | null {
-    const newestFirst = (ips: readonly Ip[]) =>
-      ips.flatMap((ip) => (ip === self ? at : (this.of(ip)?.at ?? []))).sort((a, b) => b - a);
-    const mostSeenAt = (ips: readonly Ip[]) => newestFirst(ips)[Math.floor(ips.length / 2)];
-    const nodes = [self, ...this.others];
-    if (nodes.length <= 3) return mostSeenAt(nodes) ?? null;
-    // A shorter list may be one that glusterd is just writing.
-    const bricksSeenAt = bricks !== null && bricks.length >= 3 ? mostSeenAt(bricks) : undefined;
-    return bricksSeenAt ?? newestFirst(nodes)[nodes.length - 1] ?? null;
-  }
-}
+/** One name of each node that has reported it, by address. */
+export const reportedNames = (table: PeerTable, field: 'hostname' | 'barrierName') =>
+  Object.fromEntries(
+    [...table.peerReports.authenticated()].flatMap(([ip, { [field]: name }]) =>
+      name === undefined ? [] : [[ip, name] as const],
+    ),
+  );

@@ -1,17 +1,15 @@
 import { reading } from '@krillmanager/tasks';
 import type { Lag } from './lag/lag.ts';
+import { newPeerTable } from './peer-table.ts';
 
+/** The verdicts of the task `peers`. */
 interface PeerState {
   /** Null if this node is not behind the others. */
   readonly lag: Lag | null;
-  /** Most servers of this node's list are in another epoch, by authenticated answers. */
+  /** A majority of the nodes is in another cluster or epoch, by authenticated answers. */
   readonly isForeign: boolean;
   /** Another node claims a newer epoch of this cluster: it may have been recovered. */
   readonly isOutdated: boolean;
-  /** Of the other nodes that answer. */
-  readonly hostnames: Readonly<Record<string, string>>;
-  /** The names of their markers at the barrier, by address. */
-  readonly barrierNames: Readonly<Record<string, string | undefined>>;
 }
 
 /** What this node itself has seen of Krill since its boot. */
@@ -23,12 +21,16 @@ export interface KrillSighting {
   readonly hasFoundRevert?: true;
 }
 
-const noPeers = { lag: null, isForeign: false, isOutdated: false, hostnames: {}, barrierNames: {} };
-
 export function healthReadings() {
-  const [peerState, setPeerState] = reading<PeerState>(noPeers);
+  const noVerdict: PeerState = { lag: null, isForeign: false, isOutdated: false };
+  const [peerState, setPeerState] = reading(noVerdict);
   const [krillSighting, setKrillSighting] = reading<KrillSighting>({ is: 'none' });
-  return { peerState, setPeerState, krillSighting, setKrillSighting };
+  /** The disk from which this node serves. */
+  const [isDiskStalled, setDiskStalled] = reading(false);
+  return {
+    peerTable: newPeerTable(),
+    ...{ peerState, setPeerState, krillSighting, setKrillSighting, isDiskStalled, setDiskStalled },
+  };
 }
 
 export type HealthReadings = Readonly<ReturnType<typeof healthReadings>>;

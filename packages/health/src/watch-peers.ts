@@ -1,4 +1,3 @@
-import type { RequestOptions } from 'node:https';
 import { type ClusterSettings, type Ip, krillPortOf, paths } from '@krillmanager/core';
 import { krillSockets, monotonicMs, rejectedPeer } from '@krillmanager/host';
 import type { MajorityRecord } from '@krillmanager/supervisor/majority';
@@ -6,31 +5,41 @@ import type { Logger } from 'pino';
 import { krillCallsEveryMs, krillCallsWatch, readKrillPhase } from './failover/krill-calls.ts';
 import { startHeartbeats } from './heartbeats/heartbeats.ts';
 import { writeMajority } from './heartbeats/majority.ts';
-import { PeerTable } from './peer-table.ts';
+import { isSeen } from './heartbeats/seen-nodes.ts';
+import type { PeerTable } from './peer-table.ts';
 import { type HealthPorts, watchHealth } from './shut-out/health-watch.ts';
 
-interface PeerOptions {
+export type WatchPorts = Omit<HealthPorts, 'way' | 'hears' | 'warn'> & { readonly log: Logger };
+
+interface WatchOptions extends Pick<HealthPorts, 'way'> {
   readonly self: Ip;
   readonly settings: ClusterSettings;
   /** The cluster's present nodes, with this one. */
   readonly nodes: () => readonly Ip[];
-  readonly way: (peer: Ip) => RequestOptions;
   /** Called at every heartbeat that shows a majority. */
   readonly onMajority: () => void;
-  /** Ends the pause of the agent's loop. */
-  readonly lookSoon: () => void;
-  readonly log: Logger;
+}
+
+/** A Swarm elects its next leader this long after it has lost one. */
+const electionMs = { from: 9000, to: 30_000 };
+
+function expectsElection({ heartbeats }: PeerTable, nowMs: number): boolean {
+  const isDue = (silentMs: number) => silentMs > electionMs.from && silentMs < electionMs.to;
+  const lostManagers = heartbeats.authenticated(
+    ({ value, atMs }) => value.state.manager && isDue(nowMs - atMs),
+  );
+  return lostManagers.size > 0;
 }
 
 export type PeerWatch = ReturnType<typeof watchPeers>;
 
 /** Starts the timers that watch the other nodes: their health, their heartbeats, and calls to their Krill. */
-export function watchPeers(ports: HealthPorts, options: PeerOptions) {
-  const { self, settings, nodes, way, onMajority, lookSoon, log } = options;
+export function watchPeers(ports: WatchPorts, options: WatchOptions) {
+  const { peerTable, lookSoon, log } = ports;
+  const { self, settings, nodes, way, onMajority } = options;
   const warn = (line: string) => log.warn(line);
-  const table = new PeerTable();
-  const hears = (peer: Ip): boolean => table.isSeen(peer, monotonicMs());
-  const health = watchHealth(ports, { self, settings, way, hears, lookSoon, warn });
+  const hears = (peer: Ip): boolean => isSeen(peerTable, peer, monotonicMs());
+  const health = watchHealth({ ...ports, way, hears, warn }, self, settings);
 
   const tellSupervisor = (record: MajorityRecord): void => {
     try {
@@ -45,21 +54,19 @@ export function watchPeers(ports: HealthPorts, options: PeerOptions) {
     }
   };
 
-  const heartbeats = startHeartbeats(
-    {
-      way,
-      monotonicMs,
-      layout: () => ({ self, bricks: health.bricks() }),
-      majority: (record) => {
-        tellSupervisor(record);
-        // A failover may wait for the new leader's agent.
-        if (table.expectsElection(monotonicMs())) lookSoon();
-        onMajority();
-      },
-      say: (line) => log.info(line),
+  const heartbeats = startHeartbeats({
+    peerTable,
+    way,
+    monotonicMs,
+    layout: () => ({ self, bricks: health.bricks() }),
+    majority: (record) => {
+      tellSupervisor(record);
+      // A failover may wait for the new leader's agent.
+      if (expectsElection(peerTable, monotonicMs())) lookSoon();
+      onMajority();
     },
-    table,
-  );
+    say: (line) => log.info(line),
+  });
 
   const isShutOut = (peer: Ip): boolean => {
     const shutOut = health.shutOut();
@@ -75,7 +82,6 @@ export function watchPeers(ports: HealthPorts, options: PeerOptions) {
   const krillCallsTimer = setInterval(checkKrillCalls, krillCallsEveryMs);
 
   return {
-    table,
     heartbeats,
     health,
     /** All timers stop at once. The promise waits for the firewall and the disks. */

@@ -230,6 +230,7 @@ export class AgentProcess {
   #newMembershipWatch(): MembershipWatch {
     return membershipWatch({
       membership: this.#surroundings.agentsAt(this.#node.machine.ip).membership,
+      peerTable: this.#readings.peerTable,
       pool: this.#node.machine.pool,
       monotonicMs: () => this.#node.machine.host.clock.now(),
       isOutdated: () => this.#readings.peerState().isOutdated,

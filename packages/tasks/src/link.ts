@@ -3,7 +3,7 @@ import type { NodeView } from './node-view.ts';
 /** What tasks learn from the heartbeats between agents. */
 export interface Link {
   readonly seen: () => SeenByHeartbeats;
-  /** Whether this node reaches most nodes, and their clocks agree with its own. */
+  /** Whether this node reaches a majority of the nodes, and their clocks agree with its own. */
   readonly sharesTime: (view: Pick<NodeView, 'role'>) => boolean;
 }
 

@@ -1,5 +1,6 @@
 import type { NodeStatus } from '@krillmanager/core';
 import { describeDistance, ownAddress } from '@krillmanager/core';
+import { shortestRoundTrips } from '@krillmanager/health/heartbeats/seen-nodes';
 import {
   checkDrainSafety,
   type DrainSafety,
@@ -27,18 +28,12 @@ export async function readDrainSafety(
 /** The status of this node; null before the agent's first look. */
 export async function agentStatus(
   { tick, observationFault, doing, portFaults }: AgentState,
-  {
-    machine,
-    release,
-    tasks,
-    link,
-    serving,
-    freshness,
-  }: Pick<AgentParts, 'machine' | 'release' | 'tasks' | 'link' | 'serving' | 'freshness'>,
+  parts: Omit<AgentParts, 'state' | 'wakeUp' | 'probes' | 'reverts' | 'status'>,
 ): Promise<NodeStatus | null> {
   if (tick === null) return null;
+  const { machine, release, tasks, link, serving, freshness, readings } = parts;
   const taskResults = tasks.sources();
-  const latencyNote = describeDistance(link.roundTrips());
+  const latencyNote = describeDistance(shortestRoundTrips(readings.peerTable));
   const health = link.health();
   const shutOut = health?.shutOut();
   const status = await statusNow(machine, {

@@ -31,8 +31,12 @@ test('a node that cannot open its port reports that, because Krill cannot run th
   };
   await rm(scratch, { recursive: true });
   const local = { read: async (path: string) => files[basename(path)] ?? null };
-  const ports = { local, clock: { now: Date.now } } as unknown as LinkPorts;
-  const { follow } = clusterLink(ports, pino({ enabled: false }));
+  const ports = {
+    local,
+    clock: { now: Date.now },
+    log: pino({ enabled: false }),
+  } as unknown as LinkPorts;
+  const { follow } = clusterLink(ports);
   const link = tryTasks(keepLink, { link: { follow: (view: View) => follow(view, {}) } });
   expect(problemIn(link)).toBeNull();
   const settings = { nodes: [self] };

@@ -1,4 +1,5 @@
 import {
+  type Actions,
   certificateDays,
   type Ip,
   messageOf,
@@ -8,7 +9,11 @@ import {
   type VolumeFiles,
 } from '@krillmanager/core';
 import { type SeenNode, sharesTime } from '@krillmanager/health/failover/fitness';
-import type { LabelKeeper } from '@krillmanager/health/failover/label-keeper';
+import {
+  type LabelKeeper,
+  type LabelPorts,
+  labelKeeper,
+} from '@krillmanager/health/failover/label-keeper';
 import { monotonicMs } from '@krillmanager/host';
 import {
   type NodeRequest,
@@ -17,10 +22,28 @@ import {
 } from '@krillmanager/peers/cluster-port/requests';
 import type { NodeView } from '@krillmanager/tasks';
 import type { NodeCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
-import type { SwarmRejoin } from './swarm-rejoin.ts';
+import type { Logger } from 'pino';
+import { type RejoinPorts, type SwarmRejoin, swarmRejoin } from './swarm-rejoin.ts';
 
 const clockDiffers =
   'this agent answers no requests of other nodes, because its clock differs from those of a majority of the nodes';
+
+export type LeaderPorts = LabelPorts &
+  RejoinPorts &
+  SigningPorts & { readonly actions: Actions; readonly log: Logger };
+
+/** @param onDrained gets the nodes on which the Swarm starts nothing */
+export function leaderDuties(ports: LeaderPorts, onDrained: (nodes: readonly Ip[]) => void) {
+  const say = (line: string) => ports.log.info(line);
+  const warn = (line: string) => ports.log.warn(line);
+  const keepLabels = labelKeeper(
+    ports,
+    (line, action) => (action ? ports.actions.record(action, line) : say(line)),
+    onDrained,
+  );
+  const answerRequests = requestAnswers(ports, swarmRejoin(ports, say), warn);
+  return leadership({ keepLabels, answerRequests, monotonicMs, warn });
+}
 
 interface LeadershipOptions {
   readonly keepLabels: LabelKeeper;

@@ -1,4 +1,9 @@
-import { type Ip, isFresh, onVolume } from '@krillmanager/core';
+import { clusterPort, type Ip, isFresh, onVolume } from '@krillmanager/core';
+import {
+  type ClusterPort,
+  dial,
+  openClusterPort,
+} from '@krillmanager/peers/cluster-port/cluster-port';
 import {
   type Identity,
   type IdentityPorts,
@@ -6,16 +11,18 @@ import {
   keepIdentity,
   readIdentity,
 } from '@krillmanager/peers/cluster-port/identity';
+import { keptContext } from '@krillmanager/tls/certificates/kept-context';
 import type { View } from '../reconcile/view.ts';
 
 /** A good certificate is checked again after this time; a missing one at every check. */
 const identityEveryMs = 600_000;
 
-/**
- * Keeps the key and the certificates that this agent presents to the others.
- * @param onChange gets each identity that differs from the one before
- */
-export function identityKeeper(ports: IdentityPorts, onChange: (identity: Identity) => void) {
+type PortOptions = Omit<Parameters<typeof openClusterPort>[0], 'self' | 'port' | 'identity'>;
+
+/** Keeps port 9654 open, and renews the certificate that this agent presents to the others. */
+export function portKeeper(ports: IdentityPorts) {
+  const contextOf = keptContext();
+  let server: ClusterPort | null = null;
   let identity: Identity | null = null;
   /** When the identity was last found to be good; milliseconds since the epoch. */
   let identityGoodAt = Number.NEGATIVE_INFINITY;
@@ -23,7 +30,7 @@ export function identityKeeper(ports: IdentityPorts, onChange: (identity: Identi
 
   const renew = async ({ volume, files }: View, own: Ip): Promise<void> => {
     const { local, clock } = ports;
-    // NGINX's files have the authority, so they show at no cost that it may have been replaced.
+    // NGINX's files have the cluster's TLS CA, so they show at no cost that it may have been replaced.
     if (files.hash !== filesHash)
       [filesHash, identityGoodAt] = [files.hash, Number.NEGATIVE_INFINITY];
     if (isFresh(clock.now() - identityGoodAt, identityEveryMs)) return;
@@ -38,13 +45,22 @@ export function identityKeeper(ports: IdentityPorts, onChange: (identity: Identi
     const isNew =
       newIdentity.certificate !== oldIdentity?.certificate ||
       newIdentity.authority !== oldIdentity.authority;
-    if (isNew) onChange(newIdentity);
+    if (isNew) server?.setIdentity(newIdentity);
   };
 
   return {
-    renew,
-    current: (): Identity | null => identity,
-    forget: (): void => {
+    /** @returns how to connect to another agent; null while this node has no certificate */
+    keepOpen: async (view: View, self: Ip, options: PortOptions) => {
+      await renew(view, self);
+      if (identity === null) return null;
+      const ownEnd = { self, port: clusterPort, identity };
+      server ??= await openClusterPort({ ...options, ...ownEnd });
+      return (peer: Ip) =>
+        dial({ ...ownEnd, peer, identity: identity ?? ownEnd.identity }, contextOf);
+    },
+    close: (): void => {
+      server?.close();
+      server = null;
       identity = null;
       identityGoodAt = Number.NEGATIVE_INFINITY;
     },

@@ -1,5 +1,10 @@
-import { type Actions, messageOf, type RepositoryVersion } from '@krillmanager/core';
-import { stepAside, stepAsideEveryMs } from '@krillmanager/health/step-aside/step-aside';
+import { messageOf, type RepositoryVersion } from '@krillmanager/core';
+import {
+  type StepAsidePorts,
+  stepAside,
+  stepAsideEveryMs,
+} from '@krillmanager/health/step-aside/step-aside';
+import { withoutOverlap } from '@krillmanager/health/without-overlap';
 import { applyNftRules, monotonicMs } from '@krillmanager/host';
 import { lastIfLate } from '@krillmanager/peers/limit-answers';
 import { isDrained, selfOf } from '@krillmanager/tasks';
@@ -9,12 +14,11 @@ import { isReached, isReady } from './node-status.ts';
 import { isSyncAlive } from './service-health.ts';
 import { filesTimeoutMs, readSyncHealth, type ServingWatch } from './serving-watch.ts';
 
-interface FreshnessPorts extends Pick<Machine, 'peers' | 'served'> {
-  readonly actions: Actions;
+interface FreshnessPorts
+  extends Pick<Machine, 'peers' | 'served'>,
+    Pick<StepAsidePorts, 'actions' | 'isDiskStalled' | 'peerTable'> {
   readonly view: () => View | null;
   readonly serving: ServingWatch;
-  /** The disk from which this node serves. */
-  readonly isDiskStalled: () => boolean;
   readonly warn: (line: string) => void;
 }
 
@@ -32,26 +36,19 @@ export function syncProblemReader(served: Pick<Machine['served'], 'held'>) {
 }
 
 /** Connects step-aside.ts to the real node. It has its own timer, because the agent's loop waits for disks. */
-export function watchFreshness({
-  view,
-  serving,
-  served,
-  peers,
-  isDiskStalled,
-  actions,
-  warn,
-}: FreshnessPorts) {
+export function watchFreshness(ports: FreshnessPorts) {
+  const { view, serving, served, peers, warn } = ports;
   const readRsyncVersion = lastIfLate(served.rsync, filesTimeoutMs);
   void readRsyncVersion();
   const syncProblemIn = syncProblemReader(served);
   const { check, report, faults } = stepAside({
+    ...ports,
     node: () => {
       const current = view();
       const self = current && selfOf(current);
       const settings = current?.memory.settings;
       return self && settings ? { self, settings } : null;
     },
-    isDiskStalled,
     syncProblem: async () => syncProblemIn(await readSyncHealth()),
     askSelf: async () => {
       const current = view();
@@ -70,20 +67,10 @@ export function watchFreshness({
     askPeer: peers.serving,
     applyRules: applyNftRules,
     monotonicMs,
-    actions,
   });
 
-  let isChecking = false;
-  const timer = setInterval(() => {
-    if (isChecking) return;
-    isChecking = true;
-    void check()
-      .catch((error: unknown) =>
-        warn(`cannot tell whether this node is current: ${messageOf(error)}`),
-      )
-      .finally(() => {
-        isChecking = false;
-      });
-  }, stepAsideEveryMs);
+  const onError = (error: unknown) =>
+    warn(`cannot tell whether this node is current: ${messageOf(error)}`);
+  const timer = setInterval(withoutOverlap(check, onError), stepAsideEveryMs);
   return { report, faults, close: () => clearInterval(timer) };
 }

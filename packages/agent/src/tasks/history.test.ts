@@ -35,8 +35,9 @@ test("a node's host name is kept while it is silent, also after a restart of the
   const disk = { text: null };
   const agent = await start(disk);
   await agent.after(1000);
-  const hostnames = { [second]: 'rpki-b', [parseIp('10.0.0.9')]: 'removed' };
-  agent.ports.setPeerState({ ...agent.ports.peerState(), hostnames });
+  const { peerReports } = agent.ports.peerTable;
+  peerReports.nodes = [second, parseIp('10.0.0.9')];
+  await peerReports.poll(async (ip) => ({ hostname: ip === second ? 'rpki-b' : 'removed' }), 1);
   await agent.after(60_000);
   const restarted = await start(disk);
   await restarted.after(1000);

@@ -6,6 +6,7 @@ import {
   recallRecord,
   rootOnly,
 } from '@krillmanager/core';
+import { reportedNames } from '@krillmanager/health/peer-table';
 import type { Task } from '@krillmanager/tasks';
 import {
   type History,
@@ -33,8 +34,8 @@ export function addToHistory(
     clock,
     setHistory,
     history,
-    peerState,
-  }: Pick<TaskPorts, 'actions' | 'clock' | 'setHistory' | 'history' | 'peerState'> & {
+    peerTable,
+  }: Pick<TaskPorts, 'actions' | 'clock' | 'setHistory' | 'history' | 'peerTable'> & {
     readonly link: Pick<TaskPorts['link'], 'seen'>;
   },
 ): void {
@@ -42,7 +43,7 @@ export function addToHistory(
     recordObservation(history(), {
       status,
       heartbeats: link.seen(),
-      hostnames: peerState().hostnames,
+      hostnames: reportedNames(peerTable, 'hostname'),
       nowMs: clock.now(),
       addEvent: actions.add,
     }),

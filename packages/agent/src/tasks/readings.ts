@@ -9,8 +9,6 @@ import type { History } from '../status/history.ts';
 export function agentReadings() {
   const [isKrillPortTaken, setKrillPortTaken] = reading(false);
   const [isKrillImageDamaged, setKrillImageDamaged] = reading(false);
-  /** The disk from which this node serves. */
-  const [isDiskStalled, setDiskStalled] = reading(false);
   /** Null if they are not known. */
   const [publishers, setPublishers] = reading<readonly AssessedPublisher[] | null>(null);
   const [disks, setDisks] = reading<readonly DiskRoom[]>([]);
@@ -23,7 +21,7 @@ export function agentReadings() {
   return {
     ...subjectReadings(),
     ...healthReadings(),
-    ...{ isKrillPortTaken, setKrillPortTaken, isDiskStalled, setDiskStalled },
+    ...{ isKrillPortTaken, setKrillPortTaken },
     ...{ isKrillImageDamaged, setKrillImageDamaged, publishers, setPublishers, disks, setDisks },
     ...{ installation, setInstallation, history, setHistory },
     ...{ isImageSuspect, setImageSuspect, imageReload, setImageReload },

@@ -19,7 +19,7 @@ export interface SeenNode {
   readonly majority: boolean;
   /** How far its clock is ahead of this one. */
   readonly skewMs: number;
-  /** It is shut out, or has a failing link. That has lasted already. */
+  /** It is shut out, or has a failing link. This counts at once, because the vote has waited. */
   readonly isDegraded?: boolean;
   readonly krillPortTaken?: true;
   readonly krillImageDamaged?: true;
@@ -48,7 +48,7 @@ const isMajorityTime = (time: number, nodes: readonly SeenNode[]): boolean =>
   nodes.filter(({ seen, skewMs }) => seen && Math.abs(skewMs - time) <= maxSkewMs).length >
   nodes.length / 2;
 
-/** Whether most nodes are seen, and their clocks agree with this one. */
+/** Whether a majority of the nodes is seen, and their clocks agree with this one. */
 export const sharesTime = (nodes: readonly SeenNode[]): boolean => isMajorityTime(0, nodes);
 
 /** Gives the nodes whose fitness has lasted: a loss for 30 s, a recovery for 5 s. */

@@ -22,6 +22,7 @@ import {
   supervisorReports,
 } from '@krillmanager/core';
 import { type KrillSockets, readReport } from '@krillmanager/host';
+import { withoutOverlap } from '../without-overlap.ts';
 
 export const krillCallsEveryMs = 1000;
 /** A single attempt may fail by a lost packet. */
@@ -68,13 +69,8 @@ export function krillCallsWatch({ sockets, readPhase, suspects, record, warn }: 
     }
   };
 
+  const onError = (error: unknown) => warn(`calls to Krill may fail or hang: ${messageOf(error)}`);
   // A dead node delays only its own check.
-  const runningChecks = new Set<() => Promise<void>>();
-  const runAlone = async (check: () => Promise<void>): Promise<void> => {
-    if (runningChecks.has(check)) return;
-    runningChecks.add(check);
-    await check().catch((error) => warn(`calls to Krill may fail or hang: ${messageOf(error)}`));
-    runningChecks.delete(check);
-  };
-  return () => Promise.all([followOwnKrill, followOtherNodes].map(runAlone));
+  const checks = [followOwnKrill, followOtherNodes].map((check) => withoutOverlap(check, onError));
+  return () => Promise.all(checks.map((check) => check()));
 }

@@ -12,6 +12,7 @@ import type { MajorityRecord } from '@krillmanager/supervisor/majority';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { waitUntil } from '@krillmanager/testkit/until';
 import { opensslCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
+import { newPeerTable } from '../peer-table.ts';
 import { startHeartbeats } from './heartbeats.ts';
 
 const [first, second, stranger] = ['127.0.0.1', '127.0.0.2', '127.0.0.3'].map(parseIp) as [
@@ -122,7 +123,9 @@ describe('heartbeats', () => {
     // Time passes only with an answer or an attempt to connect, so a busy machine causes no gap.
     let nowMs = 0;
     using _wallClock = jest.spyOn(Date, 'now').mockReturnValue(Date.UTC(2027, 0));
+    const peerTable = newPeerTable();
     const heartbeats = startHeartbeats({
+      peerTable,
       way: (peer) => {
         nowMs += 1000;
         return dial({ self: second, peer, port: there, identity });
@@ -137,8 +140,8 @@ describe('heartbeats', () => {
     });
     heartbeats.setOthers([first]);
     await waitUntil(() => heartbeats.seesMajority() && records.length > 3);
-    expect(heartbeats.peers.of(first)).toMatchObject({ state });
-    expect(heartbeats.peers.of(first)?.skewMs).toBe(0);
+    expect(peerTable.heartbeats.of(first)?.value).toMatchObject({ state });
+    expect(peerTable.heartbeats.of(first)?.value.skewMs).toBe(0);
     expect(new Set(records.map(({ since }) => since)).size).toBe(1);
     other.close();
     await waitUntil(() => !heartbeats.seesMajority() && said.length === 2);
@@ -155,6 +158,7 @@ describe('heartbeats', () => {
       '127.0.0.1 is seen',
     ]);
     heartbeats.close();
+    expect(peerTable.heartbeats.of(first)).toBeUndefined();
     other.close();
   });
 });

@@ -10,9 +10,10 @@ import {
 } from '@krillmanager/peers/cluster-port/heartbeat-frame';
 import type { MajorityRecord } from '@krillmanager/supervisor/majority';
 import { heartbeatTimeoutMs } from '@krillmanager/tasks';
-import { type Layout, PeerTable } from '../peer-table.ts';
+import type { PeerTable } from '../peer-table.ts';
 import { type Pulse, pulse } from '../pulse.ts';
-import { extendMajority } from './majority.ts';
+import { extendMajority, type Layout, majorityAt } from './majority.ts';
+import { isSeen, noteEcho } from './seen-nodes.ts';
 
 const beatEveryMs = 500;
 /** Longer than a restart of the other agents. */
@@ -28,6 +29,7 @@ const pulseOptions = {
 };
 
 interface HeartbeatOptions {
+  readonly peerTable: PeerTable;
   readonly way: (peer: Ip) => RequestOptions;
   readonly monotonicMs: () => number;
   readonly layout: () => Layout;
@@ -36,14 +38,9 @@ interface HeartbeatOptions {
   readonly say: (line: string) => void;
 }
 
-/**
- * Asks every other node twice a second whether it is alive.
- * @param peers gets the answers
- */
-export function startHeartbeats(
-  { way, monotonicMs, layout, majority, say }: HeartbeatOptions,
-  peers = new PeerTable(),
-) {
+/** Asks every other node twice a second whether it is alive. */
+export function startHeartbeats(options: HeartbeatOptions) {
+  const { peerTable, way, monotonicMs, layout, majority, say } = options;
   const pulses = new Map<Ip, Pulse>();
   const livePeers = new Set<Ip>();
   const startedAtMs = monotonicMs();
@@ -52,34 +49,30 @@ export function startHeartbeats(
   const beat = (): void => {
     const now = monotonicMs();
     for (const { beat: ask } of pulses.values()) ask();
-    const seenAt = peers.majorityAt(now, layout());
+    const seenAt = majorityAt(peerTable, now, layout());
     if (seenAt !== null && seenAt !== lastMajority?.seenAt) {
       lastMajority = extendMajority(lastMajority, seenAt);
       majority(lastMajority);
     }
     for (const [ip, { problem }] of pulses) {
-      const isSeen = peers.isSeen(ip, now);
-      if (isSeen && !livePeers.has(ip)) say(`${ip} is seen`);
-      if (isSeen) livePeers.add(ip);
+      const isLive = isSeen(peerTable, ip, now);
+      if (isLive && !livePeers.has(ip)) say(`${ip} is seen`);
+      if (isLive) livePeers.add(ip);
       else if (livePeers.delete(ip)) say(`${ip} is not seen any more: ${problem()}`);
     }
   };
   const timer = setInterval(beat, beatEveryMs);
 
   return {
-    peers,
     setOthers: (others: readonly Ip[]): void => {
-      peers.others = others;
+      peerTable.heartbeats.nodes = others;
       for (const [ip, { close }] of pulses) {
         if (others.includes(ip)) continue;
         close();
         pulses.delete(ip);
       }
       for (const ip of others.filter((each) => !pulses.has(each))) {
-        const heard = (echo: Echo): void => {
-          peers.note(ip, echo, Date.now());
-          peers.noteRoundTrip(ip, monotonicMs() - echo.askedAt);
-        };
+        const heard = (echo: Echo): void => noteEcho(peerTable, ip, echo, monotonicMs());
         pulses.set(ip, pulse({ ...pulseOptions, way: () => way(ip), heard, monotonicMs }));
       }
     },
@@ -89,6 +82,7 @@ export function startHeartbeats(
     close: (): void => {
       clearInterval(timer);
       for (const { close } of pulses.values()) close();
+      peerTable.heartbeats.nodes = [];
     },
   };
 }

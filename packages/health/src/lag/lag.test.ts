@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { lagTracker } from './lag.ts';
+import { lagTracker, majorityOfCluster, majorityOfReported } from './lag.ts';
 
 const at = (serial: number, session = 's') => ({ session, serial });
 type Look = readonly [
@@ -40,7 +40,7 @@ test.each<[string, readonly Look[]]>([
   const tracker = lagTracker();
   for (const [second, own, others, behindFor] of looks) {
     const serving = others.map((serial) => at(serial));
-    const lag = tracker(at(own), serving, { count: 3, nowMs: second * 1000 });
+    const lag = tracker(at(own), serving, { rule: majorityOfCluster(3), nowMs: second * 1000 });
     expect(lag && lag.forMs / 1000).toEqual(behindFor);
   }
 });
@@ -51,10 +51,22 @@ test.each([
   ['one node has another, one has ours', ['new', 's'], false],
 ])('sessions have no order: when %s, this node is behind: %p', (_what, others, isBehind) => {
   const serving = others.map((session) => at(1, session));
-  const lag = lagTracker()(at(5), serving, { count: 3, nowMs: 0 });
+  const lag = lagTracker()(at(5), serving, { rule: majorityOfCluster(3), nowMs: 0 });
   expect(lag !== null).toBe(isBehind);
 });
 
+test.each([
+  [['new'], false, true],
+  [['new', 'new'], true, true],
+  [['new', 'newer'], false, false],
+])('sessions %j of three nodes: behind for status %p, for step aside %p', (others, ...verdicts) => {
+  const serving = others.map((session) => at(1, session));
+  const lags = [majorityOfCluster(3), majorityOfReported].map((rule) =>
+    lagTracker()(at(5), serving, { rule, nowMs: 0 }),
+  );
+  expect(lags.map((lag) => lag !== null)).toEqual(verdicts);
+});
+
 test('a node that has nothing yet is not behind', () => {
-  expect(lagTracker()(null, [at(1)], { count: 3, nowMs: 0 })).toBeNull();
+  expect(lagTracker()(null, [at(1)], { rule: majorityOfCluster(3), nowMs: 0 })).toBeNull();
 });

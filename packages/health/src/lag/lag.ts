@@ -6,11 +6,9 @@
  * always a moment behind a busy repository.
  */
 
-import type { RepositoryVersion } from '@krillmanager/core';
+import { type Fault, fault, type RepositoryVersion } from '@krillmanager/core';
 
-/**
- * A shorter lag is normal: krillsync waits for the other nodes, and a lost node stalls the volume.
- */
+/** A shorter lag is normal: krillsync waits for the other nodes, and a lost node stalls the volume. */
 export const lagAfterMs = 20_000;
 
 export interface Lag {
@@ -21,16 +19,27 @@ export interface Lag {
   readonly forMs: number;
 }
 
+/** Sessions have no order. A rule says how many nodes must serve another one before it counts as newer. */
+type SessionRule = (supporters: number, versions: number) => boolean;
+
+/** For the fault `node-behind` and its repair. Silent nodes and this one count against the session. */
+export const majorityOfCluster =
+  (nodeCount: number): SessionRule =>
+  (supporters) =>
+    supporters > nodeCount / 2;
+
+/** For step aside. Only the versions that were reported count, so one substitute can be enough. */
+export const majorityOfReported: SessionRule = (supporters, versions) => supporters > versions / 2;
+
 /** @returns a function to call with each sample. It returns null if this node is not behind */
 export function lagTracker() {
   let target: { readonly version: RepositoryVersion; readonly sinceMs: number } | null = null;
-  /** `others` are the versions of the peers that answer. `count` is the size of the cluster. */
   return (
     own: RepositoryVersion | null,
     others: readonly RepositoryVersion[],
-    { count, nowMs }: { readonly count: number; readonly nowMs: number },
+    { rule, nowMs }: { readonly rule: SessionRule; readonly nowMs: number },
   ): Lag | null => {
-    const newerVersion = own === null ? null : findNewerVersion(own, others, count);
+    const newerVersion = own === null ? null : findNewerVersion(own, others, rule);
     if (own === null || newerVersion === null) {
       target = null;
       return null;
@@ -45,21 +54,31 @@ export function lagTracker() {
 export const isBehind = (own: RepositoryVersion, other: RepositoryVersion): boolean =>
   own.session !== other.session || own.serial < other.serial;
 
-/**
- * The newest version of a peer that is ahead of this node, or null. Sessions have no order. So
- * another session counts as newer only if a majority serves it, and no peer shares this node's
- * session.
- */
+/** The newest version that is ahead of `own`. Another session counts only if no peer shares the own. */
 function findNewerVersion(
   own: RepositoryVersion,
   others: readonly RepositoryVersion[],
-  nodeCount: number,
+  rule: SessionRule,
 ): RepositoryVersion | null {
   const isAloneInSession = !others.some(({ session }) => session === own.session);
   const hasMajority = (session: string): boolean =>
-    others.filter((other) => other.session === session).length > nodeCount / 2;
+    rule(others.filter((other) => other.session === session).length, others.length);
   const newerVersions = others.filter(({ session, serial }) =>
     session === own.session ? serial > own.serial : isAloneInSession && hasMajority(session),
   );
   return newerVersions.toSorted((a, b) => b.serial - a.serial)[0] ?? null;
+}
+
+export function lagFault({ own, other, forMs }: Lag): Fault | null {
+  if (forMs < lagAfterMs) return null;
+  const seconds = Math.round(forMs / 1000);
+  const [here, there] =
+    own.session === other.session
+      ? [`serial ${own.serial}`, `serial ${other.serial}`]
+      : [`session ${own.session}`, `session ${other.session}`];
+  return fault(
+    'node-behind',
+    `this node is behind: it has served ${here} for ${seconds} s since others served ${there}`,
+    'if it stays so, see "krillmanager logs krillsync"',
+  );
 }

@@ -8,6 +8,7 @@ import {
   parseIp,
   type Unverified,
 } from '@krillmanager/core';
+import { newPeerTable } from '../peer-table.ts';
 import { membershipWatch } from './membership-watch.ts';
 
 const [a, b, c, d] = [1, 2, 3, 4].map((at) => parseIp(`10.0.0.${at}`)) as [Ip, Ip, Ip, Ip];
@@ -27,6 +28,7 @@ const recovered = (nodes: readonly Ip[]) => lists(nodes, { cluster: { ...cluster
 function watchOfB(answers: Answers, { isOutdated = false, connected = [] as Ip[] } = {}) {
   const state = { nowMs: 0, questions: 0 };
   const watch = membershipWatch({
+    peerTable: newPeerTable(),
     membership: async (ip) => {
       state.questions += 1;
       return answers[ip] ?? null;

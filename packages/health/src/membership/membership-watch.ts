@@ -15,11 +15,13 @@ import {
   type Ip,
   isMember,
   isUnverified,
+  type Membership,
   minuteMs,
   type PeerQueries,
   type StoragePool,
 } from '@krillmanager/core';
 import type { Memory } from '@krillmanager/host';
+import type { PeerTable } from '../peer-table.ts';
 import {
   type Answer,
   epochOf,
@@ -36,9 +38,6 @@ export type Standing =
   /** This node was suspended after a removal, but the cluster lists it as a member again. */
   | { readonly is: 'listed' };
 
-/** A claim has the fields of an answer, but its sender is not authenticated. */
-type Claim = Answer;
-
 const unchanged: Standing = { is: 'unchanged' };
 
 const pollEveryMs = 10_000;
@@ -48,6 +47,7 @@ const pollEveryMs = 10_000;
 const doubtLastsMs = 10 * minuteMs;
 
 interface WatchPorts extends Pick<PeerQueries, 'membership'> {
+  readonly peerTable: PeerTable;
   readonly pool: Pick<StoragePool, 'peers'>;
   readonly monotonicMs: () => number;
   /** Whether another server claims a newer epoch. That triggers a poll, but proves nothing. */
@@ -79,6 +79,9 @@ function storedMembership({ memory, addresses }: Observation) {
   return { cluster, self, peers: nodes.filter((ip) => ip !== self) };
 }
 
+const listed = (replies: ReadonlyMap<Ip, Membership>): readonly Answer[] =>
+  [...replies].map(([from, reply]) => ({ ...reply, from }));
+
 export type MembershipWatch = ReturnType<typeof membershipWatch>;
 
 /**
@@ -88,7 +91,9 @@ export type MembershipWatch = ReturnType<typeof membershipWatch>;
  * Removed servers that boot together can mount their old volume again. They still detect their
  * removal, because the first poll comes before the mount.
  */
-export function membershipWatch({ membership, pool, monotonicMs, isOutdated }: WatchPorts) {
+export function membershipWatch(ports: WatchPorts) {
+  const { membership, pool, monotonicMs, isOutdated } = ports;
+  const { memberships } = ports.peerTable;
   let uncertainSinceMs: number | null = null;
   let lastPoll = { atMs: Number.NEGATIVE_INFINITY, isSuspended: false };
   // A doubt from before an agent restart counts as raised now.
@@ -103,18 +108,14 @@ export function membershipWatch({ membership, pool, monotonicMs, isOutdated }: W
         (poolPeers) => isMember(poolPeers, ip),
         () => seesVolume,
       );
-    const answers: Answer[] = [];
-    const claims: Claim[] = [];
-    const pollPeer = async (from: Ip): Promise<void> => {
-      const reply = await membership(from);
-      if (reply === null) return;
-      if (!isUnverified(reply)) answers.push({ ...reply, from });
-      // A peer that is still in this node's storage pool cannot have removed it, so its claim is
-      // ignored.
-      else if (!(await isInPool(from))) claims.push({ ...reply.unverified, from });
+    const ask = async (ip: Ip) => {
+      const reply = await membership(ip);
+      // A peer that is still in this node's storage pool cannot have removed it, whatever it claims.
+      return reply !== null && isUnverified(reply) && (await isInPool(ip)) ? null : reply;
     };
-    await Promise.all(peers.map(pollPeer));
-    return { answers, claims };
+    memberships.nodes = peers;
+    await memberships.poll(ask, monotonicMs());
+    return { answers: listed(memberships.authenticated()), claims: listed(memberships.claims()) };
   };
 
   const determineStanding = async (

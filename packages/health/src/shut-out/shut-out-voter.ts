@@ -17,12 +17,16 @@ import {
   type ShutOutMemory,
   shiftMemory,
 } from '@krillmanager/core';
-import { type ExchangeOptions, exchangeReports } from './exchange-reports.ts';
+import { recentReports, reportsForVote, reportsToRelay } from './exchange-reports.ts';
+import { lineOf, questionSchema, readLines } from './health-frames.ts';
+import { type LinkPorts, measureLinks } from './measure/measure-links.ts';
+import type { Connect } from './measure/peer-link.ts';
 
 /** Enough to measure the own brick, and to connect to the other agents. */
 const startTicks = 6;
 
-interface VoterOptions extends ExchangeOptions {
+interface VoterOptions extends LinkPorts {
+  readonly self: Ip;
   readonly measured: () => Pick<HealthReport, 'disks' | 'brick' | 'isManager' | 'hasKrill'>;
   readonly cluster: () => Omit<HealthPicture, 'reports'>;
 }
@@ -30,22 +34,20 @@ interface VoterOptions extends ExchangeOptions {
 const nodesIn = ({ held, causes, last }: ShutOutMemory): readonly Ip[] =>
   held?.shutOut.nodes ?? causes[0]?.nodes ?? last.nodes;
 
-export function shutOutVoter(
-  options: VoterOptions,
-  connect?: Parameters<typeof exchangeReports>[1],
-) {
-  const { self, hears, measured, cluster, monotonicMs } = options;
-  const exchange = exchangeReports(options, connect);
+export function shutOutVoter(options: VoterOptions, connect: Connect) {
+  const { self, peerTable, hears, measured, cluster, monotonicMs } = options;
+  const links = measureLinks(options, connect);
+  const peerReports = () => [...recentReports(peerTable, monotonicMs())];
   let decision: Decision | null = null;
   let memory = noShutOuts;
   let ticks = 0;
 
   const ownReport = (): HealthReport => ({
     ...measured(),
-    links: exchange.links(),
+    links: links.strainedLinks(),
     unheard: cluster().nodes.filter((ip) => ip !== self && !hears(ip)),
     proposal: decision?.proposal ?? null,
-    suspicions: exchange.suspicions(),
+    suspicions: links.suspicions(),
     ...(nodesIn(memory).length > 0 && { memory: shiftMemory(memory, -monotonicMs()) }),
     drained: cluster().drained,
   });
@@ -53,32 +55,41 @@ export function shutOutVoter(
   const sharedReport = (): HealthReport | null => decision && ownReport();
 
   const memoryOfPeer = (): ShutOutMemory => {
-    const offers = [...exchange.reports()].flatMap(([ip, report]) =>
+    const offers = peerReports().flatMap(([ip, report]) =>
       report.memory ? [{ ip, memory: report.memory }] : [],
     );
-    // The degraded node itself may have seen little of it.
+    // The degraded node's own memory is the last choice: it may have missed the vote.
     const offer = offers.find((each) => !nodesIn(each.memory).includes(each.ip)) ?? offers[0];
     return offer === undefined ? noShutOuts : shiftMemory(offer.memory, monotonicMs());
   };
 
   return {
-    exchange,
+    links,
     ownReport,
     /** Gives the reader for a connection of another agent. */
-    answer: (socket: Parameters<typeof exchange.answer>[0]) =>
-      exchange.answer(socket, sharedReport),
+    answer: (socket: { readonly write: (line: string) => unknown }) =>
+      readLines(questionSchema, (question) => {
+        const report = sharedReport();
+        const relayed = reportsToRelay(peerTable, question, monotonicMs());
+        const reports = [...(report ? [{ ip: self, report, ageMs: 0 }] : []), ...relayed];
+        socket.write(lineOf({ askedAt: question.askedAt, reports }));
+      }),
     /** Null while this agent starts. */
     decision: (): Decision | null => decision,
     tick: (): void => {
       ticks += 1;
-      exchange.tick(sharedReport()?.disks.at(-1)?.usualMs ?? 0);
+      links.tick(sharedReport()?.disks.at(-1)?.usualMs ?? 0);
       const before = decision === null ? memoryOfPeer() : memory;
       const shutOut = before.held?.shutOut;
       const voters = cluster().nodes.filter(
         (ip) => shutOut && !(shutOut.kind === 'node' && shutOut.nodes.includes(ip)),
       );
-      const reports = new Map([[self, ownReport()], ...exchange.reports(voters)]);
-      const picture = { ...cluster(), reports };
+      const otherReports = reportsForVote(
+        peerTable,
+        monotonicMs(),
+        (ip, report) => voters.includes(ip) && links.isRestarting(ip, report),
+      );
+      const picture = { ...cluster(), reports: new Map([[self, ownReport()], ...otherReports]) };
       const next = decideShutOut(picture, before, monotonicMs());
       if (decision === null && next.memory.held === null && ticks < startTicks) return;
       [decision, memory] = [next, next.memory];
@@ -91,15 +102,15 @@ export function shutOutVoter(
         ? []
         : degradedFaults(decision).filter(({ about }) => !about?.every(isInRepair));
     },
-    /** On an operator's word. What still fails is shut out again. */
+    /** For `undrain`. What still fails is shut out again. */
     readmit: (ip: Ip): void => {
-      exchange.forgive(ip);
+      links.forgive(ip);
       memory = forgetNode(memory, ip);
     },
     /** Whether this node was drained while it is shut out. */
     isDrained: (): boolean =>
-      [...exchange.reports().values()].some(
-        ({ proposal, drained }) => proposal?.nodes.includes(self) && drained?.includes(self),
+      peerReports().some(
+        ([, { proposal, drained }]) => proposal?.nodes.includes(self) && drained?.includes(self),
       ),
   };
 }

@@ -2,6 +2,7 @@ import { expect, test } from '@jest/globals';
 import { type ClusterSettings, parseIp, usualSettings } from '@krillmanager/core';
 import { fakeActions } from '@krillmanager/core/testing/fake-actions';
 import fc from 'fast-check';
+import { newPeerTable } from '../peer-table.ts';
 import { type StepAside, stepAside, stepAsideEveryMs } from './step-aside.ts';
 
 const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp);
@@ -33,6 +34,7 @@ function clusterOf(stayCurrent = true) {
   const stateOf = (at: number) => ({ ...healthy, ...states[at] });
   const watches: StepAside[] = nodes.map((self, at) =>
     stepAside({
+      peerTable: newPeerTable(),
       node: () => ({ self, settings }),
       isDiskStalled: () => stateOf(at).isStalled,
       syncProblem: async () => stateOf(at).problem,

@@ -23,7 +23,8 @@ import {
   staysCurrent,
 } from '@krillmanager/core';
 import { admitClientsRules, refuseClientsRules } from '@krillmanager/host';
-import { isBehind, type Lag, lagTracker } from '../lag/lag.ts';
+import { isBehind, type Lag, lagTracker, majorityOfReported } from '../lag/lag.ts';
+import type { PeerTable } from '../peer-table.ts';
 
 export const stepAsideEveryMs = 3000;
 const maxLagMs = 2 * minuteMs;
@@ -31,6 +32,7 @@ const maxLagMs = 2 * minuteMs;
 export interface StepAsidePorts {
   /** Null unless this node is in a cluster. */
   readonly node: () => { readonly self: Ip; readonly settings: ClusterSettings } | null;
+  readonly peerTable: PeerTable;
   readonly isDiskStalled: () => boolean;
   /** Why krillsync cannot take an update; null if it can. */
   readonly syncProblem: () => Promise<string | null>;
@@ -49,7 +51,7 @@ export function stepAside(ports: StepAsidePorts) {
   const { askSelf, monotonicMs, actions } = ports;
   const trackLag = lagTracker();
   /** Kept while a peer is silent, so that a lossy link does not restart the two minutes. */
-  const peerVersions = new Map<Ip, RepositoryVersion>();
+  const { substituteVersions } = ports.peerTable;
   /** The peers' versions that this node lacks, oldest first, with the time when each was first seen. */
   let missedVersions: (RepositoryVersion & { readonly seenAtMs: number })[] = [];
   let lag: Lag | null = null;
@@ -59,11 +61,13 @@ export function stepAside(ports: StepAsidePorts) {
   let firewallError: string | null = null;
 
   const findSubstitutes = async (peers: readonly Ip[]): Promise<readonly ServingReport[]> => {
+    const askedAtMs = monotonicMs();
+    substituteVersions.nodes = peers;
     const substitutes = [...(await answersOf(peers, ports.askPeer))].filter(
       ([, { isSubstitute }]) => isSubstitute,
     );
     for (const [ip, { version }] of substitutes)
-      if (version !== null) peerVersions.set(ip, version);
+      if (version !== null) substituteVersions.note(ip, version, askedAtMs);
     return substitutes.map(([, report]) => report);
   };
 
@@ -89,7 +93,7 @@ export function stepAside(ports: StepAsidePorts) {
     const obstacle = isStalled ? 'its disk stalls' : await ports.syncProblem();
     hangs &&= isStalled;
     if (lag === null) {
-      peerVersions.clear();
+      substituteVersions.nodes = [];
       missedVersions = [];
     }
     if (obstacle === null && lag === null) return null;
@@ -97,8 +101,8 @@ export function stepAside(ports: StepAsidePorts) {
     // It stays set, because some of NGINX's workers may still answer.
     hangs ||= isStalled && !ownReport.answers;
     const substitutes = await findSubstitutes(peers);
-    const versions = peers.flatMap((ip) => peerVersions.get(ip) ?? []);
-    lag = trackLag(ownReport.version, versions, { count: versions.length, nowMs: monotonicMs() });
+    const versions = peers.flatMap((ip) => substituteVersions.of(ip)?.value ?? []);
+    lag = trackLag(ownReport.version, versions, { rule: majorityOfReported, nowMs: monotonicMs() });
     const staleMs = lag === null ? 0 : trackStaleMs(lag.own, versions);
     if (hangs) return substitutes.length > 0 ? 'its requests hang on a stalled disk' : null;
     const hasNewerPeer = substitutes.some(
@@ -125,7 +129,7 @@ export function stepAside(ports: StepAsidePorts) {
     check: async (): Promise<void> => {
       const { self, settings } = ports.node() ?? {};
       if (settings === undefined || !mayStepAside(settings)) {
-        lag = trackLag(null, [], { count: 0, nowMs: monotonicMs() });
+        lag = trackLag(null, [], { rule: majorityOfReported, nowMs: monotonicMs() });
         hangs = false;
         return enforce(null, admitClientsRules);
       }

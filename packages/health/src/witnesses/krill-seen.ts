@@ -12,8 +12,7 @@ import {
   paths,
   readableToAll,
 } from '@krillmanager/core';
-import type { Task } from '@krillmanager/tasks';
-import { hasSettings, type NodeView, settingsOf } from '@krillmanager/tasks';
+import { hasSettings, type NodeView, settingsOf, type Task } from '@krillmanager/tasks';
 import type { KrillSighting } from '../readings.ts';
 import type { HealthTaskPorts } from '../task-ports.ts';
 
@@ -36,7 +35,7 @@ export const reportSighting = (
   ...(offsetMs !== undefined && { witnessClockMs: offsetMs + monotonicMs }),
 });
 
-/** The heal may lack its source, if other bricks were reverted shortly before. */
+/** This node is no witness until it sees Krill again: the other bricks may be reverted, too. */
 export const noteRevert = ({
   krillSighting,
   setKrillSighting,
@@ -51,26 +50,9 @@ export async function recallKrillSeen({
 }
 
 /** Lets Krill's supervisor tell a failover from a start after all bricks were down. */
-export function recordKrillSeen({
-  agents,
-  answers,
-  askPeer,
-  clock,
-  local,
-  monotonicMs,
-  krillSighting,
-  setKrillSighting,
-}: Pick<
-  HealthTaskPorts,
-  | 'agents'
-  | 'answers'
-  | 'askPeer'
-  | 'clock'
-  | 'local'
-  | 'monotonicMs'
-  | 'krillSighting'
-  | 'setKrillSighting'
->): readonly Task[] {
+export function recordKrillSeen(ports: HealthTaskPorts): readonly Task[] {
+  const { agents, answers, askPeer, clock, local, monotonicMs } = ports;
+  const { krillSighting, setKrillSighting } = ports;
   const hasSeenKrill = (): boolean => krillSighting().is === 'seen';
   const clockOffsetMs = (): number => clock.now() - monotonicMs();
   /** After a restart of the agent, a jump of the clock or a revert, this node has to see Krill again. */
@@ -80,12 +62,12 @@ export function recordKrillSeen({
   };
   /** It has not booted since it saw Krill, and its GlusterFS is not stopped. */
   const hasStayedUp = async (ip: Ip, { addresses }: NodeView): Promise<boolean> => {
-    // Asked anew: the report that the task `peers` has may be from before a reboot.
+    // Asked anew: the report in the table of the peers may be from before a reboot.
     const report = addresses.includes(ip) ? { hasSeenKrill: hasSeenKrill() } : await askPeer(ip);
     if (report === null || isUnverified(report) || !report.hasSeenKrill) return false;
     return answers(ip, glusterdPort);
   };
-  /** Mounts that merely stall revert nothing. */
+  /** If only the mounts stall, and the nodes stay up, no data goes back. */
   const mayBeReverted = async (view: NodeView): Promise<boolean> => {
     if (!hasSettings(view)) return true;
     const { nodes } = settingsOf(view);

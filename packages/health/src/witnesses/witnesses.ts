@@ -4,7 +4,8 @@
  * without a break since.
  *
  * Invariant: the answers make this node no witness. Otherwise the nodes could be reverted one after
- * the other, and each would vouch for the next.
+ * the other, and each would vouch for the next. Each question is asked anew, because an answer in the
+ * table of the peers may be from before a revert.
  */
 import {
   agentReports,
@@ -19,15 +20,9 @@ import {
   readableToAll,
   type WitnessReport,
 } from '@krillmanager/core';
-import type { Task } from '@krillmanager/tasks';
-import { hasSettings, type NodeView, settingsOf } from '@krillmanager/tasks';
+import { hasSettings, type NodeView, settingsOf, type Task } from '@krillmanager/tasks';
 import type { HealthTaskPorts } from '../task-ports.ts';
 import { allowsRevert } from './krill-seen.ts';
-
-type WitnessPorts = Pick<
-  HealthTaskPorts,
-  'answers' | 'askPeer' | 'checkReverts' | 'clock' | 'krillSighting' | 'local' | 'monotonicMs'
->;
 
 const file = `${paths.heartbeats}/${agentReports.witnesses}`;
 const hasBooted = 'has booted';
@@ -38,7 +33,7 @@ const describeDoubt = (facts: readonly string[]): string =>
   `a revert cannot be ruled out: ${facts.join(', and ')}`;
 
 /** Tells Krill's supervisor what the other nodes have seen, until this node sees Krill itself. */
-export function askWitnesses(ports: WitnessPorts): Task {
+export function askWitnesses(ports: HealthTaskPorts): Task {
   const { krillSighting, local, monotonicMs } = ports;
   return {
     name: 'witnesses',
@@ -54,7 +49,7 @@ export function askWitnesses(ports: WitnessPorts): Task {
   };
 }
 
-async function findDoubt(ports: WitnessPorts, view: NodeView): Promise<string | null> {
+async function findDoubt(ports: HealthTaskPorts, view: NodeView): Promise<string | null> {
   const doubt = await askPeers(ports, view);
   if (doubt !== null) return doubt;
   // Any node may be the one that finds a reverted brick. After this exchange of stamps, it has.
@@ -64,7 +59,7 @@ async function findDoubt(ports: WitnessPorts, view: NodeView): Promise<string | 
   return askPeers(ports, view);
 }
 
-async function askPeers(ports: WitnessPorts, view: NodeView): Promise<string | null> {
+async function askPeers(ports: HealthTaskPorts, view: NodeView): Promise<string | null> {
   const { nodes } = settingsOf(view);
   const peers = nodes.filter((ip) => !view.addresses.includes(ip));
   const ownObjection = ports.krillSighting().is === 'lost' ? hasLostVolume : hasBooted;
@@ -77,7 +72,7 @@ async function askPeers(ports: WitnessPorts, view: NodeView): Promise<string | n
 
 /** Why this peer is no witness; null if it is one. */
 async function findObjection(
-  { answers, askPeer, clock }: WitnessPorts,
+  { answers, askPeer, clock }: HealthTaskPorts,
   ip: Ip,
 ): Promise<string | null> {
   const report = await askPeer(ip);

@@ -1,6 +1,5 @@
 import { allRoles, type Fault, fault, minuteMs, notificationName, paths } from '@krillmanager/core';
-import type { Lag } from '@krillmanager/health/lag/lag';
-import { lagTracker } from '@krillmanager/health/lag/lag';
+import { type Lag, lagTracker, majorityOfReported } from '@krillmanager/health/lag/lag';
 import type { Findings, Task } from '@krillmanager/tasks';
 import { hasSettings, settingsOf } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
@@ -22,7 +21,8 @@ export function checkRsyncTree({
     run: async ({ memory: { settings } }) => {
       const name = notificationName(settings);
       const [rrdp, rsync] = [await served.rrdp(name), await served.rsync()];
-      const lag = trackLag(rsync, rrdp === null ? [] : [rrdp], { count: 1, nowMs: monotonicMs() });
+      const versions = rrdp === null ? [] : [rrdp];
+      const lag = trackLag(rsync, versions, { rule: majorityOfReported, nowMs: monotonicMs() });
       if (rrdp !== null && (await served.lacksTree(name)))
         return rsyncBehind(
           `rsync clients get nothing: ${paths.publish}/rsync/current is empty or missing`,

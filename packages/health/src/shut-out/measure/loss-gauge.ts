@@ -1,6 +1,7 @@
 import type { Ip, Strain } from '@krillmanager/core';
 import type { TcpCounters } from '@krillmanager/host';
-import { strainAfter, strainGauge } from './strain.ts';
+import { withoutOverlap } from '../../without-overlap.ts';
+import { strainAfter } from './strain.ts';
 
 /** The kernel repeats a lost packet after 200 ms at the earliest. */
 const lateMs = 150;
@@ -25,7 +26,7 @@ export function lossGauge(countRetransmissions: () => Promise<ReadonlyMap<Ip, Tc
   const links = new Map<Ip, Link>();
   let answering: readonly Ip[] = [];
 
-  const counting = strainGauge(async () => {
+  const countLosses = withoutOverlap(async () => {
     const counts = await countRetransmissions().catch(() => new Map<Ip, TcpCounters>());
     const growthOf = (ip: Ip, counter: keyof TcpCounters): number => {
       const [before, now] = [links.get(ip)?.counters, counts.get(ip)];
@@ -58,7 +59,7 @@ export function lossGauge(countRetransmissions: () => Promise<ReadonlyMap<Ip, Tc
     tick: (peers: readonly Ip[]): void => {
       answering = peers;
       const all = [...links.values()];
-      if (all.some(({ ticksLeft, strain }) => ticksLeft > 0 || strain > 0)) counting.tick();
+      if (all.some(({ ticksLeft, strain }) => ticksLeft > 0 || strain > 0)) void countLosses();
       else for (const link of all) link.counters = undefined;
       for (const link of all) link.ticksLeft = Math.max(0, link.ticksLeft - 1);
     },

@@ -1,5 +1,11 @@
 import { stat } from 'node:fs/promises';
-import { type BrickHealth, type DiskHealth, type Ip, paths } from '@krillmanager/core';
+import {
+  type BrickReport,
+  type DiskHealth,
+  type HealthReport,
+  type Ip,
+  paths,
+} from '@krillmanager/core';
 import {
   monotonicMs,
   orWhenMissing,
@@ -9,6 +15,7 @@ import {
 import { metaDirOf } from '@krillmanager/storage/brick/brick-layout';
 import { type OwnBrick, readBrickIds } from '@krillmanager/storage/brick/own-brick';
 import { brickPinger, connectToBrick, readBrickPort } from '@krillmanager/storage/brick/ping-brick';
+import { withoutOverlap } from '../../without-overlap.ts';
 import { strainGauge } from './strain.ts';
 
 /** Their median follows a lasting change after half of them, and ignores a burst. */
@@ -28,7 +35,7 @@ export function diskGauge(path: string, timeWrite: (sent: () => void) => Promise
 }
 
 /** The files of the brick change slowly, and each failed ping is a line in its log. */
-const lookEveryTicks = 5;
+const checkEveryTicks = 5;
 
 /** Measures this node's disks and its brick. No answer waits for a disk. */
 export function measureNode(brick: OwnBrick, self: Ip) {
@@ -44,20 +51,20 @@ export function measureNode(brick: OwnBrick, self: Ip) {
   const brickDisk = diskGauge(paths.brick, (sent) => timeSyncedWrite(metaDirOf(paths.brick), sent));
   let ticks = 0;
   let runs = false;
-  /** The last that was read. A stalled disk adds nothing to it. */
+  /** While the disk stalls, the last values stay. */
   let brickFacts = {
     bricks: null as readonly Ip[] | null,
-    report: null as Awaited<ReturnType<typeof brick.report>>,
+    report: null as BrickReport | null,
     hasOwnDisk: false,
   };
 
   const pings = strainGauge(async (sent) => {
-    if (!runs && pingMs !== null && ticks % lookEveryTicks !== 1) return;
+    if (!runs && pingMs !== null && ticks % checkEveryTicks !== 1) return;
     const beganMs = monotonicMs();
     runs = await pinger.ping(sent);
     pingMs = monotonicMs() - beganMs;
   });
-  const files = strainGauge(async () => {
+  const readBrickFacts = withoutOverlap(async () => {
     const bricks = [...(await orWhenMissing(new Map<Ip, string>(), readBrickIds())).keys()];
     // The heartbeats need this list, even if the brick's disk fails.
     brickFacts = { ...brickFacts, bricks: bricks.length === 0 ? null : bricks };
@@ -71,13 +78,14 @@ export function measureNode(brick: OwnBrick, self: Ip) {
 
   return {
     tick: (): void => {
-      if (ticks++ % lookEveryTicks === 0) files.tick();
+      if (ticks++ % checkEveryTicks === 0) void readBrickFacts();
       for (const disk of disks()) disk.tick();
       if (brickFacts.report !== null) pings.tick();
     },
-    disks: (): readonly DiskHealth[] => disks().map(({ health }) => health()),
-    brick: (): BrickHealth | null =>
-      brickFacts.report && { ...brickFacts.report, runs, strain: pings.strain(), port },
+    health: (): Pick<HealthReport, 'disks' | 'brick'> => ({
+      disks: disks().map(({ health }) => health()),
+      brick: brickFacts.report && { ...brickFacts.report, runs, strain: pings.strain(), port },
+    }),
     /** How long this node's brick took for its last ping. */
     pingMs: (): number => pingMs ?? 0,
     bricks: () => brickFacts.bricks,

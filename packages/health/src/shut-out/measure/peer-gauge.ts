@@ -17,7 +17,7 @@ const slowCallMs = 75;
 const stalledCallMs = 2000;
 const slowerTimes = 10;
 const downAfterTicks = 3;
-/** A reboot is one outage, and a second reboot is no fault either. */
+/** Two reboots in a row are two outages, and not yet flapping. */
 const flapping = { outages: 3, windowMs: 120_000, endsAfterMs: 45_000 };
 
 export interface BrickPinger {
@@ -27,7 +27,7 @@ export interface BrickPinger {
 }
 
 /** What is known of the peer at one tick. */
-interface PeerSample {
+export interface PeerSample {
   /** The ticks since its agent last answered. */
   readonly unanswered: number;
   /** How long that answer took. */
@@ -46,7 +46,7 @@ interface PeerSample {
   /** The age of this node's oldest call to the peer's brick, and to any other. */
   readonly callMs: number;
   readonly otherCallMs: number;
-  /** A usual synced write here. The other bricks may have answered just now, and nearly as late. */
+  /** The usual time of a synced write here. If all disks are slow, `otherCallMs` may not show it. */
   readonly ownWriteMs: number;
 }
 
@@ -56,8 +56,6 @@ function holdsUpWrites({ callMs, roundTripMs, ...sample }: PeerSample): boolean 
     callMs - roundTripMs > Math.max(minMs, slowerTimes * sample.otherCallMs, 3 * sample.ownWriteMs)
   );
 }
-
-export type PeerGauge = ReturnType<typeof peerGauge>;
 
 export function peerGauge(pinger: BrickPinger, monotonicMs: () => number) {
   let agentStrain = 0;

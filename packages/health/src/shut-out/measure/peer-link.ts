@@ -1,6 +1,6 @@
 import type { RequestOptions } from 'node:https';
 import type { Ip } from '@krillmanager/core';
-import type { Pulse, pulse } from '../../pulse.ts';
+import type { pulse } from '../../pulse.ts';
 import {
   answerSchema,
   type HealthAnswer,
@@ -8,67 +8,70 @@ import {
   lineOf,
   readLines,
 } from '../health-frames.ts';
-import { type BrickPinger, type PeerGauge, peerGauge } from './peer-gauge.ts';
+import { type BrickPinger, type PeerSample, peerGauge } from './peer-gauge.ts';
+import { nextStrain } from './strain.ts';
 
-/** The connection to one other agent, and what is measured on it. */
-export interface PeerLink {
-  readonly pulse: Pulse;
-  readonly peer: PeerGauge;
-  readonly state: LinkState;
-}
-
-interface LinkState {
-  /** Ticks since its last answer. */
-  unanswered: number;
-  answerMs: number;
-  strain: number;
-  lostAtMs: number;
-  /** At any time since its last answer. */
-  wasDown: boolean;
-}
+/** A loss counts for this long, because the kernel shows none between two connections. */
+const lossValidMs = 4000;
 
 interface LinkOptions {
   readonly way: () => RequestOptions;
   readonly pinger: BrickPinger;
-  /** The nodes whose reports the other agent is asked to pass on. */
+  /** The nodes whose reports the other agent is asked to relay. */
   readonly lacks: () => readonly Ip[];
   readonly onAnswer: (answer: HealthAnswer, answerMs: number) => void;
   readonly mtu: () => number;
   readonly monotonicMs: () => number;
 }
 
-export function openPeerLink(
-  { way, pinger, lacks, onAnswer, mtu, monotonicMs }: LinkOptions,
-  connect: typeof pulse<HealthAnswer>,
-): PeerLink {
-  const state: LinkState = {
-    unanswered: 0,
-    answerMs: 0,
-    strain: 0,
-    lostAtMs: Number.NEGATIVE_INFINITY,
-    wasDown: false,
-  };
-  const heard = (answer: HealthAnswer): void => {
-    state.unanswered = 0;
-    state.wasDown = false;
-    state.answerMs = monotonicMs() - answer.askedAt;
-    onAnswer(answer, state.answerMs);
-  };
+type Surroundings = Omit<PeerSample, 'unanswered' | 'answerMs' | 'isLossy' | 'isRefused'>;
+
+export type Connect = typeof pulse<HealthAnswer>;
+export type PeerLink = ReturnType<typeof openPeerLink>;
+
+/** The connection to one other agent. Each question fills a whole packet, and so tests the link. */
+export function openPeerLink(options: LinkOptions, connect: Connect) {
+  const { way, pinger, lacks, onAnswer, mtu, monotonicMs } = options;
+  const gauge = peerGauge(pinger, monotonicMs);
+  // `unanswered` counts the ticks since the last answer, and `wasDown` covers the same time.
+  const state = { unanswered: 0, wasDown: false, answerMs: 0, strain: 0 };
+  let lostAtMs = Number.NEGATIVE_INFINITY;
+
+  const connection = connect({
+    protocol: healthProtocol,
+    // A busy server is slow to answer, and a new handshake would make it busier.
+    silentMs: 10_000,
+    handshakeMs: 10_000,
+    // An agent before 1.2.0 refuses each time.
+    retryMs: 2500,
+    way,
+    question: (askedAt) => lineOf({ askedAt, lacks: lacks() }, mtu()),
+    answers: (take) => readLines(answerSchema, take),
+    heard: (answer) => {
+      state.unanswered = 0;
+      state.wasDown = false;
+      state.answerMs = monotonicMs() - answer.askedAt;
+      onAnswer(answer, state.answerMs);
+    },
+    monotonicMs,
+  });
+
   return {
-    state,
-    peer: peerGauge(pinger, monotonicMs),
-    pulse: connect({
-      protocol: healthProtocol,
-      // A busy server is slow to answer, and a new handshake would make it busier.
-      silentMs: 10_000,
-      handshakeMs: 10_000,
-      // An agent of an earlier release refuses each time.
-      retryMs: 2500,
-      way,
-      question: (askedAt) => lineOf({ askedAt, lacks: lacks() }, mtu()),
-      answers: (take) => readLines(answerSchema, take),
-      heard,
-      monotonicMs,
-    }),
+    connection,
+    gauge,
+    state: state as Readonly<typeof state>,
+    noteLoss: (): void => {
+      lostAtMs = monotonicMs();
+    },
+    measure: (isMeasurable: boolean, surroundings: Surroundings): void => {
+      const { unanswered, answerMs } = state;
+      // An agent that is only slow does not make its link fail.
+      const isLossy = connection.isUnrouted() || monotonicMs() - lostAtMs <= lossValidMs;
+      const isRefused = connection.isRefused();
+      state.strain = nextStrain(state.strain, isLossy && isMeasurable ? unanswered : 0);
+      gauge.tick({ ...surroundings, unanswered, answerMs, isLossy, isRefused });
+      state.wasDown ||= gauge.isDown();
+      state.unanswered += 1;
+    },
   };
 }

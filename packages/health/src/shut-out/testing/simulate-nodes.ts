@@ -8,6 +8,7 @@ import {
   usualSettings,
 } from '@krillmanager/core';
 import { shutOutExpiresSeconds } from '@krillmanager/host';
+import { newPeerTable, type PeerTable } from '../../peer-table.ts';
 import { type StepAside, stepAside, stepAsideEveryMs } from '../../step-aside/step-aside.ts';
 import { enforceShutOut } from '../enforce-shut-out.ts';
 import { nextStrain, tickMs } from '../measure/strain.ts';
@@ -107,7 +108,7 @@ class Network {
 }
 
 const connectFrom =
-  (net: Network, at: number): NonNullable<Parameters<typeof shutOutVoter>[1]> =>
+  (net: Network, at: number): Parameters<typeof shutOutVoter>[1] =>
   ({ way, question, answers, heard }) => {
     const to = net.nodes.indexOf(way().host as Ip);
     const write = (line: string) => answers(heard)(Buffer.from(line));
@@ -125,7 +126,7 @@ const connectFrom =
     };
   };
 
-function startStepAside(net: Network, at: number): StepAside {
+function startStepAside(net: Network, at: number, peerTable: PeerTable): StepAside {
   const { nodes } = net;
   const settings = {
     ...usualSettings,
@@ -134,6 +135,7 @@ function startStepAside(net: Network, at: number): StepAside {
     serving: { stayCurrent: true },
   } as unknown as ClusterSettings;
   return stepAside({
+    peerTable,
     node: () => ({ self: nodes[at] as Ip, settings }),
     isDiskStalled: () => net.is(at, 'stalled'),
     syncProblem: async () => null,
@@ -157,8 +159,10 @@ function startAgent(net: Network, at: number): Agent {
   const monotonicMs = () => net.nowMs;
   const disk = { path: '/', strain: 0, waitsMs: 0 };
   const latePings: (() => void)[] = [];
+  const peerTable = newPeerTable();
   const voter = shutOutVoter(
     {
+      peerTable,
       self: nodes[at] as Ip,
       measured: () => {
         const aheadOf = nodes.filter((_, other) => other !== at && net.is(other, 'behind'));
@@ -213,14 +217,14 @@ function startAgent(net: Network, at: number): Agent {
     },
     connectFrom(net, at),
   );
-  voter.exchange.setOthers(nodes.filter((_, other) => other !== at));
+  voter.links.setOthers(nodes.filter((_, other) => other !== at));
   const firewall = enforceShutOut({
     apply: async (shutOut) =>
       void net.rules.set(at, { shutOut, untilMs: net.nowMs + shutOutExpiresSeconds * 1000 }),
     monotonicMs,
     record: () => undefined,
   });
-  const aside = startStepAside(net, at);
+  const aside = startStepAside(net, at, peerTable);
   const tick = (): void => {
     for (const answer of latePings.splice(0)) answer();
     disk.waitsMs = net.is(at, 'stalled') ? disk.waitsMs + tickMs : 0;
