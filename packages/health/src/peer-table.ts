@@ -24,7 +24,7 @@ interface Answer<Value> {
   readonly isAuthenticated: boolean;
 }
 
-export class Column<Value extends object> {
+class Column<Value extends object> {
   #nodes: readonly Ip[] = [];
   #answers = new Map<Ip, Answer<Value>>();
 
