@@ -456,14 +456,14 @@ degraded:
   paths:
     - packages/health/src/shut-out
     - packages/core/src/{degraded,events/automatic-actions}
-    - packages/plan/src/checks/check-drain-safety
+    - packages/plan/src/drain/check-drain-safety
 drain:
   needs: [hosts, routinator]
   minutes: 5
   proves: The server that runs Krill is drained and rebooted. With `--full`, killed commands run again. No request fails, and no ROA is lost. A reboot without a drain keeps the session
   paths:
     - packages/{health/src/witnesses,supervisor/src/reissue/await-witnesses}
-    - packages/plan/src/{observe/observe-drain-safety,checks/check-drain-safety,plans/plan-node,steps/node}
+    - packages/plan/src/{drain/observe-drain-safety,drain/check-drain-safety,plans/plan-node,steps/node}
     - packages/{cli/src/commands/drain,health/src/failover/label-keeper}
     - packages/agent/src/{api/ready-route,status/serving-watch}
 drill:
@@ -518,9 +518,9 @@ killed-init:
   paths:
     - packages/cli/src/{commands/init,init,run}
     - packages/core/src/base/until
-    - packages/plan/src/{execute,observe,plans/plan-init,plans/plan-krill,plans/plan-cluster,plans/plan-pool,plans/plan-storage}
+    - packages/plan/src/{execute,observe,drain/observe,plans/plan-init,plans/plan-krill,plans/plan-cluster,plans/plan-pool,plans/plan-storage}
     - packages/agent/src/machine/machine
-    - packages/plan/src/steps/{cluster,join,krill,prepare-volume,volume}
+    - packages/plan/src/{steps/cluster,steps/join,observe/enrolment-facts,steps/krill,observe/read-volume-contents,steps/prepare-volume,steps/volume}
     - packages/supervisor/src/{guard,initialise}
 monitoring:
   needs: [hosts, routinator]
@@ -536,8 +536,8 @@ nodes:
   minutes: 6
   proves: Two servers join three, and serve. One is removed with consent only. Its brick moves, and Krill does not restart
   paths:
-    - packages/plan/src/observe/{observe,peer-facts,read-volume-contents}
-    - packages/plan/src/{plans/plan-members,plans/plan-leaving,plans/plan-pool,plans/plan-storage,checks/check-removal,plans/bricks,state/layout,steps/join,steps/leave}
+    - packages/plan/src/{observe/observe,drain/observe,observe/peer-facts,observe/read-volume-contents}
+    - packages/plan/src/{plans/plan-members,state/observed,plans/plan-leaving,plans/plan-pool,plans/plan-storage,checks/check-removal,plans/bricks,state/layout,steps/join,observe/enrolment-facts,steps/leave}
     - packages/agent/src/reconcile/{decide/next-membership,decide/next-swarm-join}
     - packages/health/src/membership
 own-settings:
@@ -626,7 +626,7 @@ replace:
     - packages/plan/src/steps/seed-brick
     - packages/storage/src/{brick,restore,seed,tasks/seed,tasks/healing,tasks/poll-storage,tasks/prepare-storage,tasks/storage}
     - packages/{cli/src/run,core/src/config/policy,peers/src/agents-client}
-    - packages/plan/src/{state/replaced-servers,plans/plan-members,plans/plan-leaving,plans/plan-pool,plans/plan-storage,plans/bricks,steps/volume}
+    - packages/plan/src/{state/replaced-servers,plans/plan-members,state/observed,plans/plan-leaving,plans/plan-pool,plans/plan-storage,plans/bricks,state/layout,steps/volume}
 restore:
   needs: [hosts, routinator]
   minutes: 10
@@ -664,7 +664,7 @@ sequence:
   minutes: 11
   proves: "A cluster grows from one node to four, and shrinks again. Every validator works after each step"
   paths:
-    - packages/plan/src/{plans/plan-members,plans/plan-leaving,plans/plan-pool,plans/plan-storage,plans/plan-fast-heal,state/layout,steps/leave}
+    - packages/plan/src/{plans/plan-members,state/observed,plans/plan-leaving,plans/plan-pool,plans/plan-storage,plans/plan-fast-heal,state/layout,steps/leave}
     - packages/{cli/src/leave,health/src/membership}
     - packages/cli/src/commands/leave
 service-address:
@@ -720,7 +720,7 @@ upgrade-command:
   minutes: 13
   proves: "`krillmanager upgrade` is killed under load, and runs again. No request fails, and no ROA is lost"
   paths:
-    - packages/plan/src/{observe/observe,observe/peer-facts,observe/read-volume-contents,scopes/plan-release,steps/release}
+    - packages/plan/src/{observe/observe,drain/observe,observe/peer-facts,observe/read-volume-contents,scopes/plan-release,steps/release}
     - packages/{docker/src/load-images,host/src/release}
     - packages/cli/src/{upgrade,commands/upgrade}
 upgrade-repository:

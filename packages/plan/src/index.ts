@@ -1,14 +1,15 @@
-export * from './checks/check-drain-safety.ts';
 export { inOtherClusterHint } from './checks/check-membership.ts';
 export * from './checks/check-permanent.ts';
 export * from './checks/preflight.ts';
+export * from './drain/check-drain-safety.ts';
+export * from './drain/observe-drain-safety.ts';
 export * from './execute/converge.ts';
 export * from './execute/execute.ts';
 export * from './observe/await-clients.ts';
 export * from './observe/enrolment-facts.ts';
 export * from './observe/observe.ts';
-export * from './observe/observe-drain-safety.ts';
 export * from './observe/own-brick.ts';
+export * from './observe/read-volume-contents.ts';
 export * from './observe/readable-volume.ts';
 export * from './scopes/command-scope.ts';
 export * from './scopes/plan-finish.ts';

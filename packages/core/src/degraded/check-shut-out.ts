@@ -6,13 +6,8 @@
  * voters share a node. That includes the groups of 1.3.0, which have all other nodes.
  */
 import type { Ip } from '../base/ip.ts';
-import {
-  type Cause,
-  calmStrain,
-  failingStrain,
-  type HealthPicture,
-  type ShutOut,
-} from './health-report.ts';
+import type { ShutOut } from '../status/node-status.ts';
+import { type Cause, calmStrain, failingStrain, type HealthPicture } from './health-report.ts';
 
 /** Whether a node counts for the quorum of the volume or of the Swarm. */
 export const countsForQuorum = (ip: Ip, { bricks, reports }: HealthPicture): boolean =>

@@ -4,9 +4,10 @@ import { shutsOutDegraded } from '../config/changed-defaults.ts';
 import type { ClusterSettings } from '../config/settings.ts';
 import { fault } from '../faults/fault.ts';
 import { foldFaults } from '../faults/fold-faults.ts';
+import type { ShutOut } from '../status/node-status.ts';
 import { decideShutOut } from './decide-shut-out.ts';
 import { degradedFaults } from './degraded-faults.ts';
-import type { HealthPicture, HealthReport, ShutOut } from './health-report.ts';
+import type { HealthPicture, HealthReport } from './health-report.ts';
 import { noShutOuts } from './shut-out-memory.ts';
 
 const [a, b, c] = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp) as [Ip, Ip, Ip];

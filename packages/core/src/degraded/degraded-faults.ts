@@ -1,8 +1,9 @@
 import { durationText } from '../base/units.ts';
 import { type Fault, fault } from '../faults/fault.ts';
 import type { FaultCode } from '../faults/fault-codes.ts';
+import type { ShutOut } from '../status/node-status.ts';
 import { type Decision, switchedOff } from './decide-shut-out.ts';
-import { type Cause, type DiskHealth, failingStrain, type ShutOut } from './health-report.ts';
+import { type Cause, type DiskHealth, failingStrain } from './health-report.ts';
 
 /** One fault for each cause. All agents have the same picture, so they all report the same. */
 export function degradedFaults({ causes, shutOut, whyNot, endsInMs }: Decision): readonly Fault[] {

@@ -1,6 +1,7 @@
 import type { Ip } from '../base/ip.ts';
 import { field, recordOf } from '../base/record-schema.ts';
 import type { BrickReport } from '../status/copy-state.ts';
+import type { ShutOut } from '../status/node-status.ts';
 
 /**
  * About the seconds for which a probe has lately been overdue. It rises by one each second, and
@@ -59,18 +60,6 @@ export type Cause = {
   | { readonly kind: 'brick' | 'unresponsive' | 'flapping' }
   | { readonly kind: 'link'; readonly loses: 'all' | 'large' | 'some' }
 );
-
-/** What the firewalls reject, so that a degraded part looks like a dead one. */
-export interface ShutOut {
-  /**
-   * - `node`: it leaves the volume and the Swarm, and cannot run Krill.
-   * - `brick`: only its brick leaves the volume.
-   * - `link`: the two nodes reach each other's bricks, Swarm and Krill no more.
-   */
-  readonly kind: 'node' | 'brick' | 'link';
-  /** One node, or the two ends of a link. */
-  readonly nodes: readonly Ip[];
-}
 
 export const isSameShutOut = (one: ShutOut | null, other: ShutOut | null): boolean =>
   one?.kind === other?.kind && one?.nodes.join() === other?.nodes.join();

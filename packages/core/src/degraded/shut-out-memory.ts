@@ -1,6 +1,7 @@
 import type { Ip } from '../base/ip.ts';
 import { hourMs, minuteMs } from '../base/units.ts';
-import type { Readmission, ShutOut, ShutOutMemory } from './health-report.ts';
+import type { ShutOut } from '../status/node-status.ts';
+import type { Readmission, ShutOutMemory } from './health-report.ts';
 
 const firstBackoffMs = 20_000;
 const longestBackoffMs = 30 * minuteMs;

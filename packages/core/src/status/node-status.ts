@@ -1,6 +1,5 @@
 import type { Ip } from '../base/ip.ts';
 import type { KrillSettings, ServiceSettings } from '../config/settings.ts';
-import type { ShutOut } from '../degraded/health-report.ts';
 import type { Pause } from '../events/pause.ts';
 import { describeFault, type Fault, otherFault } from '../faults/fault.ts';
 import type { FaultCode } from '../faults/fault-codes.ts';
@@ -244,3 +243,15 @@ export function isShutOut(node: Ip, answers: ReadonlyMap<Ip, NodeStatus>): boole
 
 /** The status of each node whose agent answers. */
 export type Answers = ReadonlyMap<Ip, NodeStatus>;
+
+/** What the firewalls reject, so that a degraded part looks like a dead one. */
+export interface ShutOut {
+  /**
+   * - `node`: it leaves the volume and the Swarm, and cannot run Krill.
+   * - `brick`: only its brick leaves the volume.
+   * - `link`: the two nodes reach each other's bricks, Swarm and Krill no more.
+   */
+  readonly kind: 'node' | 'brick' | 'link';
+  /** One node, or the two ends of a link. */
+  readonly nodes: readonly Ip[];
+}

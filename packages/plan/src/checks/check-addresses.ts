@@ -4,9 +4,8 @@
  */
 
 import { finding, type Ip, isPeer, type NodeFacts, UserError } from '@krillmanager/core';
-import { leavingNodes } from '../plans/plan-members.ts';
 import type { Desired } from '../state/desired.ts';
-import type { Observed } from '../state/observed.ts';
+import { leavingNodes, type Observed } from '../state/observed.ts';
 
 /**
  * Refuses a member that is configured by another address than the one with which it joined. The new

@@ -9,16 +9,15 @@
 import { type Brick, finding, ipOfHost, UserError } from '@krillmanager/core';
 import {
   diffBricks,
-  includesBrick,
   isOffline,
   isRepairable,
-  isSameBrick,
   stoppedBricks,
   wantedBricks,
 } from '../plans/bricks.ts';
-import { countRemainingManagers, leavingNodes } from '../plans/plan-members.ts';
+import { countRemainingManagers } from '../plans/plan-members.ts';
 import type { Desired } from '../state/desired.ts';
-import { isVolumeUnreadable, type Observed } from '../state/observed.ts';
+import { includesBrick, isSameBrick } from '../state/layout.ts';
+import { isVolumeUnreadable, leavingNodes, type Observed } from '../state/observed.ts';
 
 /** Returns the reasons to refuse the change, or an empty list. */
 export function checkRemoval(observed: Observed, desired: Desired): readonly UserError[] {

@@ -16,9 +16,10 @@ import {
   UserError,
   type VolumeState,
 } from '@krillmanager/core';
-import { diffBricks, isArbiter, replacements } from '../plans/bricks.ts';
+import { diffBricks, replacements } from '../plans/bricks.ts';
 import { hasKrillInitFailed } from '../plans/plan-krill.ts';
 import type { Desired } from '../state/desired.ts';
+import { isArbiter } from '../state/layout.ts';
 import { isVolumeUnreadable, type Observed } from '../state/observed.ts';
 import {
   checkClones,

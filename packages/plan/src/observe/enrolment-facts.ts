@@ -7,7 +7,13 @@
  * Invariant: a plain answer that claims membership of this cluster is never accepted.
  */
 
-import type { Agents, Ip, NodeFacts, Unverified } from '@krillmanager/core';
+import {
+  type Agents,
+  canonicalJson,
+  type Ip,
+  type NodeFacts,
+  type Unverified,
+} from '@krillmanager/core';
 
 /**
  * Accepts a plain answer if it says that the server is in no cluster, or in a foreign one.
@@ -34,3 +40,10 @@ export const fetchEnrolmentFacts = async (
   ip: Ip,
 ): Promise<NodeFacts | null> =>
   (await agents.facts(ip)) ?? acceptFromOutsider(await agents.plainFacts(ip));
+
+/** The text that a new server seals in its reply. It binds the seal to its time and certificate. */
+export function recruitText(facts: Pick<NodeFacts, 'hostname' | 'clockMs' | 'storageTls'>): string {
+  const { hostname, clockMs, storageTls } = facts;
+  const certificate = storageTls?.certificate;
+  return canonicalJson({ purpose: 'krillmanager recruit 1', hostname, clockMs, certificate });
+}

@@ -33,10 +33,13 @@ import {
   type VolumeState,
   volumeName,
 } from '@krillmanager/core';
-import { leavingNodes } from '../plans/plan-members.ts';
-import type { Observed, ObservedFinish, VolumeContents } from '../state/observed.ts';
-import { recruitText } from '../steps/join.ts';
-import { isWaitingSlave } from './enrolment-facts.ts';
+import {
+  leavingNodes,
+  type Observed,
+  type ObservedFinish,
+  type VolumeContents,
+} from '../state/observed.ts';
+import { isWaitingSlave, recruitText } from './enrolment-facts.ts';
 import { agentRetryMs, fetchPeerFacts, isAddressReused, isImpostor } from './peer-facts.ts';
 import { readVolumeContents } from './read-volume-contents.ts';
 import { lacksQuorum } from './readable-volume.ts';

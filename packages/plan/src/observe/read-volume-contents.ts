@@ -6,6 +6,8 @@ import {
   clusterSchema,
   type Ip,
   isIp,
+  type KrillState,
+  krillStateSchema,
   memberSchema,
   onVolume,
   type Ports,
@@ -19,7 +21,6 @@ import {
   trustSchema,
 } from '@krillmanager/core';
 import type { VolumeContents } from '../state/observed.ts';
-import { isKrillCertified, readKrillState } from '../steps/krill.ts';
 
 /** Gathers the records for the planner. Each map by node leaves out nodes without that record. */
 export async function readVolumeContents(
@@ -84,4 +85,22 @@ export async function readVolumeContents(
     // Each file has the hash of the Krill settings that passed a trial on that node.
     tried: await answersOf(nodes, (ip) => files.read(onVolume.tried(ip))),
   };
+}
+
+/**
+ * Whether this cluster's TLS CA has signed Krill's certificate. Restored data may have a foreign
+ * one.
+ */
+export async function isKrillCertified({
+  files,
+  certificates,
+}: Pick<Ports, 'files' | 'certificates'>) {
+  const certificate = await files.read(onVolume.krillCertificate);
+  const authority = await files.read(onVolume.authority);
+  if (certificate === null || authority === null) return false;
+  return certificates.isSignedBy(authority, certificate);
+}
+
+export async function readKrillState({ files }: Pick<Ports, 'files'>): Promise<KrillState> {
+  return (await readRecord(files, onVolume.krillState, krillStateSchema))?.state ?? 'absent';
 }

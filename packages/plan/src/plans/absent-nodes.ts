@@ -10,8 +10,7 @@
  * 1.4.0 would adopt any other one at its return, and could not create krillsync.
  */
 
-import { type Ip, isShutOut } from '@krillmanager/core';
-import type { CommandScope } from '../scopes/command-scope.ts';
+import type { Ip } from '@krillmanager/core';
 import type { Desired } from '../state/desired.ts';
 import type { Observed } from '../state/observed.ts';
 
@@ -27,25 +26,4 @@ export function leftOutNodes(
     contents.wantedRelease.get(ip) !== release &&
     (facts.get(ip) ?? status.get(ip))?.release !== release;
   return nodes.filter((ip) => ip !== self && isLeftOut(ip));
-}
-
-/** Lets a scope take a member that is shut out for a dead one: it is neither checked nor awaited. */
-export function ignoringShutOut(scope: CommandScope): CommandScope {
-  const { plan, check, warnings = () => [] } = scope;
-  return {
-    ...scope,
-    plan: (observed, desired) => plan(withoutShutOut(observed, desired), desired),
-    check: (observed, desired) => check(withoutShutOut(observed, desired), desired),
-    warnings: (observed, desired) => warnings(withoutShutOut(observed, desired), desired),
-  };
-}
-
-function withoutShutOut(observed: Observed, { nodes }: Desired): Observed {
-  const { self, facts, status } = observed;
-  // A new server at that address stays visible, because the plan has to readmit it.
-  const isHidden = (ip: Ip): boolean =>
-    ip !== self && nodes.includes(ip) && isShutOut(ip, status) && facts.get(ip)?.cluster !== null;
-  const visible = <Answer>(answers: ReadonlyMap<Ip, Answer>) =>
-    new Map([...answers].filter(([ip]) => !isHidden(ip)));
-  return { ...observed, facts: visible(facts), status: visible(status) };
 }

@@ -15,7 +15,6 @@
 
 import {
   type Brick,
-  formatBrick,
   hostName,
   type Ip,
   ipOfHost,
@@ -24,6 +23,7 @@ import {
   type VolumeState,
 } from '@krillmanager/core';
 import type { Desired } from '../state/desired.ts';
+import { includesBrick, isArbiter } from '../state/layout.ts';
 import { isVolumeUnreadable, type Observed } from '../state/observed.ts';
 import { isReinstalledPeer } from '../state/replaced-servers.ts';
 import type { Step } from '../steps/step.ts';
@@ -48,23 +48,6 @@ export function wantedBricks(
   };
   const rankedNodes = nodes.toSorted((a, b) => rank(a) - rank(b));
   return rankedNodes.slice(0, desiredVolume.replica).map(brickOn);
-}
-
-export const isArbiter = (
-  { arbiter, bricks }: Pick<VolumeState, 'arbiter' | 'bricks'>,
-  brick: Brick,
-): boolean => arbiter === true && bricks.at(-1)?.host === brick.host;
-
-export const isSameBrick = (a: Brick, b: Brick): boolean => formatBrick(a) === formatBrick(b);
-
-export const includesBrick = (bricks: readonly Brick[], brick: Brick): boolean =>
-  bricks.some((other) => isSameBrick(brick, other));
-
-/** GlusterFS needs over half of the bricks. With exactly half, the first brick breaks the tie. */
-export function hasQuorum(usableBricks: readonly Brick[], allBricks: readonly Brick[]): boolean {
-  const half = allBricks.length / 2;
-  const hasFirstBrick = usableBricks.some((brick) => brick === allBricks[0]);
-  return usableBricks.length > half || (usableBricks.length === half && hasFirstBrick);
 }
 
 /** Whether glusterd reports the brick as down. False if glusterd does not answer. */

@@ -15,7 +15,7 @@
 
 import { shutOutIn } from '@krillmanager/core';
 import type { Desired } from '../state/desired.ts';
-import { isVolumeUnreadable, type Observed } from '../state/observed.ts';
+import { isVolumeUnreadable, leavingNodes, type Observed } from '../state/observed.ts';
 import { replacedNodes, withoutLostNodes } from '../state/replaced-servers.ts';
 import type { Plan, Step } from '../steps/step.ts';
 import { planCluster } from './plan-cluster.ts';
@@ -27,7 +27,7 @@ import {
 } from './plan-custom-settings.ts';
 import { onlyReplacesKrill, planKrill } from './plan-krill.ts';
 import { planLeaving, planUnfinishedRemovals } from './plan-leaving.ts';
-import { leavingNodes, planDrain, planMembers, planPromotions } from './plan-members.ts';
+import { planDrain, planMembers, planPromotions } from './plan-members.ts';
 import { planNode, planSwarm } from './plan-node.ts';
 import { type IsUnavailable, planFirstServing, planServing } from './plan-serving.ts';
 import { planStorage } from './plan-storage.ts';

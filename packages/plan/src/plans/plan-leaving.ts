@@ -9,9 +9,9 @@
 
 import { hostName, type Ip, isPeer } from '@krillmanager/core';
 import type { Desired } from '../state/desired.ts';
-import type { Observed } from '../state/observed.ts';
+import { leavingNodes, type Observed } from '../state/observed.ts';
 import type { Step } from '../steps/step.ts';
-import { evictedNodes, leavingNodes, swarmNodeOf } from './plan-members.ts';
+import { evictedNodes, swarmNodeOf } from './plan-members.ts';
 
 /** Completes the removals that an earlier run began, before anything else moves. */
 export const planUnfinishedRemovals = (observed: Observed, desired: Desired): readonly Step[] =>

@@ -19,11 +19,10 @@ import {
   type Ip,
   krillLabel,
   krillLabelValues,
-  nodeOf,
   type SwarmNode,
 } from '@krillmanager/core';
 import type { Desired } from '../state/desired.ts';
-import type { Observed } from '../state/observed.ts';
+import { leavingNodes, type Observed } from '../state/observed.ts';
 import type { Step } from '../steps/step.ts';
 import { leftOutNodes } from './absent-nodes.ts';
 
@@ -180,23 +179,6 @@ export function planKrillEvacuation(observed: Observed, desired: Desired): reado
   return [...leavingNodes(observed, desired), ...drainedNodes]
     .filter((ip) => swarmNodeOf(observed, ip)?.labels[krillLabel] !== undefined)
     .map((node): Step => ({ kind: 'krill.vacate', node }));
-}
-
-/**
- * Known nodes that are no longer configured. They are looked up in the stored settings, in the
- * records on the volume and in the pool. So a removal that was interrupted anywhere is found and
- * completed. A peer that never was a node is not removed.
- */
-export function leavingNodes(
-  { contents, peers }: Pick<Observed, 'contents' | 'peers'>,
-  { nodes }: Pick<Desired, 'nodes'>,
-): readonly Ip[] {
-  const knownNodes = [
-    ...(contents?.settings?.nodes ?? []),
-    ...(contents?.members.keys() ?? []),
-    ...peers.map(nodeOf).filter((ip) => ip !== null),
-  ];
-  return [...new Set(knownNodes)].filter((ip) => !nodes.includes(ip)).sort();
 }
 
 /**

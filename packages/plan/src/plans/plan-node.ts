@@ -2,9 +2,8 @@
 
 import { familyOf, type Ip, type Ipv4Network, overlaps } from '@krillmanager/core';
 import type { Desired } from '../state/desired.ts';
-import { isVolumeUnreadable, type Observed } from '../state/observed.ts';
+import { isVolumeUnreadable, leavingNodes, type Observed } from '../state/observed.ts';
 import type { Step } from '../steps/step.ts';
-import { leavingNodes } from './plan-members.ts';
 
 /** Starts this server's agent, puts all nodes into /etc/hosts, and sets glusterd's IP version. */
 export function planNode(observed: Observed, desired: Desired): readonly Step[] {

@@ -16,9 +16,8 @@ import {
   newerTrust,
 } from '@krillmanager/core';
 import type { Desired } from '../state/desired.ts';
-import { isVolumeUnreadable, type Observed } from '../state/observed.ts';
+import { isVolumeUnreadable, leavingNodes, type Observed } from '../state/observed.ts';
 import type { Step } from '../steps/step.ts';
-import { leavingNodes } from './plan-members.ts';
 import { isVolumeInUse, newcomers, reachableNodes, tlsOf, usesTls } from './plan-storage-tls.ts';
 
 /** This server's local copy or the list on the volume, whichever is newer. */

@@ -21,10 +21,9 @@ import {
   type VolumeState,
 } from '@krillmanager/core';
 import type { Desired } from '../state/desired.ts';
-import { isVolumeUnreadable, type Observed } from '../state/observed.ts';
+import { isVolumeUnreadable, leavingNodes, type Observed } from '../state/observed.ts';
 import type { Step } from '../steps/step.ts';
 import { diffBricks, planBrickRepair, replacements } from './bricks.ts';
-import { leavingNodes } from './plan-members.ts';
 import { planPool } from './plan-pool.ts';
 
 export function planStorage(observed: Observed, desired: Desired): readonly Step[] {

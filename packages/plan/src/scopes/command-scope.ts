@@ -3,10 +3,9 @@
  * its `plan` the steps from the observed state to the desired one. Both are pure functions.
  */
 
-import type { Ip, UserError } from '@krillmanager/core';
+import { type Ip, isShutOut, type UserError } from '@krillmanager/core';
 import { serverWarnings } from '../checks/check-node-server.ts';
 import { preflight } from '../checks/preflight.ts';
-import { ignoringShutOut } from '../plans/absent-nodes.ts';
 import { planInit } from '../plans/plan-init.ts';
 import type { Desired } from '../state/desired.ts';
 import type { Observed } from '../state/observed.ts';
@@ -73,3 +72,24 @@ export const drainOnly = (node: Ip): CommandScope => ({
   check: checkLocalSwarm,
   asks: ['docker'],
 });
+
+/** Lets a scope take a member that is shut out for a dead one: it is neither checked nor awaited. */
+export function ignoringShutOut(scope: CommandScope): CommandScope {
+  const { plan, check, warnings = () => [] } = scope;
+  return {
+    ...scope,
+    plan: (observed, desired) => plan(withoutShutOut(observed, desired), desired),
+    check: (observed, desired) => check(withoutShutOut(observed, desired), desired),
+    warnings: (observed, desired) => warnings(withoutShutOut(observed, desired), desired),
+  };
+}
+
+function withoutShutOut(observed: Observed, { nodes }: Desired): Observed {
+  const { self, facts, status } = observed;
+  // A new server at that address stays visible, because the plan has to readmit it.
+  const isHidden = (ip: Ip): boolean =>
+    ip !== self && nodes.includes(ip) && isShutOut(ip, status) && facts.get(ip)?.cluster !== null;
+  const visible = <Answer>(answers: ReadonlyMap<Ip, Answer>) =>
+    new Map([...answers].filter(([ip]) => !isHidden(ip)));
+  return { ...observed, facts: visible(facts), status: visible(status) };
+}

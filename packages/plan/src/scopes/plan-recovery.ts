@@ -34,10 +34,11 @@ import {
 import { checkGlusterVersion, checkRelease } from '../checks/check-node.ts';
 import { checkDaemons } from '../checks/check-node-server.ts';
 import { checkBarredBricks } from '../checks/preflight.ts';
-import { diffBricks, hasQuorum, planBrickRepair } from '../plans/bricks.ts';
+import { diffBricks, planBrickRepair } from '../plans/bricks.ts';
 import { planInit } from '../plans/plan-init.ts';
 import { planBrickRemoval } from '../plans/plan-storage.ts';
 import type { Desired } from '../state/desired.ts';
+import { hasQuorum } from '../state/layout.ts';
 import { isVolumeUnreadable, type Observed } from '../state/observed.ts';
 import type { Plan, Step } from '../steps/step.ts';
 import type { CommandScope } from './command-scope.ts';

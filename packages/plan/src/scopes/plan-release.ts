@@ -29,7 +29,7 @@ import {
   type UserError,
   usageError,
 } from '@krillmanager/core';
-import { checkReliance } from '../checks/check-drain-safety.ts';
+import { checkReliance } from '../drain/check-drain-safety.ts';
 import type { Desired } from '../state/desired.ts';
 import type { Observed } from '../state/observed.ts';
 import { hasRelease } from '../steps/release.ts';

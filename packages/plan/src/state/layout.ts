@@ -3,12 +3,15 @@
  */
 
 import {
+  type Brick,
+  formatBrick,
   hostName,
   type Ip,
   paths,
   type ServiceSettings,
   type StorageSettings,
   type VolumeSpec,
+  type VolumeState,
   volumeName,
   volumeOptions,
 } from '@krillmanager/core';
@@ -61,3 +64,20 @@ const optionsFor = (nodes: readonly Ip[]): Readonly<Record<string, string>> => (
   ...volumeOptions,
   'auth.allow': nodes.flatMap((ip) => [hostName(ip), ip]).join(','),
 });
+
+export const isArbiter = (
+  { arbiter, bricks }: Pick<VolumeState, 'arbiter' | 'bricks'>,
+  brick: Brick,
+): boolean => arbiter === true && bricks.at(-1)?.host === brick.host;
+
+export const isSameBrick = (a: Brick, b: Brick): boolean => formatBrick(a) === formatBrick(b);
+
+export const includesBrick = (bricks: readonly Brick[], brick: Brick): boolean =>
+  bricks.some((other) => isSameBrick(brick, other));
+
+/** GlusterFS needs over half of the bricks. With exactly half, the first brick breaks the tie. */
+export function hasQuorum(usableBricks: readonly Brick[], allBricks: readonly Brick[]): boolean {
+  const half = allBricks.length / 2;
+  const hasFirstBrick = usableBricks.some((brick) => brick === allBricks[0]);
+  return usableBricks.length > half || (usableBricks.length === half && hasFirstBrick);
+}

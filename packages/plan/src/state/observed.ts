@@ -1,24 +1,26 @@
-import type {
-  AcmeFiles,
-  Brick,
-  CertificateFacts,
-  ClusterRecord,
-  ClusterSettings,
-  Ip,
-  KrillState,
-  MemberRecord,
-  NodeFacts,
-  NodeStatus,
-  PoolPeer,
-  RestoreRecord,
-  Secret,
-  ServiceSettings,
-  ServiceState,
-  StorageTrust,
-  SwarmMembership,
-  SwarmNode,
-  VolumeState,
+import {
+  type AcmeFiles,
+  type Brick,
+  type CertificateFacts,
+  type ClusterRecord,
+  type ClusterSettings,
+  type Ip,
+  type KrillState,
+  type MemberRecord,
+  type NodeFacts,
+  type NodeStatus,
+  nodeOf,
+  type PoolPeer,
+  type RestoreRecord,
+  type Secret,
+  type ServiceSettings,
+  type ServiceState,
+  type StorageTrust,
+  type SwarmMembership,
+  type SwarmNode,
+  type VolumeState,
 } from '@krillmanager/core';
+import type { Desired } from './desired.ts';
 
 /** The contents of the volume; null in {@link Observed} while it is not mounted here. */
 export interface VolumeContents {
@@ -97,3 +99,20 @@ export interface ObservedFinish {
  */
 export const isVolumeUnreadable = ({ volume, contents }: Observed): boolean =>
   volume !== null && volume.status !== 'created' && contents === null;
+
+/**
+ * Known nodes that are no longer configured. They are looked up in the stored settings, in the
+ * records on the volume and in the pool. So a removal that was interrupted anywhere is found and
+ * completed. A peer that never was a node is not removed.
+ */
+export function leavingNodes(
+  { contents, peers }: Pick<Observed, 'contents' | 'peers'>,
+  { nodes }: Pick<Desired, 'nodes'>,
+): readonly Ip[] {
+  const knownNodes = [
+    ...(contents?.settings?.nodes ?? []),
+    ...(contents?.members.keys() ?? []),
+    ...peers.map(nodeOf).filter((ip) => ip !== null),
+  ];
+  return [...new Set(knownNodes)].filter((ip) => !nodes.includes(ip)).sort();
+}

@@ -23,7 +23,6 @@ import {
   isMember,
   type JoinMaterial,
   memberSchema,
-  type NodeFacts,
   onVolume,
   type PoolRecord,
   type Ports,
@@ -196,13 +195,6 @@ export const sealedText = ({ cluster, node, images, managers, token }: Recruitme
     managers,
     token,
   });
-
-/** The text that a new server seals in its reply. It binds the seal to its time and certificate. */
-export function recruitText(facts: Pick<NodeFacts, 'hostname' | 'clockMs' | 'storageTls'>): string {
-  const { hostname, clockMs, storageTls } = facts;
-  const certificate = storageTls?.certificate;
-  return canonicalJson({ purpose: 'krillmanager recruit 1', hostname, clockMs, certificate });
-}
 
 /** Reads a server's Swarm node id. Only a server with access to the volume can have written it. */
 export async function recordedNodeId({ files }: Ports, node: Ip): Promise<string> {

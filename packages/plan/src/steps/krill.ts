@@ -20,19 +20,17 @@ import {
   type ClusterSettings,
   certificateDays,
   exitCodes,
-  type KrillState,
-  krillStateSchema,
   krillTlsName,
   krillUid,
   onVolume,
   type Ports,
-  readRecord,
   type ServiceState,
   type SingletonSpec,
   timeoutsMs,
   UserError,
   until,
 } from '@krillmanager/core';
+import { isKrillCertified, readKrillState } from '../observe/read-volume-contents.ts';
 import type { Desired } from '../state/desired.ts';
 import { type CertificatePorts, ensureTlsCa, writeKrillSettings } from './cluster.ts';
 import { KrillDoesNotStart, watchKrill } from './krill-watch.ts';
@@ -215,17 +213,6 @@ async function ensureKrillCertificate(ports: Ports): Promise<void> {
   if (!(await isKrillCertified(ports))) await issueKrillCertificate(ports);
 }
 
-/**
- * Whether this cluster's TLS CA has signed Krill's certificate. Restored data may have a foreign
- * one.
- */
-export async function isKrillCertified({ files, certificates }: CertificatePorts) {
-  const certificate = await files.read(onVolume.krillCertificate);
-  const authority = await files.read(onVolume.authority);
-  if (certificate === null || authority === null) return false;
-  return certificates.isSignedBy(authority, certificate);
-}
-
 /** The certificate that Krill presents to NGINX from its next start on. */
 export async function issueKrillCertificate(ports: CertificatePorts): Promise<void> {
   const authority = await ensureTlsCa(ports);
@@ -234,10 +221,6 @@ export async function issueKrillCertificate(ports: CertificatePorts): Promise<vo
   const pair = await ports.certificates.server(authority, [krillTlsName], days);
   await ports.files.write(onVolume.krillKey, pair.key.reveal(), krillOnly);
   await ports.files.write(onVolume.krillCertificate, pair.certificate, krillOnly);
-}
-
-export async function readKrillState({ files }: Pick<Ports, 'files'>): Promise<KrillState> {
-  return (await readRecord(files, onVolume.krillState, krillStateSchema))?.state ?? 'absent';
 }
 
 const krillService = async ({ swarm }: Ports): Promise<ServiceState | undefined> =>

@@ -18,8 +18,8 @@ import {
   UserError,
   until,
 } from '@krillmanager/core';
-import { checkDrainSafety } from '../checks/check-drain-safety.ts';
-import { observeDrainSafety } from '../observe/observe-drain-safety.ts';
+import { checkDrainSafety } from '../drain/check-drain-safety.ts';
+import { observeDrainSafety } from '../drain/observe-drain-safety.ts';
 import type { Handlers, StepContext } from './step.ts';
 
 export type ReleaseStep = Readonly<

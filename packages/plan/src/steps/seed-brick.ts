@@ -31,7 +31,7 @@ import {
   until,
 } from '@krillmanager/core';
 import { fetchEnrolmentFacts } from '../observe/enrolment-facts.ts';
-import { isArbiter } from '../plans/bricks.ts';
+import { isArbiter } from '../state/layout.ts';
 import type { StepContext } from './step.ts';
 
 /**

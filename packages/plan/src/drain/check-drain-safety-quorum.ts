@@ -14,7 +14,7 @@ import {
   shutOutIn,
   UserError,
 } from '@krillmanager/core';
-import { hasQuorum, includesBrick } from '../plans/bricks.ts';
+import { hasQuorum, includesBrick } from '../state/layout.ts';
 import type { DrainView } from './check-drain-safety.ts';
 
 interface QuorumImpact {

@@ -1,6 +1,6 @@
 import { answersOf, type ClusterSettings, type Ports, volumeName } from '@krillmanager/core';
-import type { DrainView } from '../checks/check-drain-safety.ts';
 import type { Desired } from '../state/desired.ts';
+import type { DrainView } from './check-drain-safety.ts';
 
 export interface DrainCluster extends Pick<Desired, 'nodes' | 'managers'> {
   readonly settings: Pick<ClusterSettings, 'drained'>;
