@@ -49,5 +49,19 @@ export const libraryOwners: Readonly<Record<string, string>> = {
   execa: 'host storage logs',
 };
 
-/** A folder of the agent imports none that comes after it. */
-export const agentLayers = ['machine', 'events', 'reconcile', 'cluster', 'status', 'tasks', 'api'];
+/** In these packages, a folder imports none that comes after it. That includes types. */
+export const folderLayers: Readonly<Record<string, readonly string[]>> = {
+  core: [
+    'base',
+    'config',
+    'faults',
+    'events',
+    'status',
+    'degraded',
+    'services',
+    'ports',
+    'records',
+  ],
+  plan: ['state', 'observe', 'drain', 'steps', 'plans', 'checks', 'scopes', 'execute'],
+  agent: ['machine', 'events', 'reconcile', 'cluster', 'status', 'tasks', 'api'],
+};

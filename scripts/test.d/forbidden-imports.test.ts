@@ -16,6 +16,11 @@ test.each([
   ['plan/src/a.ts', 'node:fs', 'plan is pure'],
   ['agent/src/a.ts', 'dockerode', 'only docker'],
   ['agent/src/reconcile/decide/a.ts', '../../status/b.ts', 'a higher layer'],
+  ['core/src/base/a.ts', '../config/b.ts', 'a higher layer of core'],
+  ['core/src/config/parse/a.ts', '../../ports/b.ts', 'a higher layer of core'],
+  ['core/src/status/a.ts', '../index.ts', 'a higher layer of core'],
+  ['core/src/model/a.ts', './b.ts', 'its folder is no layer'],
+  ['plan/src/steps/a.ts', '../plans/b.ts', 'a higher layer of plan'],
   ['new/src/a.ts', './b.ts', 'has no row'],
 ])('%s must not import %s', (file, specifier, reason) => {
   expect(check(file, specifier)).toEqual([expect.stringContaining(reason)]);
@@ -26,6 +31,8 @@ test.each([
   ['cli/src/a.ts', '@krillmanager/agent/machine/machine'],
   ['cli/src/main.ts', '@krillmanager/krillsync'],
   ['agent/src/status/a.ts', '../cluster/b.ts'],
+  ['core/src/ports/a.ts', '../status/b.ts'],
+  ['core/src/base/a.test.ts', '../testing/b.ts'],
   ['simulation/src/a.ts', '@krillmanager/cli'],
 ])('%s may import %s', (file, specifier) => {
   expect(check(file, specifier)).toEqual([]);
@@ -38,4 +45,9 @@ test.each([
   "const fs = await import(\n  'node:fs'\n);",
 ])('finds the import in %j', (source) => {
   expect(forbiddenImports('packages/core/src/a.ts', source)).toHaveLength(1);
+});
+
+test('an import of a type counts', () => {
+  const source = "import type { A } from '../ports/a.ts';";
+  expect(forbiddenImports('packages/core/src/status/a.ts', source)).toHaveLength(1);
 });

@@ -1,9 +1,9 @@
 // Applies the rules of allowed-imports.ts to one source file.
 import { dirname, join } from 'node:path';
 import {
-  agentLayers,
   allowedImports,
   entryPoint,
+  folderLayers,
   libraryOwners,
   pureLibraries,
 } from './allowed-imports.ts';
@@ -13,13 +13,17 @@ const importPattern = /(?:^(?:import|export)\s[^;'=]*?\bfrom |^import |\bimport\
 const packageOrder = Object.keys(allowedImports);
 
 const packageOf = (file: string): string => file.split('/')[1] ?? '';
-const layerOf = (file: string): number => agentLayers.indexOf(file.split('/')[3] ?? '');
+/** Its folder below `src`; undefined for a file in `src` itself. */
+const folderOf = (file: string): string | undefined => dirname(file).split('/')[3];
 const isTestCode = (file: string): boolean =>
   /\.test\.ts$|\/testing\//.test(file) || allowedImports[packageOf(file)] === '*';
 
 /** One line for each forbidden import. @param file its path from the root of the repository */
 export function forbiddenImports(file: string, source: string): readonly string[] {
   if (!packageOrder.includes(packageOf(file))) return [`${file}: its package has no row`];
+  const [layers, folder] = [folderLayers[packageOf(file)], folderOf(file)];
+  if (layers && folder && !layers.includes(folder) && !isTestCode(file))
+    return [`${file}: its folder is no layer`];
   return [...source.matchAll(importPattern)].flatMap(([, specifier = '']) => {
     const reason = checkImport(file, specifier);
     return reason === null ? [] : [`${file} imports ${specifier}: ${reason}`];
@@ -37,10 +41,14 @@ function checkRelative(file: string, target: string): string | null {
   const importer = packageOf(file);
   if (!target.startsWith(`packages/${importer}/`))
     return `import another package by its name, as ${scope}PACKAGE/FILE`;
-  const isLayered = importer === 'agent' && layerOf(file) >= 0 && !isTestCode(file);
-  return isLayered && layerOf(target) > layerOf(file)
-    ? 'that is a higher layer of the agent'
-    : null;
+  const layers = folderLayers[importer];
+  if (layers === undefined || isTestCode(file)) return null;
+  // The files in `src` itself, such as the index, are above all folders.
+  const layerOf = (path: string): number => {
+    const folder = folderOf(path);
+    return folder === undefined ? layers.length : layers.indexOf(folder);
+  };
+  return layerOf(target) > layerOf(file) ? `that is a higher layer of ${importer}` : null;
 }
 
 function checkPackage(file: string, target: string): string | null {
