@@ -15,7 +15,7 @@ import type { TaskPorts } from '@krillmanager/tasks';
 
 type LeasePorts = Pick<TaskPorts, 'files' | 'clock' | 'served'>;
 
-const leaseSchema = recordOf<{ readonly atMs: number }>(() => ({ atMs: field.number }));
+const leaseSchema = recordOf(() => ({ atMs: field.number }));
 
 const renewEveryMs = 30_000;
 /** Long enough for the operator to retry a failed restore with another backup. */

@@ -1,4 +1,3 @@
-import type { RecordSchema, WantedServing } from '@krillmanager/core';
 import {
   type ClusterRecord,
   type ClusterSettings,
@@ -9,11 +8,14 @@ import {
   notAMember,
   openSettings,
   paths,
+  type RecordOf,
+  type RecordSchema,
   recallRecord,
   recordOf,
   rootOnly,
   servingSchema,
   settingsSchema,
+  type WantedServing,
 } from '@krillmanager/core';
 
 /** What this node keeps on its own disk, for when no other node answers. */
@@ -41,16 +43,14 @@ export interface FormerCluster {
   readonly nodes: readonly Ip[];
 }
 
-interface Departure extends Pick<Memory, 'outlived' | 'former'> {
-  readonly cluster: string;
-}
-
-const departureSchema = recordOf<Departure>(() => ({
+type Departure = RecordOf<typeof departureSchema>;
+const departureSchema = recordOf(() => ({
   cluster: field.text,
-  former: field.object({ cluster: field.record(clusterSchema), nodes: field.texts }).optional(),
+  outlived: field.extra<true>(),
+  former: field.object({ cluster: field.record(clusterSchema), nodes: field.ips }).optional(),
 }));
 
-const loadedSchema = recordOf<{ readonly hash: string }>(() => ({ hash: field.text }));
+const loadedSchema = recordOf(() => ({ hash: field.text }));
 
 /** The agent's memory: a few JSON files, each replaced as a whole. */
 export function localStore(files: HostFiles) {

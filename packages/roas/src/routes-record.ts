@@ -1,4 +1,4 @@
-import { field, recordOf } from '@krillmanager/core';
+import { field, type RecordOf, recordOf } from '@krillmanager/core';
 
 /** An announcement in BGP. */
 export interface Route {
@@ -8,20 +8,16 @@ export interface Route {
 
 export const routeText = ({ asn, prefix }: Route): string => `${prefix} from AS${asn}`;
 
-export interface RoutesCheck {
-  /** The own routes that a CA's ROAs make invalid, also the ignored ones. */
-  readonly invalid: readonly (Route & { readonly ca: string })[];
-  /** A null `ca` means all CAs. */
-  readonly notChecked: readonly { readonly ca: string | null; readonly why: string }[];
-}
-
 /** The last check, on the volume. */
-export interface RoutesRecord extends RoutesCheck {
-  readonly atMs: number;
-}
-
-export const routesSchema = recordOf<RoutesRecord>(() => ({
+export type RoutesRecord = RecordOf<typeof routesSchema>;
+export const routesSchema = recordOf(() => ({
   atMs: field.number,
-  invalid: field.list({ ca: field.text, asn: field.number, prefix: field.text }),
+  /** The own routes that a CA's ROAs make invalid, also the ignored ones. */
+  invalid: field
+    .partOf<Route & { ca: string }>({ ca: field.text, asn: field.number, prefix: field.text })
+    .array(),
+  /** A null `ca` means all CAs. */
   notChecked: field.list({ ca: field.textOrNull, why: field.text }),
 }));
+
+export type RoutesCheck = Omit<RoutesRecord, 'atMs'>;

@@ -13,9 +13,9 @@ import { readGuarded } from './records.ts';
 import { Refusal } from './refusal.ts';
 
 /** Has only the fields that the supervisor needs, so that no other field blocks a start. */
-export const settingsSchema = recordOf<object>(() => ({
+export const settingsSchema = recordOf(() => ({
   nodes: field.texts,
-  domains: field.object(),
+  domains: field.object({}),
   krill: field.object({ mode: field.text }),
 }));
 

@@ -26,7 +26,7 @@ export const isOnFuse = async (path: string): Promise<boolean> =>
   (await statfs(path)).type === fuseMagic;
 
 /** The sentinel file names the volume's cluster. Its other fields must not block a start. */
-const sentinelSchema = recordOf<{ readonly id: string }>(() => ({ id: field.text }));
+const sentinelSchema = recordOf(() => ({ id: field.text }));
 
 /** @throws Refusal unless this cluster prepared the directory for Krill on its volume. */
 export async function assertOwnVolume({

@@ -18,7 +18,7 @@ import { readGuarded } from './records.ts';
 import { Refusal } from './refusal.ts';
 import type { Permission } from './supervision.ts';
 
-const permitSchema = recordOf<object>(() => ({}));
+const permitSchema = recordOf(() => ({}));
 
 /** @throws Refusal if the agent, the state on the volume or the data do not allow a start. */
 export async function checkStartPermission(places: Places): Promise<Permission> {

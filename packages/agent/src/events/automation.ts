@@ -44,15 +44,10 @@ interface AutomationPorts {
   readonly say: (line: string) => void;
 }
 
-interface State {
-  readonly pause: Pause | null;
-  /** The last ones of each action that has a budget. */
-  readonly taken: readonly TakenAction[];
-}
-
-const stateSchema = recordOf<State>(() => ({
+const stateSchema = recordOf(() => ({
   pause: field.record(pauseSchema).nullable(),
-  taken: field.list({ atMs: field.number, code: field.text }),
+  /** The last ones of each action that has a budget. */
+  taken: field.partOf<TakenAction>({ atMs: field.number, code: field.text }).array(),
 }));
 
 const peersTimeoutMs = 15_000;

@@ -15,6 +15,7 @@ import {
   minuteMs,
   type NewEvent,
   type NodeStatus,
+  type RecordOf,
   recordOf,
   refusalFault,
 } from '@krillmanager/core';
@@ -27,21 +28,22 @@ export interface HistoryEvent extends State {
 }
 
 /** What this node saw of itself, and which other nodes did not answer it or were behind. */
-export interface History {
-  readonly cluster: string;
-  readonly sinceMs: number;
+export type History = RecordOf<typeof historySchema>;
+export const historySchema = recordOf(() => ({
+  cluster: field.text,
+  sinceMs: field.number,
   /** When it was first seen with content. Absent until then, and before 1.3.0. */
-  readonly servingSinceMs?: number;
+  servingSinceMs: field.extra<number>(),
   /** The node is new, and its services have not been healthy yet. */
-  readonly isStarting?: boolean;
+  isStarting: field.extra<boolean>(),
   /** The last serial in each `slotMs` of a day, the newest last. */
-  readonly serials: readonly (readonly [slot: number, serial: number])[];
-  readonly events: readonly HistoryEvent[];
+  serials: field.trusted<readonly [slot: number, serial: number]>(field.number.array()).array(),
+  events: field.partOf<HistoryEvent>({ text: field.text, fromMs: field.number }).array(),
   /** The last known values whose change is an event. */
-  readonly values: Values;
+  values: field.partOf<Values>(),
   /** The last known names of the other nodes, for the time when they are silent. Absent in 1.1.0. */
-  readonly hostnames?: Hostnames;
-}
+  hostnames: field.trusted<Hostnames>(field.map(field.text)).optional(),
+}));
 
 type Hostnames = Readonly<Partial<Record<Ip, string>>>;
 
@@ -64,15 +66,6 @@ const startupCodes: readonly string[] = [
   'service-unhealthy',
 ] satisfies FaultCode[];
 const startupTimeoutMs = 10 * minuteMs;
-
-export const historySchema = recordOf<History>(() => ({
-  cluster: field.text,
-  sinceMs: field.number,
-  serials: field.number.array().array(),
-  events: field.list({ text: field.text, fromMs: field.number }),
-  values: field.object(),
-  hostnames: field.map(field.text).optional(),
-}));
 
 interface Observation {
   readonly status: NodeStatus;

@@ -10,23 +10,19 @@ import {
   field,
   type HeldUpdate,
   type HoldReview,
+  type RecordOf,
   type RepositoryVersion,
   recordOf,
 } from '@krillmanager/core';
 import { servesAtLeast } from './hold-peers.ts';
 
-export interface HoldRecord extends RepositoryVersion {
-  readonly review: HoldReview;
-  readonly atMs: number;
-  /** Since when a new or repaired payload may have waited. Null if none has. */
-  readonly waitingSinceMs: number | null;
-}
-
-export const holdSchema = recordOf<HoldRecord>(() => ({
+export type HoldRecord = RecordOf<typeof holdSchema>;
+export const holdSchema = recordOf(() => ({
   session: field.text,
   serial: field.number,
-  review: field.object({ losses: field.list(), points: field.texts }),
+  review: field.partOf<HoldReview>({ losses: field.list({}), points: field.texts }),
   atMs: field.number,
+  /** Since when a new or repaired payload may have waited. Null if none has. */
   waitingSinceMs: field.numberOrNull,
 }));
 

@@ -1,5 +1,12 @@
 import { join } from 'node:path';
-import { field, schemaOf } from '@krillmanager/core';
+import {
+  field,
+  parseRecord,
+  type RecordOf,
+  type RecordSchema,
+  recordOf,
+  UserError,
+} from '@krillmanager/core';
 import { filesBelow, hashFile } from '@krillmanager/host';
 
 /** The first file of an archive. It describes the others. */
@@ -8,21 +15,37 @@ export const backupList = 'backup.json';
 export const volumePart = 'volume';
 export const configurationPart = 'krillmanager.yaml';
 
-export interface BackupList {
-  readonly format: 1;
+/** Every release has written all of these. */
+export type BackupList = RecordOf<typeof backupListSchema>;
+const backupListSchema = recordOf(() => ({
+  format: field.number,
   /** The release of Krill Manager that made it. */
-  readonly release: string;
+  release: field.text,
   /** ISO 8601, UTC */
-  readonly madeAt: string;
-  readonly cluster: string;
+  madeAt: field.text.refine((time) => !Number.isNaN(Date.parse(time))),
+  cluster: field.text,
   /** Objects in Krill's own repository. */
-  readonly objects: number;
+  objects: field.number,
   /** SHA-256 in hex, by path. */
-  readonly files: Readonly<Record<string, string>>;
-}
+  files: field.map(field.text),
+}));
 
-/** A later format may have other fields. It is refused for its number. */
-export const backupListSchema = schemaOf<BackupList>(() => field.object({ format: field.number }));
+/** A later format may have other fields, so its number is read first. */
+const formatSchema = recordOf(() => ({ format: field.number, release: field.extra<string>() }));
+
+/**
+ * @param text null if the archive has no list
+ * @throws UserError if the list is damaged, or has a later format
+ */
+export function parseBackupList(text: string | null, archive: string): BackupList | null {
+  const parse = <T>(schema: RecordSchema<T>) =>
+    parseRecord(text, schema, `${backupList} in ${archive}`, 'take another backup');
+  const head = parse(formatSchema);
+  if (head === null || head.format === 1) return parse(backupListSchema);
+  throw new UserError(`${archive} was made by a later release, ${head.release}`, {
+    hint: 'install that release on all servers first',
+  });
+}
 
 export async function hashesOf(directory: string): Promise<Readonly<Record<string, string>>> {
   const hashes: Record<string, string> = {};

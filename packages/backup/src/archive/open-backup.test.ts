@@ -29,7 +29,8 @@ test.each(['krill/data', 'var/lib/krill'])(
 async function ownArchive(change: (list: Record<string, unknown>) => void): Promise<void> {
   await put('own/volume/krill/data');
   const files = await hashesOf(join(root, 'own'));
-  const list = { format: 1, release: '9', madeAt: '2026-12-01T10:00:00.000Z', files };
+  const madeAt = '2026-12-01T10:00:00.000Z';
+  const list = { format: 1, release: '9', madeAt, cluster: 'c1', objects: 2, files };
   change(list);
   await writeFile(join(root, 'own', backupList), JSON.stringify(list));
   pack('own');
@@ -46,10 +47,22 @@ const path = 'volume/krill/data/ca_objects/ca.json';
 test.each([
   ['has a damaged', { files: { [path]: '00' } }],
   ['lacks other', { files: { other: '00' } }],
-  ['was made by a later release, 9', { format: 2 }],
+  ['was made by a later release, 9', { format: 2, files: 'in another form' }],
 ])('an archive that %s is refused', async (words, changed) => {
   await ownArchive((list) => Object.assign(list, changed));
   await expect(open('b.tgz')).rejects.toThrow(words);
+});
+
+test.each([
+  { files: undefined },
+  { files: { [path]: null } },
+  { madeAt: 'yesterday' },
+  { cluster: 7 },
+  { objects: undefined },
+  { release: undefined },
+])('a list with %p is damaged', async (changed) => {
+  await ownArchive((list) => Object.assign(list, changed));
+  await expect(open('b.tgz')).rejects.toThrow(/backup.json in .* is damaged/);
 });
 
 test('a copy that rclone has encrypted is not called damaged', async () => {

@@ -1,6 +1,6 @@
 import { cp, lstat, mkdir, open, realpath, stat } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { hourMs, onVolume, parseRecord, type UnpackedData, UserError } from '@krillmanager/core';
+import { hourMs, onVolume, type UnpackedData, UserError } from '@krillmanager/core';
 import {
   hashFile,
   orWhenMissing,
@@ -10,7 +10,7 @@ import {
   runTar,
 } from '@krillmanager/host';
 import { findDamage, isState, layout, readKrillVersion } from '@krillmanager/krill-data';
-import { type BackupList, backupList, backupListSchema, volumePart } from './backup-list.ts';
+import { type BackupList, backupList, parseBackupList, volumePart } from './backup-list.ts';
 import { findData } from './find-data.ts';
 
 export interface OpenedBackup extends UnpackedData {
@@ -41,11 +41,9 @@ export async function openBackup(file: string, work: string): Promise<OpenedBack
   else await unpack(file, content);
   // Before anything is read. From here on, no path below `content` leads out of it.
   const links = await removeLinks(content);
-  const list = parseRecord(
+  const list = parseBackupList(
     await orWhenMissing(null, readText(join(content, backupList))),
-    backupListSchema,
-    `${backupList} in ${file}`,
-    'take another backup',
+    file,
   );
   if (list !== null) await verify(file, content, list);
   const { data, configuration } =
@@ -150,11 +148,6 @@ async function unpack(file: string, content: string): Promise<void> {
 }
 
 async function verify(file: string, content: string, list: BackupList): Promise<void> {
-  if (list.format !== 1) {
-    throw new UserError(`${file} was made by a later release, ${list.release}`, {
-      hint: 'install that release on all servers first',
-    });
-  }
   for (const [path, hash] of Object.entries(list.files)) {
     // With the slash first, ".." ends at the top of the archive.
     const found = await orWhenMissing(null, hashFile(join(content, join('/', path))));

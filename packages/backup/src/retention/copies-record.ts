@@ -1,20 +1,25 @@
-import { field, type HostFiles, paths, recallRecord, recordOf, rootOnly } from '@krillmanager/core';
+import {
+  field,
+  type HostFiles,
+  paths,
+  type RecordOf,
+  recallRecord,
+  recordOf,
+  rootOnly,
+} from '@krillmanager/core';
 
 /** What this node knows of its copies. If it is lost or damaged, the copies are read again. */
-interface CopiesRecord {
+type CopiesRecord = RecordOf<typeof schema>;
+const schema = recordOf(() => ({
   /**
    * The cluster that made each copy, by "NAME BYTES"; empty if it is no backup. With this, no copy
    * is read twice, and those that this node has written need no right to read.
    */
-  readonly origins: Readonly<Record<string, string>>;
-  /** The newest backup that was stored off site. */
-  readonly last?: { readonly remote: string; readonly cluster: string; readonly name: string };
-}
-
-const schema = recordOf<CopiesRecord>(() => ({
   origins: field.map(field.text),
+  /** The newest backup that was stored off site. */
   last: field.object({ remote: field.text, cluster: field.text, name: field.text }).optional(),
 }));
+
 const file = `${paths.local}/backup-copies.json`;
 /** Twice the largest `backup.keepRemote`. */
 const mostOrigins = 20_000;

@@ -1,27 +1,29 @@
-import type { HostFiles, VolumeFiles } from '@krillmanager/core';
 import {
   type ClusterSettings,
   field,
   type HeldUpdate,
+  type HostFiles,
   onVolume,
   paths,
+  type RecordOf,
   recallRecord,
   recordOf,
   rootOnly,
   serialSeconds,
   usualObjectBytes,
+  type VolumeFiles,
 } from '@krillmanager/core';
 import type { ServedFiles } from '@krillmanager/host';
 import { backupsIn } from './list-backups.ts';
 
 /** The last backup that is known to be good. */
-interface KeptBackup {
-  readonly name: string;
+type KeptBackup = RecordOf<typeof keptSchema>;
+const keptSchema = recordOf(() => ({
+  name: field.text,
   /** Krill's CAs after it was made. */
-  readonly cas: readonly string[];
-}
+  cas: field.texts,
+}));
 
-const keptSchema = recordOf<KeptBackup>(() => ({ name: field.text, cas: field.texts }));
 const file = `${paths.local}/kept-backup.json`;
 
 const readKeptBackup = (local: Pick<HostFiles, 'read'>): Promise<KeptBackup | null> =>

@@ -8,6 +8,7 @@ import {
   type Ip,
   notAMember,
   paths,
+  type RecordOf,
   recallRecord,
   recordOf,
   rootOnly,
@@ -21,18 +22,13 @@ import { ownAddressIn } from '../init/parse-options.ts';
 const file = paths.recovery;
 
 /** A recovery that has begun, on this server's disk. Another run goes on with it after a crash. */
-interface BegunRecovery {
+type BegunRecovery = RecordOf<typeof recoverySchema>;
+const recoverySchema = recordOf(() => ({
   /** The nodes before the loss. */
-  readonly nodes: readonly Ip[];
-  readonly epoch: number;
-  /** The servers that the operator has confirmed as lost. */
-  readonly lost?: readonly Ip[];
-}
-
-const recoverySchema = recordOf<BegunRecovery>(() => ({
-  nodes: field.texts,
+  nodes: field.ips,
   epoch: field.number,
-  lost: field.texts.optional(),
+  /** The servers that the operator has confirmed as lost. */
+  lost: field.ips.optional(),
 }));
 
 export interface Survivors extends BegunRecovery {

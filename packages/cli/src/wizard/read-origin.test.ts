@@ -50,7 +50,14 @@ test("a backup brings its cluster's configuration, without its nodes and files",
   const file = '# ours\ndomains: old.test\ntls: { mode: private }\nkrill: { adminTokenFile: /t }\n';
   await writeFile(join(content, 'volume/config/settings.json'), JSON.stringify(settings));
   await writeFile(join(content, 'volume/config/krillmanager.yaml'), file);
-  const list = { format: 1, release: '1', madeAt: '2026-12-01', files: await hashesOf(content) };
+  const list = {
+    format: 1,
+    release: '1',
+    madeAt: '2026-12-01',
+    cluster: 'c1',
+    objects: 0,
+    files: await hashesOf(content),
+  };
   await writeFile(join(content, backupList), JSON.stringify(list));
   execFileSync('tar', ['-czf', join(work, 'b.tgz'), '-C', content, '.']);
   const { text, configuration } = await readOrigin(join(work, 'b.tgz'), work, untried);

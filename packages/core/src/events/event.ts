@@ -1,32 +1,25 @@
-import { field, recordOf } from '../base/record-schema.ts';
-
-export interface NewEvent {
-  /** By the clock of its node, in milliseconds since the epoch. */
-  readonly atMs: number;
-  readonly kind: 'fault' | 'cleared' | 'action' | 'command' | 'change';
-  /** The fault's code, the action's or the command's name, or what has changed. */
-  readonly code: string;
-  readonly text: string;
-  /** Who ran the command. */
-  readonly login?: string;
-}
-
-export interface NodeEvent extends NewEvent {
-  /** Rises with each event of a node, and is never below the time of its recording. */
-  readonly id: number;
-}
+import { field, type RecordOf, recordOf } from '../base/record-schema.ts';
 
 const eventFields = () => ({
-  // The range of a Date.
+  /** By the clock of its node, in milliseconds since the epoch. The limits are those of a Date. */
   atMs: field.number.min(0).max(8.64e15),
-  kind: field.text,
+  kind: field.word<'fault' | 'cleared' | 'action' | 'command' | 'change'>(),
+  /** The fault's code, the action's or the command's name, or what has changed. */
   code: field.text,
   text: field.text,
+  /** Who ran the command. */
   login: field.text.optional(),
 });
 
-export const newEventSchema = recordOf<NewEvent>(eventFields);
-export const nodeEventSchema = recordOf<NodeEvent>(() => ({ ...eventFields(), id: field.number }));
+export type NewEvent = RecordOf<typeof newEventSchema>;
+export const newEventSchema = recordOf(eventFields);
+
+export type NodeEvent = RecordOf<typeof nodeEventSchema>;
+export const nodeEventSchema = recordOf(() => ({
+  ...eventFields(),
+  /** Rises with each event of a node, and is never below the time of its recording. */
+  id: field.number,
+}));
 
 export const maxEventLength = 500;
 
@@ -35,16 +28,11 @@ export interface EventQuery {
   readonly afterId: number;
 }
 
-export interface EventPage {
-  readonly events: readonly NodeEvent[];
-  /** Ask again after the last id. */
-  readonly hasMore: boolean;
-  /** Why older events may be missing. */
-  readonly problem?: string;
-}
-
-export const eventPageSchema = recordOf<EventPage>(() => ({
+export type EventPage = RecordOf<typeof eventPageSchema>;
+export const eventPageSchema = recordOf(() => ({
   events: field.record(nodeEventSchema).array(),
+  /** Ask again after the last id. */
   hasMore: field.flag,
+  /** Why older events may be missing. */
   problem: field.text.optional(),
 }));

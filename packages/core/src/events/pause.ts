@@ -1,32 +1,22 @@
-import { field, recordOf } from '../base/record-schema.ts';
+import { field, type RecordOf, recordOf } from '../base/record-schema.ts';
 import { dayMs, minuteMs, timeText } from '../base/units.ts';
 
 /** The last `pause` or `resume`. Each agent keeps it, and takes a newer one from any other. */
-export interface Pause {
+export type Pause = RecordOf<typeof pauseSchema>;
+export const pauseSchema = recordOf(() => ({
   /** Above that of each order that its command knew, so a clock that was ahead blocks no `resume`. */
-  readonly version: number;
-  readonly atMs: number;
-  /** Null after `resume`. */
-  readonly untilMs: number | null;
-  readonly login: string;
-}
-
-export const pauseSchema = recordOf<Pause>(() => ({
   version: field.number,
   atMs: field.number,
+  /** Null after `resume`. */
   // The range of a Date.
   untilMs: field.number.min(0).max(8.64e15).nullable(),
   login: field.text,
 }));
 
-export interface PauseAnswer {
-  readonly pause: Pause | null;
-  /** By the clock of the answering node. */
-  readonly isOn: boolean;
-}
-
-export const pauseAnswerSchema = recordOf<PauseAnswer>(() => ({
+export type PauseAnswer = RecordOf<typeof pauseAnswerSchema>;
+export const pauseAnswerSchema = recordOf(() => ({
   pause: field.record(pauseSchema).nullable(),
+  /** By the clock of the answering node. */
   isOn: field.flag,
 }));
 

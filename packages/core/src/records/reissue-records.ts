@@ -1,4 +1,4 @@
-import { field, recordOf } from '../base/record-schema.ts';
+import { field, type RecordOf, recordOf } from '../base/record-schema.ts';
 import { onVolume } from '../config/paths.ts';
 import type { RecordFiles } from './read-record.ts';
 import { readRecord } from './read-record.ts';
@@ -6,14 +6,10 @@ import { readRecord } from './read-record.ts';
 /** `awaited`: not synchronised yet, shortly after a boot. `unmanaged`: no time service runs. */
 export type ClockState = 'synchronised' | 'awaited' | 'unsynchronised' | 'unmanaged';
 
-export interface ClockReport {
-  readonly state: ClockState;
+export type ClockReport = RecordOf<typeof clockReportSchema>;
+export const clockReportSchema = recordOf(() => ({
+  state: field.word<ClockState>(),
   /** Wall clock minus monotonic clock. If that has changed, the clock has jumped since this report. */
-  readonly offsetMs: number;
-}
-
-export const clockReportSchema = recordOf<ClockReport>(() => ({
-  state: field.text,
   offsetMs: field.number,
 }));
 
@@ -24,46 +20,34 @@ export const hasClockJumped = (offsetMs: number, formerOffsetMs: number): boolea
   Math.abs(offsetMs - formerOffsetMs) > 10_000;
 
 /** What the agent of a node that has not seen Krill has learnt from the other nodes. */
-export interface WitnessReport {
+export type WitnessReport = RecordOf<typeof witnessReportSchema>;
+export const witnessReportSchema = recordOf(() => ({
   /** By the monotonic clock, before the first question. */
-  readonly askedAtMs: number;
-  /** Why Krill's data may have been reverted; null if the witnesses rule that out. */
-  readonly doubt: string | null;
-}
-
-export const witnessReportSchema = recordOf<WitnessReport>(() => ({
   askedAtMs: field.number,
+  /** Why Krill's data may have been reverted; null if the witnesses rule that out. */
   doubt: field.textOrNull,
 }));
 
 /** The doubt if every node has booted since Krill last answered. No later answer can remove it. */
 export const allNodesWereDown = 'all nodes were down';
 
-export interface ReissueOrder {
-  readonly id: string;
-  /** By the clock that the operator has confirmed. */
-  readonly atMs: number;
-}
-
-export const reissueOrderSchema = recordOf<ReissueOrder>(() => ({
+export type ReissueOrder = RecordOf<typeof reissueOrderSchema>;
+export const reissueOrderSchema = recordOf(() => ({
   id: field.text,
+  /** By the clock that the operator has confirmed. */
   atMs: field.number,
 }));
 
-export interface ReissueRecord {
+export type ReissueRecord = RecordOf<typeof reissueSchema>;
+export const reissueSchema = recordOf(() => ({
   /** Why all CAs have to reissue; null if they need not. */
-  readonly because: 'boot' | 'clock' | 'order' | null;
+  because: field.word<'boot' | 'clock' | 'order'>().nullable(),
   /** The id of the last order that has begun. */
-  readonly order: string | null;
-  /** Krill's data may have been reverted, and no RRDP session has begun since. */
-  readonly needsSession?: boolean;
-  /** What events give as the reason for `boot`. Since 1.5.0. */
-  readonly doubt?: string | undefined;
-}
-
-export const reissueSchema = recordOf<ReissueRecord>(() => ({
-  because: field.textOrNull,
   order: field.textOrNull,
+  /** Krill's data may have been reverted, and no RRDP session has begun since. */
+  needsSession: field.extra<boolean>(),
+  /** What events give as the reason for `boot`. Since 1.5.0. */
+  doubt: field.extra<string | undefined>(),
 }));
 
 /** The id of the last order that has begun. The supervisor replaces a damaged record. */

@@ -1,13 +1,8 @@
-import { field, recordOf } from '../base/record-schema.ts';
-import type { RepositoryVersion } from '../status/node-status.ts';
+import { field, type RecordOf, recordOf } from '../base/record-schema.ts';
 
 /** What the nodes that answer serve over RRDP. The agent writes it for Krill's supervisor. */
-export interface ServedVersions {
-  readonly atMs: number;
-  readonly nodes: readonly (RepositoryVersion & { readonly ip: string })[];
-}
-
-export const servedVersionsSchema = recordOf<ServedVersions>(() => ({
+export type ServedVersions = RecordOf<typeof servedVersionsSchema>;
+export const servedVersionsSchema = recordOf(() => ({
   atMs: field.number,
   nodes: field.list({ ip: field.text, session: field.text, serial: field.number }),
 }));

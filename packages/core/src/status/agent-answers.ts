@@ -1,55 +1,11 @@
-import { field, recordOf } from '../base/record-schema.ts';
+import { field, type RecordOf, recordOf } from '../base/record-schema.ts';
 import { type Pause, pauseSchema } from '../events/pause.ts';
 import { type ClusterRecord, clusterSchema } from './cluster-record.ts';
-import type { NodeFacts } from './node-facts.ts';
 import type { NodeStatus, RepositoryVersion } from './node-status.ts';
 
-const { text, textOrNull, texts, number, numberOrNull, flag, object, list, record } = field;
+const { text, texts, number, flag, object, record } = field;
 
 const version = { session: text, serial: number };
-
-export const statusSchema = recordOf<NodeStatus>(() => ({
-  ip: textOrNull,
-  release: text,
-  cluster: record(clusterSchema).nullable(),
-  nodes: texts,
-  domains: object({ krill: text, rrdp: text, rsync: text }).nullable(),
-  mode: textOrNull,
-  storage: text,
-  swarm: text,
-  session: textOrNull,
-  serial: numberOrNull,
-  serving: object({ hash: textOrNull, healthy: flag, ready: flag }),
-  parts: list({ name: text, running: flag, healthy: flag }),
-  problems: texts,
-  doing: text,
-  hostname: text.optional(),
-  faults: list({ code: text, what: text, todo: text, about: texts.optional() }).optional(),
-  pause: record(pauseSchema).optional(),
-  notes: texts.optional(),
-  copies: texts.optional(),
-  drainedNodes: texts.optional(),
-  brick: object({ complete: flag, aheadOf: texts.nullable() }).nullish(),
-  held: object({ ...version, points: texts }).optional(),
-  audit: object({ at: text }).nullish(),
-}));
-
-export const factsSchema = recordOf<NodeFacts>(() => ({
-  release: text,
-  hostname: text,
-  addresses: texts,
-  clockMs: number,
-  docker: object({ version: text, rootDir: text }).nullable(),
-  gluster: object({ version: text, peers: texts, connected: texts }).nullable(),
-  swarm: object({ state: text }),
-  cluster: record(clusterSchema).nullable(),
-  brick: text,
-  disks: list({ path: text, freeBytes: number }),
-  memoryBytes: number,
-  takenPorts: number.array(),
-  formerResolvers: list({ service: text, addresses: texts }).optional(),
-  named: texts,
-}));
 
 /** What an agent reports to the others at `/heartbeats`. The first build of 1.0.0 leaves it out. */
 export interface PeerReport {
@@ -94,12 +50,8 @@ export const membershipSchema = recordOf<Membership>(() => ({
 }));
 
 /** The certificate that NGINX presents, and its key, as PEM. A secret. */
-export interface ServerPair {
-  readonly certificate: string;
-  readonly key: string;
-}
-
-export const serverPairSchema = recordOf<ServerPair>(() => ({ certificate: text, key: text }));
+export type ServerPair = RecordOf<typeof serverPairSchema>;
+export const serverPairSchema = recordOf(() => ({ certificate: field.text, key: field.text }));
 
 /** What a node's own NGINX and rsyncd have just answered to its agent. */
 export interface ServingReport {

@@ -1,4 +1,5 @@
 import { count } from '../base/count.ts';
+import { field, type RecordOf, recordOf } from '../base/record-schema.ts';
 import { durationText, minuteMs, timeText } from '../base/units.ts';
 import { type Fault, fault } from '../faults/fault.ts';
 import { type AuditProblem, auditFaults, auditProblems } from './audit-faults.ts';
@@ -24,23 +25,26 @@ export interface AuditSummary extends Totals {
 }
 
 /** On the volume. Any node may write it, and all agents report it. */
-export interface AuditRecord {
+export type AuditRecord = RecordOf<typeof auditSchema>;
+export const auditSchema = recordOf(() => ({
   /** Null until an audit has come to its end. */
-  readonly summary: AuditSummary | null;
-  readonly faults: readonly Fault[];
-  readonly unchecked: string | null;
+  summary: field
+    .partOf<AuditSummary>({ at: field.text, configured: field.number, valid: field.number })
+    .nullable(),
+  faults: field.partOf<Fault>({ code: field.text, what: field.text, todo: field.text }).array(),
+  unchecked: field.textOrNull,
   /** Set while the audit itself fails. The other fields then are of the last one that did not. */
-  readonly failure: { readonly sinceMs: number; readonly why: string } | null;
+  failure: field.object({ sinceMs: field.number, why: field.text }).nullable(),
   /** Of the last attempt: when it began, what it has cost, and the release and serial that it saw. */
-  readonly triedAtMs: number;
-  readonly cpuMs: number;
-  readonly state: string;
+  triedAtMs: field.number,
+  cpuMs: field.number,
+  state: field.text,
   /** When an audit last bypassed its node's cache. What any node has fetched before is outdated. */
-  readonly fetchedAtMs?: number;
+  fetchedAtMs: field.extra<number>(),
   /** A hash of the ids of all keys, and when it was first seen; 0 if it never was another one. */
-  readonly keys: string;
-  readonly keysSinceMs: number;
-}
+  keys: field.text,
+  keysSinceMs: field.number,
+}));
 
 export const noAudit: AuditRecord = {
   summary: null,

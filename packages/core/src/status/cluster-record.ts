@@ -1,13 +1,9 @@
-import { field, recordOf } from '../base/record-schema.ts';
+import { field, type RecordOf, recordOf } from '../base/record-schema.ts';
 
 /** The sentinel. It distinguishes this cluster's volume from any other directory. */
-export interface ClusterRecord {
-  readonly id: string;
-  /** Increases when a cluster is recovered without its old quorum. */
-  readonly epoch: number;
-}
-
-export const clusterSchema = recordOf<ClusterRecord>(() => ({
+export type ClusterRecord = RecordOf<typeof clusterSchema>;
+export const clusterSchema = recordOf(() => ({
   id: field.text,
+  /** Increases when a cluster is recovered without its old quorum. */
   epoch: field.number,
 }));

@@ -1,61 +1,63 @@
 import type { Ip, IpFamily } from '../base/ip.ts';
+import { field, type RecordOf, recordOf } from '../base/record-schema.ts';
+import { clusterSchema } from './cluster-record.ts';
 import type { StorageTlsFacts } from './storage-trust.ts';
 
+const { extra, ips, list, number, partOf, record, text, texts, word } = field;
+
 /** What a node reports about itself to any caller. No secrets. */
-export interface NodeFacts {
-  readonly release: string;
-  readonly hostname: string;
-  readonly addresses: readonly Ip[];
+export type NodeFacts = RecordOf<typeof factsSchema>;
+export const factsSchema = recordOf(() => ({
+  release: text,
+  hostname: text,
+  addresses: ips,
   /** A hash; absent if the machine has no id, or if the agent's release does not report it. */
-  readonly machineId?: string;
+  machineId: extra<string>(),
   /** The node's clock when it answered, milliseconds since the epoch. */
-  readonly clockMs: number;
-  readonly docker: DockerFacts | null;
+  clockMs: number,
+  docker: partOf<DockerFacts>({ version: text, rootDir: text }).nullable(),
   /** Docker's configuration file turns it on. */
-  readonly configuresLiveRestore?: true;
+  configuresLiveRestore: extra<true>(),
   /** Docker runs or will start with its nftables back end, and no setting lets Swarm work with that. */
-  readonly nftablesExcludesSwarm?: true;
-  readonly gluster: GlusterFacts | null;
+  nftablesExcludesSwarm: extra<true>(),
+  gluster: partOf<GlusterFacts>({ version: text, peers: texts, connected: texts }).nullable(),
   /** The operator has given GlusterFS certificates of their own. */
-  readonly hasOwnGlusterTls?: true;
+  hasOwnGlusterTls: extra<true>(),
   /** Absent then, and in older releases. */
-  readonly storageTls?: StorageTlsFacts;
+  storageTls: extra<StorageTlsFacts>(),
   /** The program `gluster` is missing, so glusterd cannot be asked. */
-  readonly lacksGluster?: true;
+  lacksGluster: extra<true>(),
   /** The identity of a glusterd that does not answer. */
-  readonly glusterUuid?: string;
+  glusterUuid: extra<string>(),
   /** glusterd has failed, and the agent is starting it. */
-  readonly glusterStarts?: true;
-  readonly swarm: { readonly clusterId: string | null; readonly state: string };
+  glusterStarts: extra<true>(),
+  swarm: partOf<{ clusterId: string | null; state: string }>({ state: text }),
   /** Managers need a key after each start of dockerd. Only the Swarm's leader reports it. */
-  readonly hasAutolock?: boolean;
+  hasAutolock: extra<boolean>(),
   /** DNS resolvers that a running service has, and the server has not. */
-  readonly formerResolvers?: readonly {
-    readonly service: string;
-    readonly addresses: readonly string[];
-  }[];
+  formerResolvers: list({ service: text, addresses: texts }).optional(),
   /** The cluster that this node remembers. */
-  readonly cluster: { readonly id: string; readonly epoch: number } | null;
+  cluster: record(clusterSchema).nullable(),
   /** The node was removed from its cluster, and waits until the storage pool removes it. */
-  readonly leaving?: true;
+  leaving: extra<true>(),
   /** It has only heard of its removal from other nodes. It returns if they list it. */
-  readonly outlived?: true;
+  outlived: extra<true>(),
   /** `broken`: the directory cannot be read, e.g. because the disk fails. */
-  readonly brick: 'absent' | 'empty' | 'used' | 'foreign' | 'broken';
+  brick: word<'absent' | 'empty' | 'used' | 'foreign' | 'broken'>(),
   /** The brick counts as empty, but has a seed that has not joined the volume. */
-  readonly hasSeed?: true;
+  hasSeed: extra<true>(),
   /** The file systems that the product writes to, each once. */
-  readonly disks: readonly DiskFacts[];
-  readonly memoryBytes: number;
+  disks: partOf<DiskFacts>({ path: text, freeBytes: number }).array(),
+  memoryBytes: number,
   /** TCP ports on which a program outside the cluster listens. */
-  readonly takenPorts: readonly number[];
+  takenPorts: number.array(),
   /** Addresses that this node can resolve by their km- host name. */
-  readonly named: readonly Ip[];
+  named: ips,
   /** IPv4 routes without the default route; absent if the agent's release does not report them. */
-  readonly routes?: readonly RouteFacts[];
+  routes: extra<readonly RouteFacts[]>(),
   /** Absent if any master may add this server, or if it already is a member. */
-  readonly recruit?: RecruitFacts;
-}
+  recruit: extra<RecruitFacts>(),
+}));
 
 export interface RouteFacts {
   /** e.g. "10.0.0.0/24" */

@@ -1,12 +1,30 @@
 import type { Ip } from '../base/ip.ts';
+import { field, type RecordOf, recordOf } from '../base/record-schema.ts';
 import type { KrillSettings, ServiceSettings } from '../config/settings.ts';
-import type { Pause } from '../events/pause.ts';
+import { pauseSchema } from '../events/pause.ts';
 import { describeFault, type Fault, otherFault } from '../faults/fault.ts';
 import type { FaultCode } from '../faults/fault-codes.ts';
 import type { AuditSummary } from './audit.ts';
+import { clusterSchema } from './cluster-record.ts';
 import type { BrickReport } from './copy-state.ts';
 import type { HeldUpdate } from './held-update.ts';
 import type { Installation } from './release-change.ts';
+
+const {
+  extra,
+  flag,
+  ip,
+  ips,
+  number,
+  numberOrNull,
+  object,
+  partOf,
+  record,
+  text,
+  textOrNull,
+  texts,
+  word,
+} = field;
 
 export type StorageHealth = 'ok' | 'healing' | 'down' | 'rejected' | 'absent' | 'client';
 export type SwarmStanding = 'manager' | 'worker' | 'down' | 'absent';
@@ -18,123 +36,122 @@ export interface RepositoryVersion {
 }
 
 /** What the agent reports about its node over HTTP. No secrets. */
-export interface NodeStatus {
-  readonly ip: Ip | null;
+export type NodeStatus = RecordOf<typeof statusSchema>;
+export const statusSchema = recordOf(() => ({
+  ip: ip.nullable(),
   /** Absent if the agent is of an earlier release. */
-  readonly hostname?: string;
-  readonly release: string;
+  hostname: text.optional(),
+  release: text,
   /** Absent if the agent's release cannot install another one. */
-  readonly installation?: Installation;
-  readonly cluster: { readonly id: string; readonly epoch: number } | null;
-  readonly nodes: readonly Ip[];
+  installation: extra<Installation>(),
+  cluster: record(clusterSchema).nullable(),
+  nodes: ips,
   /** The maximum age of this list by the last read of the volume; absent if it is unreadable. */
-  readonly nodesReadAgoMs?: number;
+  nodesReadAgoMs: extra<number>(),
   /** Set after `krillmanager stop`. */
-  readonly stopped?: true;
+  stopped: extra<true>(),
   /** Set during `krillmanager pause`. */
-  readonly pause?: Pause;
+  pause: record(pauseSchema).optional(),
   /** Since when it has served this cluster's repository; absent if the agent is of an earlier release. */
-  readonly servingSinceMs?: number;
+  servingSinceMs: extra<number>(),
   /** The serials that its krillsync remembers to have served; absent with an earlier release. */
-  readonly servedRanges?: readonly {
-    readonly session: string;
-    readonly from: number;
-    readonly to: number;
-  }[];
+  servedRanges: extra<readonly Readonly<{ session: string; from: number; to: number }>[]>(),
   /** Set after `krillmanager drain`: load balancers send no clients, and Krill runs elsewhere. */
-  readonly drained?: true;
+  drained: extra<true>(),
   /** All drained nodes, by the settings that this node has; absent if there is none. */
-  readonly drainedNodes?: readonly Ip[];
-  readonly domains: Domains | null;
+  drainedNodes: ips.optional(),
+  domains: object({ krill: text, rrdp: text, rsync: text }).nullable(),
   /** Absent in no cluster, and if the agent's release has only the usual ones. */
-  readonly uris?: ServiceSettings['uris'];
+  uris: extra<ServiceSettings['uris']>(),
   /** Set if Krill does not compare ROAs with BGP, only because an earlier release formed the cluster. */
-  readonly bgpOffByDefault?: true;
+  bgpOffByDefault: extra<true>(),
   /** Set on a mirror: the servers that it copies. */
-  readonly origins?: readonly string[];
+  origins: extra<readonly string[]>(),
   /** The purpose of Krill; null before it is known. */
-  readonly mode: KrillSettings['mode'] | null;
-  readonly storage: StorageHealth;
+  mode: word<KrillSettings['mode']>().nullable(),
+  storage: word<StorageHealth>(),
   /** Whether its GlusterFS speaks only TLS; absent if the agent's release does not tell. */
-  readonly storageTls?: boolean;
+  storageTls: extra<boolean>(),
   /** Set if it does not, although the settings do not say so. */
-  readonly plainByDefault?: true;
+  plainByDefault: extra<true>(),
   /** The copies to which this node's volume client is connected, each as "HOST:PATH". */
-  readonly copies?: readonly string[];
+  copies: texts.optional(),
   /** The memory of that client. Null: no client runs, or it has no limit. Absent up to 1.4.0. */
-  readonly volumeClient?: { readonly bytes: number | null; readonly limitBytes: number | null };
+  volumeClient: extra<Readonly<{ bytes: number | null; limitBytes: number | null }>>(),
   /** Its own copy; null if it has none. Absent if the agent is of an earlier release. */
-  readonly brick?: BrickReport | null;
+  brick: partOf<BrickReport>({ complete: flag, aheadOf: texts.nullable() }).nullish(),
   /** How many copies the volume has; absent if that is not known. */
-  readonly copyCount?: number;
+  copyCount: extra<number>(),
   /** The node whose brick has no data; absent if there is none, or with an earlier release. */
-  readonly arbiter?: Ip;
-  readonly swarm: SwarmStanding;
+  arbiter: extra<Ip>(),
+  swarm: word<SwarmStanding>(),
   /** Whether it leads the Swarm at this moment; absent if Docker does not answer. */
-  readonly leadsSwarm?: boolean;
+  leadsSwarm: extra<boolean>(),
   /** Docker does not answer, so `parts` is empty. But Krill listens here, and answers. */
-  readonly runsUnlistedKrill?: true;
+  runsUnlistedKrill: extra<true>(),
   /** How many managers the cluster should have. */
-  readonly managersWanted?: number;
+  managersWanted: extra<number>(),
   /** The nodes on which the Swarm starts nothing, by `docker node update`. Only its leader knows. */
-  readonly swarmDrained?: readonly Ip[];
+  swarmDrained: extra<readonly Ip[]>(),
   /** What the cluster has shut out, because it is degraded; absent if nothing is. */
-  readonly shutOut?: ShutOut;
+  shutOut: extra<ShutOut>(),
   /** The Swarm has no service for Krill, although it should. Only its leader knows. */
-  readonly lacksKrillService?: true;
+  lacksKrillService: extra<true>(),
   /** What NGINX and rsyncd serve here; null before there is any content. */
-  readonly session: string | null;
-  readonly serial: number | null;
+  session: textOrNull,
+  serial: numberOrNull,
   /** What rsync clients get; null if there is no tree. It may follow RRDP by half a minute. */
-  readonly rsync?: RepositoryVersion | null;
+  rsync: extra<RepositoryVersion | null>(),
   /** When the first valid manifest that is served expires, ISO 8601; absent if it is unknown. */
-  readonly validUntil?: string;
-  readonly serving: {
-    readonly hash: string | null;
+  validUntil: extra<string>(),
+  serving: object({
+    hash: textOrNull,
     /** Every service runs, and clients get content over both transports. */
-    readonly healthy: boolean;
+    healthy: flag,
     /** Clients get content over both transports, and not all of it has expired. */
-    readonly ready: boolean;
-  };
+    ready: flag,
+  }),
   /** The product's containers on this node. */
-  readonly parts: readonly PartStatus[];
+  parts: partOf<PartStatus>({ name: text, running: flag, healthy: flag }).array(),
   /** Why Krill does not start although Swarm placed it here; absent if nothing prevents it. */
-  readonly krillRefusal?: KrillRefusal;
+  krillRefusal: extra<KrillRefusal>(),
   /** Another program listens on Krill's port here. */
-  readonly krillPortTaken?: true;
+  krillPortTaken: extra<true>(),
   /** The empty files in the data of the Krill that runs or ran here, in words. */
-  readonly krillDamage?: string;
+  krillDamage: extra<string>(),
   /** The progress of a Krill that starts here and does not answer yet. */
-  readonly krillStart?: string;
+  krillStart: extra<string>(),
   /** Krill's CA, on the node that runs Krill; absent with a test bed or a repository alone. */
-  readonly ca?: CaProgress;
+  ca: extra<CaProgress>(),
   /** With `krill.mode: repository`, on the node that runs Krill: the number of its publishers. */
-  readonly publishers?: number;
+  publishers: extra<number>(),
   /** An update that waits for `krillmanager accept`; absent if there is none. */
-  readonly held?: HeldUpdate;
+  held: partOf<HeldUpdate>({ session: text, serial: number, points: texts }).optional(),
   /** The operator's own certificate, from which renewals are read; absent with another mode. */
-  readonly certificateSource?: CertificateSource;
+  certificateSource: extra<CertificateSource>(),
   /** Set if the cluster's own authority issues NGINX's certificate (`tls.mode: private`). */
-  readonly privateTls?: true;
+  privateTls: extra<true>(),
   /** The certificate that NGINX presents here; absent if there is none. */
-  readonly certificate?: ServedCertificate;
+  certificate: extra<ServedCertificate>(),
   /** The last audit, as this node has read it from the volume; null if there was none. */
-  readonly audit?: AuditSummary | null;
+  audit: partOf<AuditSummary>({ at: text }).nullish(),
   /** When the newest backup in `backup.directory` here was made, ISO 8601; null: there is none. */
-  readonly lastBackup?: string | null;
+  lastBackup: extra<string | null>(),
   /** The path of that backup. */
-  readonly lastBackupFile?: string;
+  lastBackupFile: extra<string>(),
   /** Time of the newest backup that this node copied off site; null: none is known. */
-  readonly lastCopiedBackup?: string | null;
+  lastCopiedBackup: extra<string | null>(),
   /** The texts of `faults`, for earlier releases and for people. */
-  readonly problems: readonly string[];
+  problems: texts,
   /** Absent if the agent is of an earlier release: use {@link faultsOf}. */
-  readonly faults?: readonly Fault[];
+  faults: partOf<Fault>({ code: text, what: text, todo: text, about: texts.optional() })
+    .array()
+    .optional(),
   /** Worth knowing, but not a problem of this node; absent if there is nothing. */
-  readonly notes?: readonly string[];
+  notes: texts.optional(),
   /** What the agent does next or waits for, in words. */
-  readonly doing: string;
-}
+  doing: text,
+}));
 
 /** The faults of a node, also if its agent sends only texts. */
 export function faultsOf({ faults, problems, krillRefusal }: NodeStatus): readonly Fault[] {

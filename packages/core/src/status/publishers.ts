@@ -5,57 +5,43 @@
  * Invariant: a publisher is the operator's own unless it is known to be a third party.
  */
 
-import { field, recordOf } from '../base/record-schema.ts';
+import { field, type RecordOf, recordOf } from '../base/record-schema.ts';
 import { hourMs, minuteMs } from '../base/units.ts';
 import { hasIndependentPublishers } from '../config/changed-defaults.ts';
 import { manifestWarningMs } from '../config/krill-settings.ts';
 import type { ClusterSettings } from '../config/settings.ts';
-import type { RepositoryVersion } from './node-status.ts';
 
-export interface Publisher {
-  readonly name: string;
-  /** "local" is a CA or the trust anchor of this Krill, or was one until `caDeletedAtMs`. */
-  readonly origin: 'local' | 'remote' | 'unknown';
-  readonly caDeletedAtMs?: number;
-  /** A removed publisher stays listed for a while, because its withdrawal may still be held. */
-  readonly removedAtMs?: number;
-  readonly objects: number;
-  readonly bytes: number;
-  /** Null if it has no readable manifest. */
-  readonly manifests: {
-    /** The latest thisUpdate, and the earliest nextUpdate. */
-    readonly issuedAtMs: number;
-    readonly expiresAtMs: number;
-    /** The earliest nextUpdate that has not passed, or else the latest. */
-    readonly validUntilMs: number;
-  } | null;
-  /** Which of its objects is refused, and why. */
-  readonly refusal: string | null;
-}
+const time = () => field.number.min(-8e15).max(8e15);
 
-export interface PublisherList extends RepositoryVersion {
-  readonly atMs: number;
-  readonly publishers: readonly Publisher[];
-}
-
-export const publisherListSchema = recordOf<PublisherList>(() => {
-  const time = field.number.min(-8e15).max(8e15);
-  return {
-    session: field.text,
-    serial: field.number,
-    atMs: time,
-    publishers: field.list({
-      name: field.text.regex(/^[-\w/\\]{1,255}$/),
-      origin: field.text,
-      objects: field.number,
-      bytes: field.number,
-      manifests: field
-        .object({ issuedAtMs: time, expiresAtMs: time, validUntilMs: time })
-        .nullable(),
-      refusal: field.textOrNull,
-    }),
-  };
-});
+export type Publisher = PublisherList['publishers'][number];
+export type PublisherList = RecordOf<typeof publisherListSchema>;
+export const publisherListSchema = recordOf(() => ({
+  session: field.text,
+  serial: field.number,
+  atMs: time(),
+  publishers: field.list({
+    name: field.text.regex(/^[-\w/\\]{1,255}$/),
+    /** "local" is a CA or the trust anchor of this Krill, or was one until `caDeletedAtMs`. */
+    origin: field.word<'local' | 'remote' | 'unknown'>(),
+    caDeletedAtMs: field.extra<number>(),
+    /** A removed publisher stays listed for a while, because its withdrawal may still be held. */
+    removedAtMs: field.extra<number>(),
+    objects: field.number,
+    bytes: field.number,
+    /** Null if it has no readable manifest. */
+    manifests: field
+      .object({
+        /** The latest thisUpdate, and the earliest nextUpdate. */
+        issuedAtMs: time(),
+        expiresAtMs: time(),
+        /** The earliest nextUpdate that has not passed, or else the latest. */
+        validUntilMs: time(),
+      })
+      .nullable(),
+    /** Which of its objects is refused, and why. */
+    refusal: field.textOrNull,
+  }),
+}));
 
 /** While Krill runs, the supervisor writes even an unchanged list this often. */
 export const publisherListEveryMs = 5 * minuteMs;

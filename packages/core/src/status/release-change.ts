@@ -1,21 +1,27 @@
+import { field, type RecordOf, recordOf } from '../base/record-schema.ts';
+
 /** Written to the volume for a server that has to get another release. Its agent reads it. */
-export interface ReleaseOrder {
+export type ReleaseOrder = RecordOf<typeof releaseOrderSchema>;
+const orderFields = () => ({
   /** Unique for each order, so a change that failed can be ordered again. */
-  readonly id: string;
+  id: field.text,
   /** The order is void on a server with another release, e.g. after an installation by hand. */
-  readonly from: string;
-  readonly to: string;
+  from: field.text,
+  to: field.text,
   /** Of the archive on the volume. Null: the server still has this release. */
-  readonly sha256: string | null;
-}
+  sha256: field.textOrNull,
+});
+export const releaseOrderSchema = recordOf(orderFields);
 
 /** The server's own record of the last order that it followed. */
-export interface ReleaseChange extends ReleaseOrder {
+export type ReleaseChange = RecordOf<typeof releaseChangeSchema>;
+export const releaseChangeSchema = recordOf(() => ({
+  ...orderFields(),
   /** `returning`: the new release does not work here, and the one before is installed again. */
-  readonly state: 'trying' | 'returning' | 'done' | 'returned';
+  state: field.word<'trying' | 'returning' | 'done' | 'returned'>(),
   /** Why the new release does not work here. */
-  readonly problem?: string;
-}
+  problem: field.extra<string>(),
+}));
 
 export const isUnderWay = ({ state }: ReleaseChange): boolean =>
   state === 'trying' || state === 'returning';

@@ -1,19 +1,21 @@
 import { canonicalJson } from '../base/canonical-json.ts';
 import type { Ip } from '../base/ip.ts';
+import { field, type RecordOf, recordOf } from '../base/record-schema.ts';
 
 /** Self-signed certificates (PEM) of each node. A node has two while it changes its key. */
 export type NodeCertificateList = Readonly<Record<Ip, readonly string[]>>;
 
 /** Whom a node's GlusterFS talks to. There is no authority: the list is all (docs/adr/0011). */
-export interface StorageTrust {
+export type StorageTrust = RecordOf<typeof trustSchema>;
+export const trustSchema = recordOf(() => ({
   /** Of two lists, the one with the higher serial counts. */
-  readonly serial: number;
+  serial: field.number,
   /** False for a server that joins a cluster without TLS. */
-  readonly tls: boolean;
-  readonly certificates: NodeCertificateList;
+  tls: field.flag,
+  certificates: field.map(field.texts),
   /** Set while each node is to offer another key. */
-  readonly renewal?: string;
-}
+  renewal: field.text.optional(),
+}));
 
 /** What a node tells of its part in this. No secrets. */
 export interface StorageTlsFacts {
@@ -32,10 +34,8 @@ export interface TrustOffer {
 }
 
 /** A node's next certificate. It comes over the volume, which only nodes can write. */
-export interface KeyOffer {
-  readonly renewal: string;
-  readonly certificate: string;
-}
+export type KeyOffer = RecordOf<typeof keyOfferSchema>;
+export const keyOfferSchema = recordOf(() => ({ renewal: field.text, certificate: field.text }));
 
 /** The list has the server's own certificate, which is new each time that it begins to wait. */
 export const trustText = (trust: StorageTrust): string =>

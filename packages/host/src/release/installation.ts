@@ -7,7 +7,7 @@ import { orWhenMissing } from '../files/read-text.ts';
 /** Where the Debian package has its release. */
 const packaged = '/usr/lib/krillmanager';
 
-const packageSchema = recordOf<{ readonly release: string }>(() => ({ release: field.text }));
+const packageSchema = recordOf(() => ({ release: field.text }));
 
 /** How this release was installed here, and which one was installed before it. */
 export async function installationOf(

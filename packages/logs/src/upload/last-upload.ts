@@ -1,13 +1,17 @@
 import { join } from 'node:path';
-import { field, type HostFiles, paths, recallRecord, recordOf } from '@krillmanager/core';
+import {
+  field,
+  type HostFiles,
+  paths,
+  type RecordOf,
+  recallRecord,
+  recordOf,
+} from '@krillmanager/core';
 
 /** The part of the upload's record that the agent reads, to outlast its own restart. */
-export interface LastUpload {
+export type LastUpload = RecordOf<typeof schema>;
+const schema = recordOf(() => ({
   /** When lines last reached a remote, milliseconds since the epoch. */
-  readonly uploaded?: { readonly remote: string; readonly atMs: number } | undefined;
-}
-
-const schema = recordOf<LastUpload>(() => ({
   uploaded: field.object({ remote: field.text, atMs: field.number }).optional(),
 }));
 

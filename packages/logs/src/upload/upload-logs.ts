@@ -8,25 +8,25 @@ import {
   mebibyte,
   type ProxySettings,
   paths,
+  type RecordOf,
   recallRecord,
   recordOf,
   rootOnly,
 } from '@krillmanager/core';
 import { below, hostFiles, orWhenMissing, rclone, withoutLinks } from '@krillmanager/host';
 import { type LastUpload, uploadRecord } from './last-upload.ts';
-import { type PackState, packLogs, removeUnrecorded } from './pack-logs.ts';
+import { packLogs, removeUnrecorded } from './pack-logs.ts';
 
 /** The most that is packed for one upload. The rest waits in the logs, and needs no more disk. */
 const batchBytes = 64 * mebibyte;
 
-interface State extends PackState, LastUpload {
-  /** When Krill's messages were last copied, milliseconds since the epoch. */
-  readonly messagesAtMs?: number;
-}
-
-const stateSchema = recordOf<State>(() => ({
+type State = RecordOf<typeof stateSchema>;
+const stateSchema = recordOf(() => ({
   next: field.number,
   packed: field.map(field.number),
+  uploaded: field.extra<LastUpload['uploaded']>(),
+  /** When Krill's messages were last copied, milliseconds since the epoch. */
+  messagesAtMs: field.extra<number>(),
 }));
 
 const usual = {

@@ -1,4 +1,12 @@
-import { field, type Ip, isIp, onVolume, parseIp, recordOf } from '@krillmanager/core';
+import {
+  field,
+  type Ip,
+  isIp,
+  onVolume,
+  parseIp,
+  type RecordOf,
+  recordOf,
+} from '@krillmanager/core';
 
 /** A node's request to a manager's agent, as a file on the volume. */
 export interface NodeRequest {
@@ -6,12 +14,11 @@ export interface NodeRequest {
   readonly wants: 'certificate' | 'join';
 }
 
-export interface JoinRequest {
+export type JoinRequest = RecordOf<typeof joinRequestSchema>;
+export const joinRequestSchema = recordOf(() => ({
   /** The clock of the asking node, milliseconds since the epoch; absent from older releases. */
-  readonly atMs?: number;
-}
-
-export const joinRequestSchema = recordOf<JoinRequest>(() => ({ atMs: field.number.optional() }));
+  atMs: field.number.optional(),
+}));
 
 export const requestPath = ({ ip, wants }: NodeRequest): string =>
   `${onVolume.requests}/${ip}.${wants}`;

@@ -65,7 +65,7 @@ export async function readVolumeContents(
       certificate === null
         ? null
         : { pem: certificate, ...(await certificates.inspect(certificate)) },
-    acmeFiles: account && { authority: account.authority, eabKey: account.eabKey },
+    acmeFiles: account && { authority: account.authority ?? null, eabKey: account.eabKey ?? null },
     krill: {
       // Krill's first start uses up this permit, and writes the state. If the state were read
       // first, both could seem absent, and the plan would permit a second initialisation.

@@ -24,7 +24,7 @@ export type Stamps = Readonly<Record<'own' | 'seen', number>>;
 export type StampsByNode = Readonly<Record<string, Stamps>>;
 
 export const stampFields = { own: field.number, seen: field.number };
-export const stampsSchema = schemaOf<StampsByNode>(() => field.map(field.object(stampFields)));
+export const stampsSchema = schemaOf(() => field.map(field.object(stampFields)));
 
 /** Of a brick that has not met the peer yet. */
 export const noStamps: Stamps = { own: 0, seen: 0 };

@@ -8,7 +8,7 @@ import { listTree } from '../brick/brick-tree.ts';
 import { packEntries } from '../brick/replace-entries.ts';
 import { changeBrickJob } from '../jobs.ts';
 
-const pathsSchema = schemaOf<readonly string[]>(() => field.texts);
+const pathsSchema = schemaOf(() => field.texts);
 
 /** On the cluster port, for a repair on another node. */
 export function survivorRoutes(

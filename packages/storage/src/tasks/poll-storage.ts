@@ -185,7 +185,7 @@ interface StorageReport {
 }
 
 const reportSchema = recordOf<StorageReport>(() => ({
-  volume: field.object({ bricks: field.list({ host: field.text }), options: field.object() }),
+  volume: field.object({ bricks: field.list({ host: field.text }), options: field.object({}) }),
   online: field.list({ host: field.text }),
   healPending: field.numberOrNull,
   atMs: field.number,

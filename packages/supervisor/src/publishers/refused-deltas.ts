@@ -1,5 +1,5 @@
 import { rm } from 'node:fs/promises';
-import { field, parseOrNull, recordOf } from '@krillmanager/core';
+import { field, parseOrNull, type RecordOf, recordOf } from '@krillmanager/core';
 import { orWhenMissing, readText, writeDurably } from '@krillmanager/host';
 import type { Actor } from '../actions.ts';
 import { leaveSession } from '../leave-session.ts';
@@ -7,15 +7,8 @@ import type { Places } from '../paths.ts';
 import type { Supervision } from '../supervision.ts';
 
 /** The publishers whose refused objects may be in the deltas of this session. */
-interface RefusedRecord {
-  readonly session: string;
-  readonly publishers: readonly string[];
-}
-
-const recordSchema = recordOf<RefusedRecord>(() => ({
-  session: field.text,
-  publishers: field.texts,
-}));
+type RefusedRecord = RecordOf<typeof recordSchema>;
+const recordSchema = recordOf(() => ({ session: field.text, publishers: field.texts }));
 
 type Krill = Actor & Pick<Supervision, 'api'> & { readonly places: Pick<Places, 'refusedDeltas'> };
 

@@ -1,26 +1,21 @@
 import { createHash } from 'node:crypto';
 import { mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { dayMs, field, mebibyte, recordOf } from '@krillmanager/core';
+import { dayMs, field, mebibyte, type RecordOf, recordOf } from '@krillmanager/core';
 import { orWhenMissing, readText, writeDurably } from '@krillmanager/host';
 import type { OpenSnapshot } from '@krillmanager/krill-data';
 import type { RefusedObjects } from './find-refused.ts';
 
 /** The last removal of one publisher's objects. */
-export interface Removal extends Pick<RefusedObjects, 'publisher' | 'uri' | 'why'> {
-  readonly atMs: number;
-  /** The number of objects. */
-  readonly removed: number;
-  /** The path of their copy, below the directory of all copies. */
-  readonly copy: string;
-}
-
-const isRemoval = recordOf<Removal>(() => ({
+export type Removal = RecordOf<typeof isRemoval>;
+const isRemoval = recordOf(() => ({
   publisher: field.text,
   uri: field.text,
   why: field.text,
   atMs: field.number,
+  /** The number of objects. */
   removed: field.number,
+  /** The path of their copy, below the directory of all copies. */
   copy: field.text,
 }));
 

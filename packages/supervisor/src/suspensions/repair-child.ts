@@ -4,6 +4,7 @@ import {
   dayMs,
   field,
   messageOf,
+  type RecordOf,
   recordOf,
   resourcesText,
 } from '@krillmanager/core';
@@ -17,17 +18,14 @@ import type { Supervision } from '../supervision.ts';
 export type Repairer = Pick<Supervision, 'places' | 'api' | 'say'>;
 
 /** A repair is two calls, and the child has no certificate between them. So it is stored first. */
-interface Repair {
-  readonly ca: string;
-  readonly child: string;
-  /** Null if the child is suspended and unsuspended. Otherwise it is removed and imported. */
-  readonly exported: ExportedChild | null;
-}
-
-const repairSchema = recordOf<Repair>(() => ({
+type Repair = RecordOf<typeof repairSchema>;
+const repairSchema = recordOf(() => ({
   ca: field.text,
   child: field.text,
-  exported: field.object({ name: field.text, resources: field.object() }).nullable(),
+  /** Null if the child is suspended and unsuspended. Otherwise it is removed and imported. */
+  exported: field
+    .partOf<ExportedChild>({ name: field.text, resources: field.object({}) })
+    .nullable(),
 }));
 
 /** Why Krill's API allows no repair. */

@@ -73,7 +73,7 @@ const clientOf = (
     directory: tls.directory,
     email: tls.email,
     key: account.key,
-    authority: account.authority,
+    authority: account.authority ?? null,
     proxy,
     dnsHook:
       tls.dnsHook === undefined
@@ -85,7 +85,7 @@ const clientOf = (
             environment: proxyEnvironment(proxy),
           },
     binding:
-      tls.eabKeyId === undefined || account.eabKey === null
+      tls.eabKeyId === undefined || account.eabKey == null
         ? null
         : { keyId: tls.eabKeyId, hmacKey: account.eabKey },
     ...(scratch !== undefined && { scratch }),
