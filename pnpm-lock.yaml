@@ -471,9 +471,6 @@ importers:
       '@krillmanager/tasks':
         specifier: workspace:*
         version: link:../tasks
-      execa:
-        specifier: 10.2.1
-        version: 10.2.1
     devDependencies:
       '@krillmanager/testkit':
         specifier: workspace:*

@@ -46,7 +46,22 @@ export const pureLibraries: Readonly<Record<string, readonly string[]>> = {
 /** The packages that may use these libraries. All others go through a port. */
 export const libraryOwners: Readonly<Record<string, string>> = {
   dockerode: 'docker',
-  execa: 'host storage logs',
+};
+
+/**
+ * The files and folders that may start a program themselves, and why. All others use the first one,
+ * or `runCommand`, which is built on it.
+ */
+export const programStarters: Readonly<Record<string, string>> = {
+  'host/src/programs/start-program.ts': 'the adapter',
+  'host/src/programs/child-sessions.ts': "it passes Ctrl-C on to the adapter's children",
+  'host/src/files/without-links.ts': 'it abandons its child, which may hang in the volume',
+  'krillsync/': 'it is also published alone, without host and execa',
+  'supervisor/src/lock-holder.ts': 'the fence depends on the exact moment of its exit',
+  'supervisor/src/krill-process.ts': 'the fence kills Krill without a delay',
+  'storage/src/volume/volume-child.ts': 'it may hang in the volume, and is replaced then',
+  'storage/': 'not converted yet',
+  'testkit/': 'it is no part of the product, and imports only core',
 };
 
 /** In these packages, a folder imports none that comes after it. That includes types. */

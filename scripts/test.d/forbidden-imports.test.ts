@@ -21,6 +21,8 @@ test.each([
   ['core/src/status/a.ts', '../index.ts', 'a higher layer of core'],
   ['core/src/model/a.ts', './b.ts', 'its folder is no layer'],
   ['plan/src/steps/a.ts', '../plans/b.ts', 'a higher layer of plan'],
+  ['cli/src/a.ts', 'node:child_process', 'start programs with'],
+  ['host/src/a.ts', 'execa', 'start programs with'],
   ['new/src/a.ts', './b.ts', 'has no row'],
 ])('%s must not import %s', (file, specifier, reason) => {
   expect(check(file, specifier)).toEqual([expect.stringContaining(reason)]);
@@ -33,6 +35,7 @@ test.each([
   ['agent/src/status/a.ts', '../cluster/b.ts'],
   ['core/src/ports/a.ts', '../status/b.ts'],
   ['core/src/base/a.test.ts', '../testing/b.ts'],
+  ['supervisor/src/lock-holder.ts', 'node:child_process'],
   ['simulation/src/a.ts', '@krillmanager/cli'],
 ])('%s may import %s', (file, specifier) => {
   expect(check(file, specifier)).toEqual([]);

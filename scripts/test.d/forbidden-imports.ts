@@ -5,6 +5,7 @@ import {
   entryPoint,
   folderLayers,
   libraryOwners,
+  programStarters,
   pureLibraries,
 } from './allowed-imports.ts';
 
@@ -34,7 +35,7 @@ function checkImport(file: string, specifier: string): string | null {
   if (specifier.includes('/testing/') && !isTestCode(file)) return 'that is a helper of tests';
   if (specifier.startsWith('.')) return checkRelative(file, join(dirname(file), specifier));
   if (specifier.startsWith(scope)) return checkPackage(file, specifier.slice(scope.length));
-  return isTestCode(file) ? null : checkLibrary(packageOf(file), specifier);
+  return isTestCode(file) ? null : checkLibrary(file, specifier);
 }
 
 function checkRelative(file: string, target: string): string | null {
@@ -62,8 +63,12 @@ function checkPackage(file: string, target: string): string | null {
   return isAllowed ? null : `the row of ${importer} does not allow it`;
 }
 
-function checkLibrary(importer: string, library: string): string | null {
+function checkLibrary(file: string, library: string): string | null {
+  const importer = packageOf(file);
   if (pureLibraries[importer]?.includes(library) === false) return `${importer} is pure`;
+  const mayStart = Object.keys(programStarters).some((path) => file.startsWith(`packages/${path}`));
+  if (['execa', 'node:child_process'].includes(library) && !mayStart)
+    return 'start programs with runCommand or startProgram of host';
   const owners = libraryOwners[library]?.split(' ');
   return owners && !owners.includes(importer) ? `only ${owners.join(', ')} may use it` : null;
 }

@@ -75,12 +75,12 @@ export { below, hasOtherPassword, lastWords, rclone } from './programs/rclone.ts
 export { isRefusal, remoteAdvice } from './programs/rclone-advice.ts';
 export { allAddressesOf, locateRemote, type RemoteLocation } from './programs/rclone-location.ts';
 export { runContainer } from './programs/run-container.ts';
+export * from './programs/start-program.ts';
 export { runTar } from './programs/tar.ts';
 export { changeFile, changeUnit, changeUnitFile, changeUnitText } from './release/change-unit.ts';
 export { installationOf } from './release/installation.ts';
 export { type InstalledRelease, installedRelease } from './release/installed-release.ts';
 export {
-  type Argv,
   CommandTimeoutError,
   MissingProgramError,
   requireRoot,

@@ -1,13 +1,13 @@
+import { addAbortListener } from 'node:events';
 import { UserError } from '@krillmanager/core';
-import { execa } from 'execa';
-import { childSession, trackChild } from './programs/child-sessions.ts';
-
-/** A program's name and its arguments. No shell interprets them. */
-export type Argv = readonly [program: string, ...rest: string[]];
+import { trackChild } from './programs/child-sessions.ts';
+import { type Argv, startProgram } from './programs/start-program.ts';
 
 interface RunOptions {
   /** Milliseconds until the program is killed (SIGKILL); 30 s if absent. */
   readonly timeoutMs?: number;
+  /** Ends the program early, as the timeout does. */
+  readonly signal?: AbortSignal;
   /** The program's standard input. It is the only way to pass a secret. */
   readonly input?: string;
   /** Exit codes that are answers, not failures. 0 always is. */
@@ -55,26 +55,24 @@ const quotedLines = 5;
  */
 export async function runCommand(
   argv: Argv,
-  { timeoutMs = commandTimeoutMs, accept = [], ...options }: RunOptions = {},
+  { timeoutMs = commandTimeoutMs, accept = [], signal, ...options }: RunOptions = {},
 ) {
   const running = start(argv, options);
   trackChild(running.nodeChildProcess);
-  const result = await within(timeoutMs, running);
+  const result = await within(timeoutMs, running, signal);
   if (result === null) throw abandon(argv, timeoutMs, running);
   if (result.failed && !accept.includes(result.exitCode ?? -1)) throw failure(argv, result);
   return { stdout: result.stdout, stderr: result.stderr, exitCode: result.exitCode ?? 0 };
 }
 
-function start([program, ...rest]: Argv, options: RunOptions) {
+function start(argv: Argv, options: RunOptions) {
   const { input = '', stdin, environment, isolated, encoding = 'utf8' } = options;
-  return execa(program, rest, {
-    env: { ...environment, LC_ALL: 'C' },
+  return startProgram(argv, {
+    env: { ...environment },
     ...(isolated && { extendEnv: false, cwd: '/' }),
     // execa accepts any descriptor, but its types allow only the first ten.
     ...(stdin === undefined ? { input } : { stdin: stdin as 3 }),
-    ...childSession(),
     encoding,
-    reject: false,
     stripFinalNewline: false,
   });
 }
@@ -83,7 +81,11 @@ type Running = ReturnType<typeof start>;
 type Finished = Awaited<Running>;
 
 /** SIGKILL does not end a program that hangs in the kernel, so its end is not awaited. */
-function abandon([program]: Argv, timeoutMs: number, running: Running): CommandTimeoutError {
+export function abandon(
+  [program]: Argv,
+  timeoutMs: number,
+  running: Pick<Running, 'nodeChildProcess'>,
+): CommandTimeoutError {
   const child = running.nodeChildProcess;
   const ended = new Promise<void>((resolve) => {
     child.once('exit', () => resolve());
@@ -104,14 +106,20 @@ function failure([program]: Argv, result: Finished): UserError {
   return new UserError(`${program}: ${end}${said === '' ? '' : `: ${said}`}`, { cause: result });
 }
 
-/** The promise's value, or null if it has not settled after this many milliseconds. */
-export async function within<T>(ms: number, promise: PromiseLike<T>): Promise<T | null> {
+/** The promise's value, or null if it has not settled after this many milliseconds, or at the signal. */
+export async function within<T>(
+  ms: number,
+  promise: PromiseLike<T>,
+  signal?: AbortSignal,
+): Promise<T | null> {
   const { promise: late, resolve } = Promise.withResolvers<null>();
   const timer = setTimeout(() => resolve(null), ms);
+  const listener = signal && addAbortListener(signal, () => resolve(null));
   try {
     return await Promise.race([promise, late]);
   } finally {
     clearTimeout(timer);
+    listener?.[Symbol.dispose]();
   }
 }
 

@@ -1,6 +1,7 @@
-import { execFile } from 'node:child_process';
 import { dirname } from 'node:path';
+import { finished } from 'node:stream/promises';
 import { describeEmptyFiles } from '@krillmanager/core';
+import { streamProgram } from '@krillmanager/host';
 import { madeAgain, replacedAtUpgrade } from './layout.ts';
 
 const notState = [...madeAgain, replacedAtUpgrade, 'tasks'];
@@ -38,14 +39,15 @@ async function listState(data: string, tests: readonly string[], wanted?: AbortS
 }
 
 /** In a process of its own, because the volume may hang. */
-const find = (argv: readonly string[], signal?: AbortSignal, input = ''): Promise<string[]> =>
-  new Promise((resolve) => {
-    const options = { cwd: '/', maxBuffer: Number.POSITIVE_INFINITY, ...(signal && { signal }) };
-    // find fails if a running Krill removes a file meanwhile. What it has found is still right.
-    execFile('find', argv, options, (_error, found) => resolve(found.split('\0').slice(0, -1)))
-      .stdin?.on('error', () => undefined)
-      .end(input);
-  });
+async function find(argv: readonly string[], signal?: AbortSignal, input = ''): Promise<string[]> {
+  const options = { cwd: '/', input, ...(signal && { cancelSignal: signal }) };
+  // find fails if a running Krill removes a file meanwhile. What it has found is still right.
+  const { stdout } = streamProgram(['find', ...argv], options);
+  const chunks: Buffer[] = [];
+  stdout.on('data', (chunk) => chunks.push(chunk)).resume();
+  await finished(stdout, { signal }).catch(() => undefined);
+  return Buffer.concat(chunks).toString().split('\0').slice(0, -1);
+}
 
 /**
  * Why Krill cannot work with this data; null if nothing is known. An empty key does not count,

@@ -1,11 +1,9 @@
-import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { rsyncOptions, rsyncSeconds, sanitiseText } from '@krillmanager/audit/follow/ask-server';
 import { bracketed, messageOf, parseIp } from '@krillmanager/core';
-import { errorCode } from '@krillmanager/host';
+import { CommandTimeoutError, MissingProgramError, runCommand } from '@krillmanager/host';
 import { type AddressResult, unknownResult } from './address-result.ts';
 import type { Manifest } from './read-content.ts';
 
@@ -35,12 +33,12 @@ export async function askOverRsync(
     const file = join(dir, 'object');
     const path = sample === null ? '/' : new URL(sample.uri).pathname;
     const wanted = [`${server}${path}`, ...(sample === null ? [] : [file])];
-    await promisify(execFile)('rsync', [...rsyncOptions, '--', ...wanted], {
+    await runCommand(['rsync', ...rsyncOptions, '--', ...wanted], {
       signal: stop,
-      timeout: 2 * rsyncSeconds * 1000,
-      killSignal: 'SIGKILL',
+      timeoutMs: 2 * rsyncSeconds * 1000,
       // RSYNC_PROXY, RSYNC_CONNECT_PROG or ~/.popt would lead it elsewhere than to this address.
-      env: { PATH: process.env['PATH'], LC_ALL: 'C' },
+      isolated: true,
+      environment: { PATH: process.env['PATH'] ?? '' },
     });
     const total = Math.round(performance.now() - began);
     const problem = sample && compare(manifestTimes(await readFile(file)), sample);
@@ -63,14 +61,15 @@ const iso = (time: number): string => new Date(time * 1000).toISOString();
 const noRoute = /Network is unreachable|Cannot assign requested address|not supported by protocol/;
 
 function explain(error: unknown): Pick<AddressResult, 'problems' | 'notes'> {
-  if (errorCode(error) === 'ENOENT' && Object(error).syscall === 'spawn rsync') {
+  if (error instanceof MissingProgramError) {
     return { problems: [], notes: ['not asked: the program rsync is not installed here'] };
   }
-  const { stderr = '', killed = false } = Object(error);
-  if (killed || errorCode(error) === 'ABORT_ERR') {
+  if (error instanceof CommandTimeoutError) {
     return { problems: ['no complete answer in time'], notes: [] };
   }
-  const [said = ''] = String(stderr).trim().split('\n');
+  const [said = ''] = String(Object(error).cause?.stderr ?? '')
+    .trim()
+    .split('\n');
   const why = sanitiseText(said === '' ? messageOf(error) : said);
   return noRoute.test(why)
     ? { problems: [], notes: [`this machine has no route to it: ${why}`] }

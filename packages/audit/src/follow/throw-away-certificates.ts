@@ -2,9 +2,9 @@
  * Makes short-lived certificates for the probe in which rpki-client fetches this node's repository.
  */
 
-import { execFile } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
-import { promisify } from 'node:util';
+import { minuteMs } from '@krillmanager/core';
+import { runCommand } from '@krillmanager/host';
 
 /** @returns the key and the certificate, in PEM. The key is never stored. */
 async function makeSelfSigned(keyType: string, extensions: readonly string[]) {
@@ -13,7 +13,7 @@ async function makeSelfSigned(keyType: string, extensions: readonly string[]) {
     ...request.split(' '),
     ...extensions.flatMap((extension) => ['-addext', extension]),
   ];
-  const { stdout } = await promisify(execFile)('openssl', argv);
+  const { stdout } = await runCommand(['openssl', ...argv], { timeoutMs: 5 * minuteMs });
   const certificateStart = stdout.indexOf('-----BEGIN CERTIFICATE');
   return { key: stdout.slice(0, certificateStart), cert: stdout.slice(certificateStart) };
 }

@@ -1,9 +1,8 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { decodeText, UserError, usageError } from '@krillmanager/core';
+import { describeExit, startOnTerminal } from '@krillmanager/host';
 import { isTerminal } from '../ask.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -34,13 +33,13 @@ async function runEditor(file: string, { VISUAL, EDITOR }: Environment): Promise
   }
   // The variables may have options, so a shell reads them, as for git and crontab.
   const command = `${editor || usualEditor} "$1"`;
-  const child = spawn('sh', ['-c', command, 'sh', file], { stdio: 'inherit' });
   // Ctrl-C in the editor is for the editor.
   const ignore = (): void => undefined;
   process.on('SIGINT', ignore);
-  const [code, signal] = await once(child, 'close').finally(() => process.off('SIGINT', ignore));
-  if (code === 0) return;
-  throw new UserError(`the editor ${editor || ''} failed with ${signal ?? `exit code ${code}`}`, {
+  const exit = await startOnTerminal(['sh', '-c', command, 'sh', file]);
+  process.off('SIGINT', ignore);
+  if (!exit.failed) return;
+  throw new UserError(`the editor ${editor || ''} failed with ${describeExit(exit)}`, {
     hint: 'nothing was changed; the variable EDITOR names another editor',
   });
 }

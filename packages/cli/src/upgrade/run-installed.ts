@@ -1,9 +1,6 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { paths, UserError } from '@krillmanager/core';
-import { runCommand } from '@krillmanager/host';
+import { describeExit, runCommand, startOnTerminal, startProgram } from '@krillmanager/host';
 
 const installed = join(paths.release, 'krillmanager');
 const signals = ['SIGINT', 'SIGTERM'] as const;
@@ -20,17 +17,19 @@ export async function runInstalled(
   argv: readonly string[],
   program = installed,
 ): Promise<number | null> {
-  const running = spawn(program, argv, { stdio: 'inherit' });
+  const running = startOnTerminal([program, ...argv]);
   let isInterrupted = false;
   const interrupt = (signal: NodeJS.Signals): void => {
     isInterrupted = true;
     // A terminal sends its own signal to both.
-    if (signal === 'SIGTERM') running.kill(signal);
+    if (signal === 'SIGTERM') running.nodeChildProcess.kill(signal);
   };
   for (const signal of signals) process.on(signal, interrupt);
-  const [code] = (await once(running, 'close')) as [number | null];
+  const { exitCode = null, code, cause } = await running;
   for (const signal of signals) process.off(signal, interrupt);
-  return isInterrupted && code !== 0 ? null : code;
+  // It could not be started.
+  if (code !== undefined) throw cause;
+  return isInterrupted && exitCode !== 0 ? null : exitCode;
 }
 
 /** The keys that the release in this directory knows, as JSON Schema. Every release prints them. */
@@ -49,8 +48,9 @@ export async function schemaOf(directory: string): Promise<object> {
 /** Lets the release in this directory try its Krill on a copy of the data. @returns what has failed */
 export async function tryKrillOf(directory: string): Promise<string | null> {
   const program = join(directory, 'krillmanager');
-  const running = spawn(program, ['try-new-krill'], { stdio: ['ignore', 'pipe', 'inherit'] });
-  const [said, [code, signal]] = await Promise.all([text(running.stdout), once(running, 'close')]);
-  if (code !== 0) return `the trial has exited with ${signal ?? `exit code ${code}`}`;
-  return (JSON.parse(said) as { readonly failure: string | null }).failure;
+  // In this session, so that Ctrl-C reaches it.
+  const options = { stdin: 'ignore', stderr: 'inherit', detached: false, cleanup: false } as const;
+  const trial = await startProgram([program, 'try-new-krill'], options);
+  if (trial.failed) return `the trial has exited with ${describeExit(trial)}`;
+  return (JSON.parse(trial.stdout) as { readonly failure: string | null }).failure;
 }

@@ -10,7 +10,8 @@ import {
 } from '@krillmanager/core';
 import { hostFiles } from '../files/host-files.ts';
 import { orWhenMissing } from '../files/read-text.ts';
-import { type Argv, runCommand } from '../run.ts';
+import type { Argv } from '../programs/start-program.ts';
+import { runCommand } from '../run.ts';
 import type { FirewallWish } from './firewall-record.ts';
 import { admittedShare } from './foreign/admitted-share.ts';
 import type { Packet } from './foreign/match-packet.ts';

@@ -1,10 +1,10 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { UserError } from '@krillmanager/core';
-import { childSession, trackChild } from './child-sessions.ts';
+import { abandon, within } from '../run.ts';
+import { trackChild } from './child-sessions.ts';
+import { describeExit, streamProgram } from './start-program.ts';
 
 interface TarOptions {
   /** Becomes its standard input. If this stream fails, tar's result is not complete. */
@@ -26,31 +26,19 @@ export async function runTar(
   argv: readonly string[],
   { input, take = text, accept = [], timeoutMs }: TarOptions = {},
 ): Promise<string> {
-  const late = timeoutMs === undefined ? undefined : AbortSignal.timeout(timeoutMs);
-  const tar = spawn('tar', argv, {
-    cwd: '/',
-    ...childSession(),
-    env: { ...process.env, LC_ALL: 'C' },
-    killSignal: 'SIGKILL',
-    ...(late && { signal: late }),
-  });
-  trackChild(tar);
+  const tar = streamProgram(['tar', ...argv], { cwd: '/' });
+  trackChild(tar.nodeChildProcess);
   const given = input === undefined ? tar.stdin.end() : pipeline(input, tar.stdin);
-  const [said, [code], unsent] = await Promise.all([
-    text(tar.stderr),
-    once(tar, 'close') as Promise<[number | null]>,
-    Promise.resolve(given).then(
-      () => null,
-      (error: Error) => error,
-    ),
-    take(tar.stdout),
-  ]).catch((cause: unknown) => {
-    if (!late?.aborted) throw cause;
-    throw new UserError(`tar did not finish within ${Number(timeoutMs) / 1000} s`, { cause });
-  });
-  if (code !== 0 && !accept.includes(code ?? -1)) {
-    throw new UserError(`tar: ${said.trim() || `exit code ${code}`}`);
-  }
-  if (unsent !== null) throw unsent;
+  const unsent = Promise.resolve(given).then(
+    () => null,
+    (error: Error) => error,
+  );
+  const running = Promise.all([text(tar.stderr), tar, unsent, take(tar.stdout)]);
+  const result = await (timeoutMs === undefined ? running : within(timeoutMs, running));
+  if (result === null) throw abandon(['tar'], Number(timeoutMs), tar);
+  const [said, exit, inputError] = result;
+  if (![0, ...accept].includes(exit.exitCode ?? -1))
+    throw new UserError(`tar: ${said.trim() || describeExit(exit)}`);
+  if (inputError !== null) throw inputError;
   return said;
 }

@@ -1,7 +1,8 @@
 import { readlink } from 'node:fs/promises';
 import type { Units } from '@krillmanager/core';
 import { syncFileSystem } from '../files/host-files.ts';
-import { type Argv, runCommand } from '../run.ts';
+import type { Argv } from '../programs/start-program.ts';
+import { runCommand } from '../run.ts';
 
 const unitTimeoutMs = 90_000;
 

@@ -1,6 +1,4 @@
-import type { Argv } from '@krillmanager/host';
-import { linesOf } from '@krillmanager/host';
-import { execa } from 'execa';
+import { type Argv, linesOf, streamProgram } from '@krillmanager/host';
 
 export interface JournalEntry {
   /** RFC 3339 with nine digits, UTC. */
@@ -25,14 +23,7 @@ export async function* journalOf(
   unit: string,
   request: JournalRequest,
 ): AsyncGenerator<readonly JournalEntry[]> {
-  const [program, ...rest] = journalArgv(unit, request);
-  const running = execa(program, rest, {
-    stdin: 'ignore',
-    stderr: 'ignore',
-    buffer: false,
-    reject: false,
-    cancelSignal: request.gone,
-  });
+  const running = streamProgram(journalArgv(unit, request), { cancelSignal: request.gone });
   try {
     for await (const lines of linesOf(running.stdout)) {
       yield lines.map(parseEntry).filter((entry) => entry !== null);
