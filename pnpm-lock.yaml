@@ -651,9 +651,6 @@ importers:
       '@krillmanager/tasks':
         specifier: workspace:*
         version: link:../tasks
-      execa:
-        specifier: 10.2.1
-        version: 10.2.1
       fast-xml-parser:
         specifier: 5.12.1
         version: 5.12.1

@@ -60,7 +60,6 @@ export const programStarters: Readonly<Record<string, string>> = {
   'supervisor/src/lock-holder.ts': 'the fence depends on the exact moment of its exit',
   'supervisor/src/krill-process.ts': 'the fence kills Krill without a delay',
   'storage/src/volume/volume-child.ts': 'it may hang in the volume, and is replaced then',
-  'storage/': 'not converted yet',
   'testkit/': 'it is no part of the product, and imports only core',
 };
 

@@ -13,6 +13,9 @@ export type RecordSchema<T> = (value: unknown) => value is T;
 
 export type RecordOf<Schema> = Schema extends RecordSchema<infer T> ? T : never;
 
+/** The type of a part of a record, from the function that makes its schema. */
+export type ValueOf<Make extends () => z.ZodType> = Stored<z.infer<ReturnType<Make>>>;
+
 /** Marks a field whose type is declared elsewhere, and stays as it is. */
 interface Declared<T> {
   readonly declaredAs: T;
@@ -35,15 +38,8 @@ export function schemaOf<T>(make: () => z.ZodType<T>): RecordSchema<Stored<T>> {
   };
 }
 
-export function recordOf<Shape extends z.ZodRawShape>(
-  fields: () => Shape,
-): RecordSchema<Stored<z.infer<z.ZodObject<Shape>>>>;
-export function recordOf<T>(
-  fields: () => { readonly [Key in keyof T]: z.ZodType },
-): RecordSchema<T>;
-export function recordOf(fields: () => z.ZodRawShape): RecordSchema<unknown> {
-  return schemaOf(() => z.object(fields()));
-}
+export const recordOf = <Shape extends z.ZodRawShape>(fields: () => Shape) =>
+  schemaOf(() => z.object(fields()));
 
 const text = z.string();
 const anything = z.unknown().optional();

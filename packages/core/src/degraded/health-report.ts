@@ -1,5 +1,5 @@
 import type { Ip } from '../base/ip.ts';
-import { field, recordOf } from '../base/record-schema.ts';
+import { field, type RecordOf, recordOf, type ValueOf } from '../base/record-schema.ts';
 import type { BrickReport } from '../status/copy-state.ts';
 import type { ShutOut } from '../status/node-status.ts';
 
@@ -14,40 +14,12 @@ export const failingStrain = 8;
 /** Up to this strain, it counts as healthy. */
 export const calmStrain = 2;
 
-export interface DiskHealth {
-  /** A directory on it. */
-  readonly path: string;
-  readonly strain: Strain;
-  /** The age of the synced write that is under way; 0 if there is none. */
-  readonly waitsMs: number;
-  /** The median of the recent synced writes; null before there are enough. */
-  readonly usualMs: number | null;
-}
-
 export interface BrickHealth extends BrickReport {
   /** Its process accepts connections. */
   readonly runs: boolean;
   readonly strain: Strain;
   /** Where the other nodes can ping it. */
   readonly port?: number | undefined;
-}
-
-export interface LinkHealth {
-  readonly to: Ip;
-  readonly strain: Strain;
-  /** Answers come in time, so a high strain is from packets that had to be repeated. */
-  readonly isAnswering: boolean;
-}
-
-/** What one node has measured of another. */
-export interface Suspicion {
-  readonly ip: Ip;
-  /**
-   * - `late`: the server is up, and its agent answers late or not at all. That alone harms nobody.
-   * - `unresponsive`: its brick answers late, too.
-   * - `flapping`: it drops off the network again and again.
-   */
-  readonly is: 'late' | 'unresponsive' | 'flapping';
 }
 
 /** One degraded part. A link has two nodes, in the order of the cluster's list. */
@@ -64,78 +36,87 @@ export type Cause = {
 export const isSameShutOut = (one: ShutOut | null, other: ShutOut | null): boolean =>
   one?.kind === other?.kind && one?.nodes.join() === other?.nodes.join();
 
+const { flag, ip, ips, list, number, numberOrNull, object, partOf, text, trusted, word } = field;
+
+const disk = () =>
+  object({
+    /** A directory on it. */
+    path: text,
+    strain: number,
+    /** The age of the synced write that is under way; 0 if there is none. */
+    waitsMs: number,
+    /** The median of the recent synced writes; null before there are enough. */
+    usualMs: numberOrNull,
+  });
+const shutOut = () => partOf<ShutOut>({ kind: text, nodes: ips });
 /** The end of a shut-out. `times`: how often in a row these nodes had been shut out. */
-export interface Readmission {
-  readonly nodes: readonly Ip[];
-  readonly times: number;
-  readonly atMs: number;
-}
+const readmission = () => object({ nodes: ips, times: number, atMs: number });
+const cause = () =>
+  trusted<Cause>(
+    object({ kind: text, nodes: ips, isSilent: flag.optional(), disk: disk().optional() }),
+  );
 
 /** All that an agent remembers between two decisions. Times are monotonic milliseconds. */
-export interface ShutOutMemory {
-  /** What is shut out, and when it was last known or suspected to fail. */
-  readonly held: { readonly shutOut: ShutOut; readonly failedAtMs: number } | null;
-  /** The newest of `readmissions`, for agents of 1.3.0. They know only this one. */
-  readonly last: Readmission;
-  /** The last one of each node and each link. */
-  readonly readmissions?: readonly Readmission[];
-  readonly causes: readonly Cause[];
-  /** A shut-out has had to end, and something has failed ever since. */
-  readonly isInterrupted?: boolean;
-}
+const memory = () =>
+  object({
+    /** What is shut out, and when it was last known or suspected to fail. */
+    held: object({ shutOut: shutOut(), failedAtMs: number }).nullable(),
+    /** The newest of `readmissions`, for agents of 1.3.0. They know only this one. */
+    last: readmission(),
+    /** The last one of each node and each link. */
+    readmissions: readmission().array().optional(),
+    causes: cause().array(),
+    /** A shut-out has had to end, and something has failed ever since. */
+    isInterrupted: flag.optional(),
+  });
 
 /** What each agent measures, and tells the others once a second. */
-export interface HealthReport {
-  readonly disks: readonly DiskHealth[];
+export type HealthReport = RecordOf<typeof healthReportSchema>;
+export const healthReportSchema = recordOf(() => ({
+  disks: disk().array(),
   /** Null if the node has none. */
-  readonly brick: BrickHealth | null;
-  /** Its links with any strain. A link to a node that nobody hears has none: that node is down. */
-  readonly links: readonly LinkHealth[];
-  /** The nodes whose small heartbeats do not reach it. */
-  readonly unheard: readonly Ip[];
-  readonly isManager: boolean;
-  /** A container of Krill runs or waits here. Only known while a link fails. */
-  readonly hasKrill: boolean;
-  /** What it would shut out. Nothing happens until the others propose the same. */
-  readonly proposal: ShutOut | null;
-  /** Agents of 1.2.0 send none of the following. */
-  readonly suspicions?: readonly Suspicion[];
-  /** For an agent that starts. Its times count from this report. */
-  readonly memory?: ShutOutMemory;
-  /** For a node that is shut out, and so cannot read the settings. */
-  readonly drained?: readonly Ip[];
-}
-
-const { text, texts, number, numberOrNull, flag, object, list } = field;
-
-const diskFields = { path: text, strain: number, waitsMs: number, usualMs: numberOrNull };
-const readmissionFields = { nodes: texts, times: number, atMs: number };
-const partFields = { kind: text, nodes: texts };
-
-export const healthReportSchema = recordOf<HealthReport>(() => ({
-  disks: list(diskFields),
-  brick: object({
+  brick: partOf<BrickHealth>({
     complete: flag,
-    aheadOf: texts.nullable(),
+    aheadOf: ips.nullable(),
     runs: flag,
     strain: number,
     port: number.optional(),
   }).nullable(),
-  links: list({ to: text, strain: number, isAnswering: flag }),
-  unheard: texts,
+  /** Its links with any strain. A link to a node that nobody hears has none: that node is down. */
+  links: list({
+    to: ip,
+    strain: number,
+    /** Answers come in time, so a high strain is from packets that had to be repeated. */
+    isAnswering: flag,
+  }),
+  /** The nodes whose small heartbeats do not reach it. */
+  unheard: ips,
   isManager: flag,
+  /** A container of Krill runs or waits here. Only known while a link fails. */
   hasKrill: flag,
-  proposal: object(partFields).nullable(),
-  suspicions: list({ ip: text, is: text }).optional(),
-  memory: object({
-    held: object({ shutOut: object(partFields), failedAtMs: number }).nullable(),
-    last: object(readmissionFields),
-    readmissions: list(readmissionFields).optional(),
-    causes: list({ ...partFields, isSilent: flag.optional(), disk: object(diskFields).optional() }),
-    isInterrupted: flag.optional(),
+  /** What it would shut out. Nothing happens until the others propose the same. */
+  proposal: shutOut().nullable(),
+  /** What it has measured of others. Agents of 1.2.0 send neither this nor the following. */
+  suspicions: list({
+    ip,
+    /**
+     * - `late`: the server is up, and its agent answers late or not at all. That alone harms nobody.
+     * - `unresponsive`: its brick answers late, too.
+     * - `flapping`: it drops off the network again and again.
+     */
+    is: word<'late' | 'unresponsive' | 'flapping'>(),
   }).optional(),
-  drained: texts.optional(),
+  /** For an agent that starts. Its times count from this report. */
+  memory: memory().optional(),
+  /** For a node that is shut out, and so cannot read the settings. */
+  drained: ips.optional(),
 }));
+
+export type DiskHealth = ValueOf<typeof disk>;
+export type LinkHealth = HealthReport['links'][number];
+export type Suspicion = NonNullable<HealthReport['suspicions']>[number];
+export type ShutOutMemory = NonNullable<HealthReport['memory']>;
+export type Readmission = ShutOutMemory['last'];
 
 /** The cluster as one agent sees it. */
 export interface HealthPicture {

@@ -1,38 +1,20 @@
-import {
-  field,
-  type HealthReport,
-  healthReportSchema,
-  type Ip,
-  recordOf,
-} from '@krillmanager/core';
+import { field, healthReportSchema, type RecordOf, recordOf } from '@krillmanager/core';
 
 /** Heartbeats have a fixed size that earlier releases rely on. So reports have their own connection. */
 export const healthProtocol = 'krillmanager-health';
 
-export interface HealthQuestion {
-  readonly askedAt: number;
-  /** The nodes whose reports the caller lacks, and wants passed on. */
-  readonly lacks: readonly Ip[];
-}
-
-export interface HealthAnswer {
-  readonly askedAt: number;
-  readonly reports: readonly {
-    readonly ip: Ip;
-    readonly ageMs: number;
-    readonly report: HealthReport;
-  }[];
-}
-
-export const questionSchema = recordOf<HealthQuestion>(() => ({
+export type HealthQuestion = RecordOf<typeof questionSchema>;
+export const questionSchema = recordOf(() => ({
   askedAt: field.number,
-  lacks: field.texts,
+  /** The nodes whose reports the caller lacks, and wants passed on. */
+  lacks: field.ips,
 }));
 
-export const answerSchema = recordOf<HealthAnswer>(() => ({
+export type HealthAnswer = RecordOf<typeof answerSchema>;
+export const answerSchema = recordOf(() => ({
   askedAt: field.number,
   reports: field.list({
-    ip: field.text,
+    ip: field.ip,
     ageMs: field.number.min(0),
     report: field.record(healthReportSchema),
   }),

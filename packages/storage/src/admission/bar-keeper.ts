@@ -44,7 +44,7 @@ interface KeeperPorts {
   readonly enforce: (barred: BarredBricks, place: Place) => Promise<void>;
 }
 
-const storedSchema = recordOf<Bars & { readonly clusterId: string }>(() => ({
+const storedSchema = recordOf(() => ({
   ...barsFields(),
   clusterId: field.text,
 }));

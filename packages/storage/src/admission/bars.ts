@@ -4,23 +4,20 @@
  * Invariant: within one generation a bar only ends. So all nodes come to the same result, in
  * whichever order they meet.
  */
-import { field, type Ip, recordOf } from '@krillmanager/core';
-import { firstGeneration, type Generation } from '../brick/generation.ts';
-
-export interface Bars extends Generation {
-  /** Those of `barredNodes` whose barred bricks are gone. */
-  readonly endedNodes: readonly Ip[];
-}
+import { field, type Ip, type RecordOf, recordOf } from '@krillmanager/core';
+import { firstGeneration } from '../brick/generation.ts';
 
 export const noBars: Bars = { ...firstGeneration, endedNodes: [] };
 
 export const barsFields = () => ({
   number: field.number,
-  barredNodes: field.texts,
-  endedNodes: field.texts,
+  barredNodes: field.ips,
+  /** Those of `barredNodes` whose barred bricks are gone. */
+  endedNodes: field.ips,
 });
 
-export const barsSchema = recordOf<Bars>(barsFields);
+export type Bars = RecordOf<typeof barsSchema>;
+export const barsSchema = recordOf(barsFields);
 
 export const standingBars = ({ barredNodes, endedNodes }: Bars): readonly Ip[] =>
   barredNodes.filter((node) => !endedNodes.includes(node));

@@ -4,15 +4,20 @@
  */
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
-import { field, type HostFiles, parseOrNull, paths, recordOf, rootOnly } from '@krillmanager/core';
+import {
+  field,
+  type HostFiles,
+  parseOrNull,
+  paths,
+  type RecordOf,
+  recordOf,
+  rootOnly,
+} from '@krillmanager/core';
 import { metaDirOf } from '../brick/brick-layout.ts';
 
-interface BrickIds {
-  readonly present: string | null;
-  readonly former: readonly string[];
-}
+type BrickIds = RecordOf<typeof idsSchema>;
+const idsSchema = recordOf(() => ({ present: field.textOrNull, former: field.texts }));
 
-const idsSchema = recordOf<BrickIds>(() => ({ present: field.textOrNull, former: field.texts }));
 const idsFile = `${paths.local}/brick-ids.json`;
 const idFile = join(metaDirOf(paths.brick), 'krillmanager-id');
 

@@ -12,20 +12,16 @@
  */
 import { opendir, readdir, realpath } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { field, minuteMs, recordOf } from '@krillmanager/core';
+import { field, minuteMs, type RecordOf, recordOf } from '@krillmanager/core';
 import { orWhenMissing, runCommand, withoutLinks } from '@krillmanager/host';
 import { gfidLinkOf, indexOf } from './brick-layout.ts';
 import { parseGetfattr } from './parse-getfattr.ts';
 
-export interface FullHeals {
+export type FullHeals = RecordOf<typeof fullHealsSchema>;
+export const fullHealsSchema = recordOf(() => ({
   /** The lost brick's name in GlusterFS's marks. The new brick inherits it. */
-  readonly brickId: string;
-  /** The ids of the directories. */
-  readonly gfids: readonly string[];
-}
-
-export const fullHealsSchema = recordOf<FullHeals>(() => ({
   brickId: field.text,
+  /** The ids of the directories. */
   gfids: field.texts,
 }));
 

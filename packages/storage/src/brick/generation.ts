@@ -5,22 +5,18 @@
  * Invariant: only a minority of the bricks is barred. So a bar loses no change that is accepted later.
  */
 import { join } from 'node:path';
-import { field, type Ip, recordOf } from '@krillmanager/core';
+import { field, type Ip, type RecordOf, recordOf } from '@krillmanager/core';
 import { metaDirOf } from './brick-layout.ts';
 
-export interface Generation {
-  readonly number: number;
+export type Generation = RecordOf<typeof generationSchema>;
+export const generationSchema = recordOf(() => ({
+  number: field.number,
   /** The nodes whose bricks were absent when it began. */
-  readonly barredNodes: readonly Ip[];
-}
+  barredNodes: field.ips,
+}));
 
 /** Of a brick without the file. */
 export const firstGeneration: Generation = { number: 0, barredNodes: [] };
-
-export const generationSchema = recordOf<Generation>(() => ({
-  number: field.number,
-  barredNodes: field.texts,
-}));
 
 export const generationFileOf = (brick: string): string =>
   join(metaDirOf(brick), 'krillmanager-generation.json');

@@ -1,8 +1,6 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { minuteMs } from '@krillmanager/core';
-import { runCommand } from '@krillmanager/host';
+import { runCommand, streamProgram } from '@krillmanager/host';
 import { uuidOf } from './brick-layout.ts';
 import { getfattrParser, isGfid, parseGetfattr } from './parse-getfattr.ts';
 
@@ -20,7 +18,7 @@ export async function readGfids(
     '--encoding=hex',
     directory,
   ];
-  const reader = spawn('getfattr', argv, { cwd: brick, stdio: ['ignore', 'pipe', 'ignore'] });
+  const reader = streamProgram(['getfattr', ...argv], { cwd: brick });
   const gfids = new Map<string, string>();
   const read = async (): Promise<void> => {
     const parseLine = getfattrParser();
@@ -29,8 +27,8 @@ export async function readGfids(
       if (attribute && isGfid(attribute)) gfids.set(attribute.path, uuidOf(attribute.hex));
     }
   };
-  const [[code]] = await Promise.all([once(reader, 'close'), read()]);
-  if (code !== 0 || !gfids.has(directory)) throw new Error('the ids of the files cannot be read');
+  const [{ failed }] = await Promise.all([reader, read()]);
+  if (failed || !gfids.has(directory)) throw new Error('the ids of the files cannot be read');
   // getfattr escapes some characters. Such a file would be taken for one without an id.
   const escapedPath = [...gfids.keys()].find((path) => path.includes('\\'));
   if (escapedPath !== undefined) throw new Error(`${escapedPath} has an unusual name`);

@@ -1,16 +1,19 @@
 /** What the repairs beside an absent brick have decided. Each running brick stores it on its own disk. */
 import { join } from 'node:path';
-import { field, recordOf } from '@krillmanager/core';
+import { field, type RecordOf, recordOf } from '@krillmanager/core';
 import { metaDirOf } from './brick-layout.ts';
 
-export interface RepairRecord {
+export type RepairRecord = RecordOf<typeof repairRecordSchema>;
+export const repairRecordSchema = recordOf(() => ({
   /** The GFIDs that an unfinished repair removes. The next one needs no other evidence for that. */
-  readonly droppedGfids: readonly string[];
+  droppedGfids: field.texts,
   /** The operator's choice changes Krill's data, and is not finished. */
-  readonly isReissueDue: boolean;
+  isReissueDue: field.flag,
   /** When the running bricks were last found equal, so that each had all accepted changes. */
-  readonly agreement: Agreement | null;
-}
+  agreement: field
+    .partOf<Agreement>({ atMs: field.number, stamps: field.map(field.map(field.number)) })
+    .nullable(),
+}));
 
 export interface Agreement {
   readonly atMs: number;
@@ -23,14 +26,6 @@ export const noRepairRecord: RepairRecord = {
   isReissueDue: false,
   agreement: null,
 };
-
-export const repairRecordSchema = recordOf<RepairRecord>(() => ({
-  droppedGfids: field.texts,
-  isReissueDue: field.flag,
-  agreement: field
-    .object({ atMs: field.number, stamps: field.map(field.map(field.number)) })
-    .nullable(),
-}));
 
 export const repairRecordFileOf = (brick: string): string =>
   join(metaDirOf(brick), 'krillmanager-repair.json');

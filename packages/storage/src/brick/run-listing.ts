@@ -1,7 +1,5 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { Readable } from 'node:stream';
-import { withoutLinks } from '@krillmanager/host';
+import { streamProgram, withoutLinks } from '@krillmanager/host';
 
 /** A change reaches all bricks within this time. So two listings this far apart show what lasts. */
 export const settleMs = 2000;
@@ -12,11 +10,8 @@ export const runListing = (brick: string, script: string, argv: readonly string[
     (async function* () {
       // The child's working directory keeps the view.
       yield* await withoutLinks(brick, async (view) => {
-        const lister = spawn('nice', ['sh', '-c', script, 'sh', ...argv], {
-          cwd: view,
-          stdio: ['ignore', 'pipe', 'ignore'],
-        });
-        await once(lister, 'spawn');
+        const lister = streamProgram(['nice', 'sh', '-c', script, 'sh', ...argv], { cwd: view });
+        if (lister.pid === undefined) throw (await lister).cause;
         return lister.stdout;
       });
     })(),

@@ -1,23 +1,24 @@
-import type { HostFiles, Ip } from '@krillmanager/core';
-import { field, paths, recallRecord, recordOf, rootOnly } from '@krillmanager/core';
+import {
+  field,
+  type HostFiles,
+  paths,
+  type RecordOf,
+  recallRecord,
+  recordOf,
+  rootOnly,
+} from '@krillmanager/core';
 
 /** What `krillmanager compare-copies` has found. */
-export interface Comparison {
+export type Comparison = RecordOf<typeof comparisonSchema>;
+const comparisonSchema = recordOf(() => ({
   /** Milliseconds since the epoch. */
-  readonly atMs: number;
-  /** A brick was reverted or seeded. The next comparison follows its heal. */
-  readonly awaitsHeal?: true;
-  /** The share of the old history that the next daily comparison reads. */
-  readonly nextShare?: number;
-  readonly mended?: readonly { readonly node: Ip; readonly path: string }[];
-  /** Files for which no majority was found, or that could not be replaced. */
-  readonly differing?: readonly string[];
-}
-
-const comparisonSchema = recordOf<Comparison>(() => ({
   atMs: field.number,
+  /** A brick was reverted or seeded. The next comparison follows its heal. */
+  awaitsHeal: field.extra<true>(),
+  /** The share of the old history that the next daily comparison reads. */
   nextShare: field.number.optional(),
-  mended: field.list({ node: field.text, path: field.text }).optional(),
+  mended: field.list({ node: field.ip, path: field.text }).optional(),
+  /** Files for which no majority was found, or that could not be replaced. */
   differing: field.texts.optional(),
 }));
 

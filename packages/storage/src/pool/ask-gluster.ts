@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { exitCodes, UserError } from '@krillmanager/core';
-import { MissingProgramError } from '@krillmanager/host';
-import { execa } from 'execa';
+import { MissingProgramError, startProgram } from '@krillmanager/host';
 import { type CliOutput, type Element, errnos, parseCliOutput } from './parse-answers.ts';
 import { busyJitterMs, busyPauseMs, busyTimeoutMs, killMarginMs } from './policy.ts';
 
@@ -11,16 +10,16 @@ export type RunGluster = (
   limits: { readonly timeoutMs: number },
 ) => Promise<{ readonly stdout: string; readonly exitCode: number }>;
 
-/** Runs this machine's gluster. The C locale keeps the numbers readable for the parser. */
+/** Runs this machine's gluster. */
 export const runGluster: RunGluster = async ([program = '', ...argv], { timeoutMs }) => {
-  const { stdout, exitCode, code } = await execa(program, argv, {
-    env: { LC_ALL: 'C' },
+  const { stdout, exitCode, code } = await startProgram([program, ...argv], {
     stdin: 'ignore',
     timeout: timeoutMs,
     killSignal: 'SIGKILL',
     // "heal info" starts another program, which would outlive gluster and delay us.
     killDescendants: true,
-    reject: false,
+    // So both are killed when this process exits.
+    detached: false,
   });
   if (code === 'ENOENT') throw new MissingProgramError(program);
   return { stdout, exitCode: exitCode ?? -1 };

@@ -36,7 +36,7 @@ import { keySaver } from './save-keys.ts';
 const stampsPath = '/brick-stamps';
 const stampsFile = stampsFileOf(paths.brick);
 
-const answerSchema = recordOf<StampAnswer>(() => ({
+const answerSchema = recordOf(() => ({
   ...stampFields,
   isBooting: field.flag,
   hasData: field.flag,

@@ -5,14 +5,13 @@ import { changeMarks } from '../brick/change-marks.ts';
 import { generationFileOf, generationSchema } from '../brick/generation.ts';
 import { repairRecordFileOf, repairRecordSchema } from '../brick/repair-record.ts';
 import { replaceEntries } from '../brick/replace-entries.ts';
-import type { BrickChange } from './change-survivors.ts';
 import type { SurvivorPorts } from './running-bricks.ts';
 
 const gfid = field.text.regex(/^[\da-f-]{36}$/);
 const brickId = field.text.regex(/^[\w-]+$/);
 const path = field.text.regex(/^[^\\\n]+$/);
 
-const marksSchema = recordOf<Extract<BrickChange, { marks: unknown }>>(() => ({
+const marksSchema = recordOf(() => ({
   marks: field.list({
     entry: field.object({ path, gfid, isDirectory: field.flag }),
     set: brickId.array(),
@@ -22,7 +21,7 @@ const marksSchema = recordOf<Extract<BrickChange, { marks: unknown }>>(() => ({
   generation: field.record(generationSchema).optional(),
 }));
 
-const replacementsSchema = recordOf<Exclude<BrickChange, { marks: unknown }>>(() => ({
+const replacementsSchema = recordOf(() => ({
   replacements: field.list({
     path,
     found: gfid.nullable(),
@@ -30,7 +29,7 @@ const replacementsSchema = recordOf<Exclude<BrickChange, { marks: unknown }>>(()
       .object({ gfid, isDirectory: field.flag, rights: field.text.regex(/^[0-7]+:\d+:\d+$/) })
       .nullable(),
   }),
-  source: field.text,
+  source: field.ip,
   isForArbiter: field.flag,
 }));
 

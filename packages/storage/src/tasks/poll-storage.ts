@@ -7,6 +7,7 @@ import {
   messageOf,
   nodeOf,
   onVolume,
+  type RecordOf,
   readableToAll,
   readRecord,
   recordOf,
@@ -176,17 +177,14 @@ function healthOf(report: StorageReport, view: NodeView, isComplete: boolean): S
 }
 
 /** The answers of glusterd that one agent collected for all. */
-interface StorageReport {
-  readonly volume: VolumeState;
-  readonly online: readonly Brick[];
-  readonly healPending: number | null;
-  /** The clock of the agent that asked, milliseconds since the epoch. */
-  readonly atMs: number;
-}
-
-const reportSchema = recordOf<StorageReport>(() => ({
-  volume: field.object({ bricks: field.list({ host: field.text }), options: field.object({}) }),
-  online: field.list({ host: field.text }),
+type StorageReport = RecordOf<typeof reportSchema>;
+const reportSchema = recordOf(() => ({
+  volume: field.partOf<VolumeState>({
+    bricks: field.list({ host: field.text }),
+    options: field.partOf(),
+  }),
+  online: field.partOf<Brick>({ host: field.text }).array(),
   healPending: field.numberOrNull,
+  /** The clock of the agent that asked, milliseconds since the epoch. */
   atMs: field.number,
 }));

@@ -7,7 +7,7 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { parseIp, usualSettings } from '@krillmanager/core';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { execa } from 'execa';
-import type { Argv } from '../../run.ts';
+import type { Argv } from '../../programs/start-program.ts';
 import { nftRuleset } from '../nft-ruleset.ts';
 import { chainsThatAdmit } from '../open-cluster-ports.ts';
 import { type ClientAccess, clientAccess } from './client-access.ts';

@@ -3,7 +3,8 @@ import { readFile } from 'node:fs/promises';
 import { networkInterfaces } from 'node:os';
 import { isNodeAddress, mebibyte, parseIp } from '@krillmanager/core';
 import { orWhenMissing } from '../../files/read-text.ts';
-import { type Argv, runCommand } from '../../run.ts';
+import type { Argv } from '../../programs/start-program.ts';
+import { runCommand } from '../../run.ts';
 import { iptablesChains } from './iptables-rules.ts';
 import { innerInterface, type Packet } from './match-packet.ts';
 import {
