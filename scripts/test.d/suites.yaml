@@ -566,7 +566,7 @@ public-certificate:
 recipes:
   needs: [hosts, optimised, routinator]
   minutes: 6
-  proves: The manual's playbook forms a cluster with other URIs, which each validator gets. Then the pages about a customer's CA, a key rollover and ASPA run as written
+  proves: The manual's playbook forms and grows a cluster, opens ufw, and replaces servers, but none unasked. Each validator gets its other URIs. The pages about a customer's CA, a key rollover and ASPA run as written
   paths:
     - packages/{core/src/config/repository-uris,cli/src/krillc}
     - docs/{ansible,host-a-customer,logins,tasks-in-krill}.md

@@ -35,8 +35,6 @@ exec ${join(import.meta.dirname, '../../../../scripts/lab')} exec "h\${address##
 beforeAll(async () => {
   await lab.down();
   await lab.up(hosts.length);
-  const [inventory = ''] = blocksOf('ansible.md', 'ini');
-  writeFileSync(join(dir, 'inventory'), inventory.replaceAll('10.0.0', place.net));
   writeFileSync(join(dir, 'cluster.yml'), blocksOf('ansible.md', 'yaml')[0] ?? '');
   writeFileSync(join(dir, 'join-secret'), randomBytes(32).toString('hex'));
   writeFileSync(join(dir, 'krillmanager.yaml'), configuration);
@@ -47,8 +45,11 @@ afterAll(async () => {
   await lab.down();
 }, 5 * minuteMs);
 
-/** @returns the number of changes on each host */
-async function runPlaybook(): Promise<readonly number[]> {
+/** Runs the playbook with an inventory of these hosts. @returns its output */
+async function play(servers: readonly LabHost[], giveUp?: LabHost): Promise<string> {
+  const [group] = (blocksOf('ansible.md', 'ini')[0] ?? '').split('\n');
+  const addresses = servers.map((host) => cluster.ip(host));
+  writeFileSync(join(dir, 'inventory'), [group, ...addresses].join('\n'));
   const root = unpacked('ansible');
   const env = {
     ...process.env,
@@ -61,22 +62,73 @@ async function runPlaybook(): Promise<readonly number[]> {
     ANSIBLE_SSH_TRANSFER_METHOD: 'piped',
     ANSIBLE_PIPELINING: '1',
   };
-  const script = `cd ${dir}; /usr/bin/python3 ${root}/usr/bin/${blocksOf('ansible.md', 'sh')[0]}`;
-  const { code, stdout, stderr } = await runProgram(
-    'sh',
-    ['-c', `(${script}) </dev/null 2>&1 | cat`],
-    { env, timeoutMs: 25 * minuteMs },
-  );
-  if (code !== 0 || stdout.match(/unreachable=0 +failed=0/g)?.length !== 3)
-    throw new Error(stdout + stderr);
-  return [...stdout.matchAll(/ changed=(\d+)/g)].map(([, changes]) => Number(changes));
+  const command = blocksOf('ansible.md', 'sh')[0]?.trim();
+  const consent = giveUp === undefined ? '' : `-e give_up=${cluster.ip(giveUp)}`;
+  const script = `cd ${dir}; /usr/bin/python3 ${root}/usr/bin/${command} ${consent}`;
+  const { stdout, stderr } = await runProgram('sh', ['-c', `(${script}) </dev/null 2>&1 | cat`], {
+    env,
+    timeoutMs: 25 * minuteMs,
+  });
+  return stdout + stderr;
 }
 
-test('Ansible forms a cluster, and a second run changes nothing', async () => {
-  expect(await runPlaybook()).toEqual([6, 5, 5]);
-  expect((await cluster.awaitHealthy()).nodes).toHaveLength(3);
-  expect(await runPlaybook()).toEqual([0, 0, 0]);
+/** The playbook has to succeed. @returns the number of changes on each host */
+async function changesOf(servers: readonly LabHost[], giveUp?: LabHost) {
+  const output = await play(servers, giveUp);
+  if (output.match(/unreachable=0 +failed=0/g)?.length !== servers.length) throw new Error(output);
+  return [...output.matchAll(/ changed=(\d+)/g)].map(([, changes]) => Number(changes));
+}
+
+const nodesNow = async () => (await cluster.awaitWhole()).nodes.map(({ ip }) => ip).toSorted();
+const addresses = hosts.map((host) => cluster.ip(host));
+
+test('Ansible forms a cluster of one, and a second run changes nothing', async () => {
+  expect(await changesOf(['h1'])).toEqual([6]);
+  expect(await nodesNow()).toEqual([cluster.ip('h1')]);
+  expect(await changesOf(['h1'])).toEqual([0]);
   await cluster.trust('h1');
+});
+
+test('Ansible adds two servers, and a second run changes nothing', async () => {
+  expect(await changesOf(hosts)).toEqual([2, 6, 6]);
+  expect(await nodesNow()).toEqual(addresses);
+  expect(await changesOf(hosts)).toEqual([0, 0, 0]);
+});
+
+test('Ansible removes no node that it was not asked to give up', async () => {
+  expect(await play(['h1'], 'h2')).toContain('needs a confirmation');
+  expect(await nodesNow()).toEqual(addresses);
+});
+
+test('Ansible opens the ports in a ufw that was enabled afterwards', async () => {
+  await lab.push('h2', unpacked('firewalls'), '/root/firewalls');
+  // The kernel's settings and its log belong to the machine.
+  await lab.sh(
+    'h2',
+    `cd /root/firewalls; find . -name ufw -prune | tar -cT- | tar -xC / --keep-directory-symlink
+    sed -i 's/^IPT_SYSCTL=.*/IPT_SYSCTL=/' /etc/default/ufw; ufw logging off; ufw --force enable`,
+  );
+  const ask = ['curl', '-skm3', '-o/dev/null', '--noproxy', '*', `https://${cluster.ip('h2')}/`];
+  expect((await lab.tryExec('h1', ask)).code).not.toBe(0);
+  expect(await changesOf(hosts)).toEqual([0, 1, 0]);
+  await lab.exec('h1', ask);
+  await lab.sh('h2', 'ufw disable');
+  await cluster.awaitWhole();
+});
+
+test('Ansible replaces the reinstalled first server, but only if it is asked to', async () => {
+  await lab.kill('h1');
+  await lab.wipe('h1');
+  await lab.boot('h1');
+  await eventually(
+    () => lab.sh('h2', 'docker node ls'),
+    (nodes) => nodes.includes('Down'),
+    2 * minuteMs,
+  );
+  expect(await play(hosts)).toContain('needs a confirmation');
+  await changesOf(hosts, 'h1');
+  expect(await nodesNow()).toEqual(addresses);
+  expect(await changesOf(hosts)).toEqual([0, 0, 0]);
 });
 
 test('validators get a repository with other URIs from each node', async () => {
@@ -192,4 +244,13 @@ test('an ASPA object is published, changed and withdrawn', async () => {
   await providers('AS64500,AS64502');
   await run(remove);
   await providers('');
+});
+
+test('Ansible replaces a dead server by one with another address', async () => {
+  const servers = ['h1', 'h2', 'h4'] as const;
+  await lab.up(4);
+  await lab.kill('h3');
+  await changesOf(servers, 'h3');
+  expect(await nodesNow()).toEqual(servers.map((host) => cluster.ip(host)));
+  expect(await changesOf(servers)).toEqual([0, 0, 0]);
 });
