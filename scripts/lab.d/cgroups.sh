@@ -84,14 +84,15 @@ remove_cgroups() {
   for root in $(cgroup_roots); do remove_tree "$root/$lab_cgroup${1:+/$1}"; done
 }
 
-# Only rmdir can remove a group, children first. A group may stay busy for a moment after its last
-# process.
+# Version 2 no longer lists a process that has begun to exit, but its group stays busy. That can
+# take long: the last process unmounts the host's disk, and waits for all that is unwritten.
 remove_tree() {
-  local tries
-  for ((tries = 0; tries < 50; tries++)); do
-    [[ -d $1 ]] || return 0
-    find "$1" -depth -type d -exec rmdir {} \; 2>/dev/null || true
-    [[ ! -d $1 ]] || sleep 0.1
-  done
-  fail "cannot remove the cgroup $1" "processes in it: $(processes_under "$1" | tr '\n' ' ')"
+  within "$step_within_s" try_remove_tree "$1" ||
+    fail "cannot remove the cgroup $1: a process in it does not exit" 'run the same command again'
+}
+
+# Only rmdir can remove a group, children first.
+try_remove_tree() {
+  [[ ! -d $1 ]] || find "$1" -depth -type d -delete 2>/dev/null || true
+  [[ ! -d $1 ]]
 }

@@ -44,5 +44,5 @@ await_detached() {
   [[ -e $disk ]] || return 0
   within 3 is_detached "$disk" && return
   for loop in $(loops_of "$disk"); do losetup --detach "$loop"; done
-  within 5 is_detached "$disk" || fail "$disk is still attached to $(loops_of "$disk")"
+  within "$step_within_s" is_detached "$disk" || fail "$disk is still attached to $(loops_of "$disk")"
 }

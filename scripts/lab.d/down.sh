@@ -27,7 +27,8 @@ end_hosts() {
 
 # Ends the keepers before the hosts. Otherwise a keeper could restart a host that is rebooting.
 end_keepers() {
-  within 10 has_no_keepers || fail 'cannot end the keepers of the hosts' "left: $(host_processes keepers | tr '\n' ' ')"
+  within "$step_within_s" has_no_keepers ||
+    fail 'cannot end the keepers of the hosts' "left: $(host_processes keepers | tr '\n' ' ')"
 }
 
 has_no_keepers() {
@@ -50,7 +51,7 @@ unmount_rest() {
 detach_rest() {
   within 10 has_no_loops && return
   lab_loops | while read -r loop; do losetup --detach "$loop"; done
-  within 5 has_no_loops || fail "loop devices remain: $(lab_loops | tr '\n' ' ')"
+  within "$step_within_s" has_no_loops || fail "loop devices remain: $(lab_loops | tr '\n' ' ')"
 }
 
 has_no_loops() { [[ -z $(lab_loops) ]]; }

@@ -9,7 +9,7 @@ start_host() {
   make_cgroups "$1"
   rm -f "$LAB_DIR/$1/ended"
   start_keeper "$1"
-  within 60 is_started "$1" || true
+  within "$step_within_s" is_started "$1" || true
   is_booted "$1" || fail_boot "$1"
 }
 
@@ -61,7 +61,8 @@ has_daemons() {
 end_host() {
   unplug "$1"
   thaw_disk "$1"
-  within 20 has_no_processes "$1" || fail "cannot end the processes of $1" "left: $(host_processes "$1" | tr '\n' ' ')"
+  within "$step_within_s" has_no_processes "$1" ||
+    fail "cannot end the processes of $1" "left: $(host_processes "$1" | tr '\n' ' ')"
   remove_link "$(host_link "$1")"
   remove_cgroups "$1"
   rm -f "$LAB_DIR/$1/pid"

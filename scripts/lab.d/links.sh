@@ -58,8 +58,13 @@ remove_links() {
 }
 
 # Sets the machine's end down. The host loses its carrier and keeps its addresses, as with a pulled
-# cable.
-unplug() { ! has_link "$(host_link "$1")" || ip link set "$(host_link "$1")" down; }
+# cable. The link of a host that is just ending may vanish at any moment.
+unplug() {
+  local link error
+  link=$(host_link "$1")
+  error=$(ip link set "$link" down 2>&1) || ! has_link "$link" || fail "cannot take the link of $1 down" "$error"
+}
+
 plug_in() { ip link set "$(host_link "$1")" up; }
 
 is_plugged_in() {

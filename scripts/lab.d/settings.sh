@@ -4,6 +4,8 @@ LAB_DIR=${LAB_DIR:-/var/tmp/krillmanager-lab}
 
 max_hosts=50
 ready_within_s=180
+# For each other step of a host's start or end. It only finds what hangs, because a machine may be slow.
+step_within_s=120
 
 wrong_usage() {
   printf '✗ lab: %s\n  run "scripts/lab --help"\n' "$1" >&2
