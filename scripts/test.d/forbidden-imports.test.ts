@@ -35,7 +35,7 @@ test.each([
   ['agent/src/status/a.ts', '../cluster/b.ts'],
   ['core/src/ports/a.ts', '../status/b.ts'],
   ['core/src/base/a.test.ts', '../testing/b.ts'],
-  ['supervisor/src/lock-holder.ts', 'node:child_process'],
+  ['supervisor/src/locks/lock-holder.ts', 'node:child_process'],
   ['simulation/src/a.ts', '@krillmanager/cli'],
 ])('%s may import %s', (file, specifier) => {
   expect(check(file, specifier)).toEqual([]);

@@ -56,7 +56,7 @@ container:
   proves: The tests that kill Krill's supervisor pass below a process that reaps no orphans, as in a plain container
   paths:
     - packages/host/src/system/is-process-running
-    - packages/supervisor/src/{supervise,watch-krill,krill-process,export/export-port,testing/krill-stage,testing/stage}
+    - packages/supervisor/src/{supervise,watch/watch-krill,krill/krill-process,export/export-port,testing/krill-stage,testing/stage}
 fault-sequences:
   needs: []
   minutes: 7
@@ -77,8 +77,8 @@ initialise:
   minutes: 1
   proves: A first start of a real Krill that is killed repeatedly resumes where it stopped. With `--full`, it is killed at each write. A repository alone survives a kill, and refuses lost data
   paths:
-    - packages/supervisor/src/{checkup,watch-ca,trial/rehearse-krill}
-    - packages/supervisor/src/{initialise,guard,supervise,run-krill,testing/real-supervisor,testing/kill-at-write}
+    - packages/supervisor/src/{watch/checkup,watch/watch-ca,trial/rehearse-krill}
+    - packages/supervisor/src/{initialise,guard,supervise,krill/run-krill,testing/real-supervisor,testing/kill-at-write}
     - packages/krill-data/src/start
     - docker/{krill,images.lock.json}
 interrupted-krill:
@@ -131,7 +131,7 @@ real-krill:
   paths:
     - packages/{krill-api,core/src/config/parse/krill-,core/src/config/risks/krill-,core/src/config/krill-settings}
     - docker/{krill,images.lock.json}
-    - packages/supervisor/src/{watch-hang,detect-hang,krill-activity,trial}
+    - packages/supervisor/src/{watch/watch-hang,watch/detect-hang,watch/krill-activity,trial}
 reissue:
   needs: [root, krill, routinator]
   minutes: 2
@@ -189,7 +189,7 @@ silent-servers:
   minutes: 5
   proves: The parent of 20 CAs, or a repository, takes requests and does not answer. All else is published, the server is reported, and a late answer counts. A long task stalls no TLS handshake. An unpatched Krill takes over the queue, and publishes after one timeout
   paths:
-    - packages/{supervisor/src/exchanges,supervisor/src/publication,krill-data/src/exchanges}
+    - packages/{supervisor/src/exchanges,supervisor/src/watch/publication,krill-data/src/exchanges}
     - docker/{krill,images.lock.json}
 strangers:
   needs: [root, krill, unpatched]
@@ -300,7 +300,7 @@ first-roa:
   minutes: 2
   proves: "The first ROA: a new server, a second one as its RIR, and rpki-client"
   paths:
-    - packages/{core/src/status/next-steps,supervisor/src/watch-ca,supervisor/src/initialise,cli/src/krillc}
+    - packages/{core/src/status/next-steps,supervisor/src/watch/watch-ca,supervisor/src/initialise,cli/src/krillc}
 crowd:
   needs: [hosts]
   minutes: 10
@@ -356,7 +356,7 @@ repository:
   proves: "A plain Krill publishes in a cluster without a CA. rpki-client follows a hold, a restore and a failover"
   paths:
     - packages/core/src/status/next-steps
-    - packages/supervisor/src/{initialise,guard,watch-ca}
+    - packages/supervisor/src/{initialise,guard,watch/watch-ca}
     - docs/host-a-customer.md
 third-party:
   needs: [hosts, routinator]
@@ -384,7 +384,7 @@ any-krill:
   paths:
     - packages/storage/src/{brick/synchronous-directories,tasks/krill-writes}
     - packages/core/src/config/krill-capabilities
-    - packages/supervisor/src/{reissue,unpatched,krill-capabilities}
+    - packages/supervisor/src/{reissue,unpatched,krill/krill-capabilities}
     - scripts/images.d/{choose-krill,cargo-tool}
 absent:
   needs: [hosts]
@@ -547,7 +547,7 @@ own-settings:
   proves: Wrong settings and lines are refused, or rolled back. Named users and OpenID Connect in Chromium, SoftHSM and tinyproxy work as the manual says. Users and SoftHSM also work after a failover; with `--full`, all four
   paths:
     - packages/audit/src/{follow,tasks/self-probe}
-    - packages/supervisor/src/{krill-configuration,krill-secrets}
+    - packages/supervisor/src/{krill/krill-configuration,krill/krill-secrets}
     - packages/trial
     - packages/core/src/config/{parse/krill-,risks/krill-}
     - packages/plan/src/{plans/plan-custom-settings,steps/custom-settings}
@@ -642,7 +642,7 @@ scale:
   minutes: 5
   proves: "1,870 objects under constant changes stay within the manual's disk limits; with `--full`, 10,000"
   paths:
-    - packages/{core/src/config/limits,logs,supervisor/src/krill-configuration,e2e/src/scale,testkit/src/quick-keys}
+    - packages/{core/src/config/limits,logs,supervisor/src/krill/krill-configuration,e2e/src/scale,testkit/src/quick-keys}
     - packages/krillsync/src/{tree,update}
     - packages/cli/src/{commands/logs,report}
 security:
@@ -738,7 +738,7 @@ writers:
   proves: A plain Krill, as child and publisher, has no failed exchange during `restart`, `drain`, `init` and `upgrade`
   paths:
     - templates/nginx.conf
-    - packages/supervisor/src/end-krill
+    - packages/supervisor/src/krill/end-krill
     - packages/{health/src/failover/krill-calls,host/src/network/krill-sockets}
 
 # With a kernel and a clock of their own

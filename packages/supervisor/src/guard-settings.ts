@@ -7,7 +7,7 @@
 
 import { type ClusterSettings, field, openSettings, recordOf } from '@krillmanager/core';
 import { orWhenMissing, readText } from '@krillmanager/host';
-import { type KrillKeys, parseKrillSecrets } from './krill-secrets.ts';
+import { type KrillKeys, parseKrillSecrets } from './krill/krill-secrets.ts';
 import type { Places } from './paths.ts';
 import { readGuarded } from './records.ts';
 import { Refusal } from './refusal.ts';

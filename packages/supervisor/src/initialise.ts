@@ -4,7 +4,7 @@ import { type ClusterSettings, type KrillSettings, repositoryUris } from '@krill
 import { writeDurably } from '@krillmanager/host';
 import type { KrillApi } from '@krillmanager/krill-api';
 import { ifAnswered } from '@krillmanager/krill-api';
-import { krillc } from './krill-process.ts';
+import { krillc } from './krill/krill-process.ts';
 import type { Places } from './paths.ts';
 
 const askEveryMs = 100;

@@ -20,8 +20,8 @@ import { hangCheckEveryMs } from './policy.ts';
 import { settingsWith, startLocalKrill, useRealKrill } from './testing/local-krill.ts';
 import { rehearseKrill } from './trial/rehearse-krill.ts';
 import { tryKrill } from './trial/try-krill.ts';
-import { dumpWatch } from './watch-dump.ts';
-import { watchHang } from './watch-hang.ts';
+import { dumpWatch } from './watch/watch-dump.ts';
+import { watchHang } from './watch/watch-hang.ts';
 
 jest.setTimeout(3 * minuteMs);
 beforeAll(() => useRealKrill(), 30 * minuteMs);

@@ -16,9 +16,7 @@ import { krillApi, overSocket } from '@krillmanager/krill-api';
 import { adoptRepository, prepareData } from '@krillmanager/krill-data';
 import { stringify } from 'smol-toml';
 import { abortAfter, unlessAborted } from './abortable.ts';
-import { acquireLocks } from './acquire-locks.ts';
 import { actionsOf } from './actions.ts';
-import { awaitShutOutKrill } from './await-shut-out.ts';
 import { checkStartPermission } from './guard.ts';
 import { readSecrets, readSettings, readToken } from './guard-settings.ts';
 import {
@@ -29,9 +27,12 @@ import {
   isOnFuse,
 } from './guard-volume.ts';
 import { beginInitialisation } from './initialise.ts';
-import { krillAddresses, krillKeys, secondsBetweenSerials } from './krill-configuration.ts';
-import { failedWriteCode } from './krill-process.ts';
-import { keepLocks, majorityReader } from './lock-keeper.ts';
+import { krillAddresses, krillKeys, secondsBetweenSerials } from './krill/krill-configuration.ts';
+import { failedWriteCode } from './krill/krill-process.ts';
+import { runKrill } from './krill/run-krill.ts';
+import { acquireLocks } from './locks/acquire-locks.ts';
+import { awaitShutOutKrill } from './locks/await-shut-out.ts';
+import { keepLocks, majorityReader } from './locks/lock-keeper.ts';
 import { placesBelow } from './paths.ts';
 import {
   lookEveryMs,
@@ -45,7 +46,6 @@ import { refuse } from './refuse.ts';
 import { awaitWitnesses } from './reissue/await-witnesses.ts';
 import { awaitClock } from './reissue/clock.ts';
 import { recordColdStart } from './reissue/reissue-record.ts';
-import { runKrill } from './run-krill.ts';
 import type { Supervision, Task } from './supervision.ts';
 
 /** The container's exit code if the volume was the cause. */

@@ -1,6 +1,6 @@
 import type { ClusterSettings } from '@krillmanager/core';
 import type { KrillApi } from '@krillmanager/krill-api';
-import type { MajoritySeen } from './lock-keeper.ts';
+import type { MajoritySeen } from './locks/lock-keeper.ts';
 import type { Places } from './paths.ts';
 
 /**

@@ -6,7 +6,7 @@ import {
   userRisks,
   type VolumeFiles,
 } from '@krillmanager/core';
-import { parseKrillSecrets, withSecrets } from '@krillmanager/supervisor/krill-secrets';
+import { parseKrillSecrets, withSecrets } from '@krillmanager/supervisor/krill/krill-secrets';
 
 /** @param secrets the text of `krill.secretsFile`; null if it is unknown. It may have users and roles */
 export function settingsRisks(settings: ServiceSettings, secrets: string | null): readonly Risk[] {

@@ -1,5 +1,5 @@
 import { type ClusterSettings, type KrillTrial, type Release, tmpfs } from '@krillmanager/core';
-import { type KrillKeys, parseKrillSecrets } from '@krillmanager/supervisor/krill-secrets';
+import { type KrillKeys, parseKrillSecrets } from '@krillmanager/supervisor/krill/krill-secrets';
 import { keptSigners } from '@krillmanager/supervisor/trial/try-krill';
 import { stringify } from 'smol-toml';
 import { runTrial, type TrialPorts } from './run-trial.ts';

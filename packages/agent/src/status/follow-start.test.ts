@@ -1,7 +1,11 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
-import { describeStart, describeTestbed, followStart } from '@krillmanager/supervisor/follow-start';
+import {
+  describeStart,
+  describeTestbed,
+  followStart,
+} from '@krillmanager/supervisor/watch/follow-start';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { waitUntil } from '@krillmanager/testkit/until';
 import { readKrillStart } from './supervisor-reports.ts';

@@ -10,7 +10,7 @@ import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { manifestRenewalMs, minuteMs } from '@krillmanager/core';
 import { prepareData, readNotification } from '@krillmanager/krill-data';
-import { krillCapabilities } from '@krillmanager/supervisor/krill-capabilities';
+import { krillCapabilities } from '@krillmanager/supervisor/krill/krill-capabilities';
 import { placesBelow } from '@krillmanager/supervisor/paths';
 import { PublisherGuard } from '@krillmanager/supervisor/publishers/publisher-guard';
 import { clockOffsetMs } from '@krillmanager/supervisor/reissue/clock';

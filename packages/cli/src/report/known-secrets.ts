@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Machine } from '@krillmanager/agent/machine/machine';
 import { onVolume, paths } from '@krillmanager/core';
 import { confinedFiles } from '@krillmanager/host';
-import { parseKrillSecrets, secretValues } from '@krillmanager/supervisor/krill-secrets';
+import { parseKrillSecrets, secretValues } from '@krillmanager/supervisor/krill/krill-secrets';
 
 /** Shorter texts would also match where they are no secret. */
 const shortest = 8;

@@ -56,7 +56,7 @@ import { rejoinParents } from '@krillmanager/restore/rejoin-parents';
 import { clusterBricks } from '@krillmanager/storage/compare/brick-routes';
 import { sharedFiles } from '@krillmanager/storage/restore/shared-files';
 import { survivorPorts } from '@krillmanager/storage/survivors/running-bricks';
-import { holdKrill } from '@krillmanager/supervisor/hold-krill';
+import { holdKrill } from '@krillmanager/supervisor/locks/hold-krill';
 import { askForTrial } from '@krillmanager/trial/trial-route';
 import { askForKrillImage } from '@krillmanager/trial/try-image';
 import { tryServing } from '@krillmanager/trial/try-serving';

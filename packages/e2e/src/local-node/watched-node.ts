@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect } from '@jest/globals';
 import { type ClockState, hourMs, minuteMs } from '@krillmanager/core';
 import { prepareData } from '@krillmanager/krill-data';
-import { krillCapabilities } from '@krillmanager/supervisor/krill-capabilities';
+import { krillCapabilities } from '@krillmanager/supervisor/krill/krill-capabilities';
 import { type Places, placesBelow } from '@krillmanager/supervisor/paths';
 import { clockOffsetMs } from '@krillmanager/supervisor/reissue/clock';
 import { reissueCas } from '@krillmanager/supervisor/reissue/reissue-cas';

@@ -4,7 +4,7 @@ import { homedir } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { minuteMs, type Release, type ServiceName, serviceNames } from '@krillmanager/core';
-import { krillEnvironment } from '@krillmanager/supervisor/krill-configuration';
+import { krillEnvironment } from '@krillmanager/supervisor/krill/krill-configuration';
 import { settingsWith } from '@krillmanager/supervisor/testing/local-krill';
 import { Lab } from '@krillmanager/testkit/lab';
 import { runProgram } from '@krillmanager/testkit/run-program';

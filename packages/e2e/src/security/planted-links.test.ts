@@ -33,7 +33,7 @@ import { synchronousDirectories } from '@krillmanager/storage/brick/synchronous-
 import { linkInBrick, unlinkInBrick } from '@krillmanager/storage/restore/link-in-brick';
 import { brickSeed } from '@krillmanager/storage/seed/brick-seed';
 import { exportAtRest } from '@krillmanager/supervisor/export/export-at-rest';
-import { holdKrill } from '@krillmanager/supervisor/hold-krill';
+import { holdKrill } from '@krillmanager/supervisor/locks/hold-krill';
 
 /** It is the brick, too. */
 let volume: string;

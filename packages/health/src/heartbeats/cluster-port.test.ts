@@ -8,7 +8,7 @@ import {
 } from '@krillmanager/peers/cluster-port/cluster-port';
 import type { Identity } from '@krillmanager/peers/cluster-port/identity';
 import { identityOf } from '@krillmanager/peers/testing/identity-of';
-import type { MajorityRecord } from '@krillmanager/supervisor/majority';
+import type { MajorityRecord } from '@krillmanager/supervisor/locks/majority';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { waitUntil } from '@krillmanager/testkit/until';
 import { opensslCertificates } from '@krillmanager/tls/certificates/openssl-certificates';

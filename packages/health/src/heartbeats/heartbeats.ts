@@ -8,7 +8,7 @@ import {
   parseEcho,
   question,
 } from '@krillmanager/peers/cluster-port/heartbeat-frame';
-import type { MajorityRecord } from '@krillmanager/supervisor/majority';
+import type { MajorityRecord } from '@krillmanager/supervisor/locks/majority';
 import { heartbeatTimeoutMs } from '@krillmanager/tasks';
 import type { PeerTable } from '../peer-table.ts';
 import { type Pulse, pulse } from '../pulse.ts';

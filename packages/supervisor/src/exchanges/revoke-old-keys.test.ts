@@ -4,7 +4,7 @@ import { expect, test } from '@jest/globals';
 import { describeFault, minuteMs, weekendLifetimes } from '@krillmanager/core';
 import type { RevocationWait } from '@krillmanager/krill-api';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
-import { krillEnvironment } from '../krill-configuration.ts';
+import { krillEnvironment } from '../krill/krill-configuration.ts';
 import { settingsWith } from '../testing/local-krill.ts';
 import { oldKeyRevoker } from './revoke-old-keys.ts';
 

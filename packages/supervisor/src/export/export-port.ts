@@ -3,7 +3,7 @@ import { createServer, type ServerResponse } from 'node:http';
 import { messageOf } from '@krillmanager/core';
 import { writeExport } from '@krillmanager/krill-data';
 import { actionsOf } from '../actions.ts';
-import type { KrillProcess } from '../krill-process.ts';
+import type { KrillProcess } from '../krill/krill-process.ts';
 import type { Supervision } from '../supervision.ts';
 import { standStillOf } from './stand-still.ts';
 

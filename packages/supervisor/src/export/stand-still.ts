@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { StandStill } from '@krillmanager/krill-data';
-import type { KrillProcess } from '../krill-process.ts';
+import type { KrillProcess } from '../krill/krill-process.ts';
 
 /** Krill's clients wait meanwhile. Its health check and NGINX are more patient than this. */
 const timeoutMs = 10_000;

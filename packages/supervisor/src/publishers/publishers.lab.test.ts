@@ -13,7 +13,7 @@ import { krillsync } from '@krillmanager/krillsync/testing/run-command';
 import { freePorts } from '@krillmanager/testkit/free-ports';
 import { OutsidePublisher, refusedObjects } from '@krillmanager/testkit/outside-publisher';
 import { eventually } from '@krillmanager/testkit/until';
-import { krillCapabilities } from '../krill-capabilities.ts';
+import { krillCapabilities } from '../krill/krill-capabilities.ts';
 import { placesBelow } from '../paths.ts';
 import { krillBuild } from '../testing/krill-build.ts';
 import { settingsWith, startLocalKrill, useRealKrill } from '../testing/local-krill.ts';

@@ -5,8 +5,8 @@ import { dirname, join } from 'node:path';
 import type { KrillRefusal } from '@krillmanager/core';
 import { isProcessRunning, ownAddresses } from '@krillmanager/host';
 import { waitUntil } from '@krillmanager/testkit/until';
+import { TwoLocks } from '../locks/two-locks.ts';
 import { type Places, placesBelow } from '../paths.ts';
-import { TwoLocks } from '../two-locks.ts';
 import { StagedSupervisor } from './staged-supervisor.ts';
 
 const clusterId = 'cluster-1';

@@ -7,8 +7,8 @@ import { krillApi, overSocket } from '@krillmanager/krill-api';
 import { quickKeys } from '@krillmanager/testkit/quick-keys/quick-keys';
 import { stringify } from 'smol-toml';
 import { awaitAnswer } from '../initialise.ts';
-import { krillEnvironment, krillKeys } from '../krill-configuration.ts';
-import { startKrill } from '../krill-process.ts';
+import { krillEnvironment, krillKeys } from '../krill/krill-configuration.ts';
+import { startKrill } from '../krill/krill-process.ts';
 import { krillBuild } from './krill-build.ts';
 
 /** Puts the real Krill into this process's PATH. Its keys are good for tests only. */

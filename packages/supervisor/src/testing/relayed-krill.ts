@@ -20,12 +20,12 @@ import {
   readRunningTasks,
 } from '@krillmanager/krill-data';
 import { eventually, waitUntil } from '@krillmanager/testkit/until';
-import { checkup } from '../checkup.ts';
 import { oldKeyRevoker } from '../exchanges/revoke-old-keys.ts';
-import { krillCapabilities } from '../krill-capabilities.ts';
-import { serviceUriOf } from '../krill-configuration.ts';
+import { krillCapabilities } from '../krill/krill-capabilities.ts';
+import { serviceUriOf } from '../krill/krill-configuration.ts';
 import { placesBelow } from '../paths.ts';
 import { lateChecks } from '../policy.ts';
+import { checkup } from '../watch/checkup.ts';
 import { settingsWith, startLocalKrill, useRealKrill } from './local-krill.ts';
 import { startRelay } from './relay.ts';
 

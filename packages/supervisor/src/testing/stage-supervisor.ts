@@ -4,7 +4,7 @@ import { flushCompileCache } from 'node:module';
 import { join } from 'node:path';
 import { krillApi } from '@krillmanager/krill-api';
 import { isOnFuse } from '../guard-volume.ts';
-import { majorityReader } from '../lock-keeper.ts';
+import { majorityReader } from '../locks/lock-keeper.ts';
 import { placesBelow } from '../paths.ts';
 import { supervise, volumeTroubleCode } from '../supervise.ts';
 

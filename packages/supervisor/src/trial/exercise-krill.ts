@@ -15,9 +15,9 @@ import {
   readNotification,
   readPendingPublishing,
 } from '@krillmanager/krill-data';
-import { krillCapabilities } from '../krill-capabilities.ts';
-import { isUnwritten, readPublication } from '../publication.ts';
+import { krillCapabilities } from '../krill/krill-capabilities.ts';
 import { reissueCas } from '../reissue/reissue-cas.ts';
+import { isUnwritten, readPublication } from '../watch/publication.ts';
 
 const timeoutMs = 10 * minuteMs;
 

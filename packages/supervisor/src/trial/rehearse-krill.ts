@@ -5,7 +5,7 @@ import { type ClusterSettings, hourMs, messageOf } from '@krillmanager/core';
 import type { KrillApi } from '@krillmanager/krill-api';
 import { adoptRepository, listCas } from '@krillmanager/krill-data';
 import { keepTrustAnchor } from '../initialise.ts';
-import type { KrillKeys } from '../krill-secrets.ts';
+import type { KrillKeys } from '../krill/krill-secrets.ts';
 import { exerciseKrill } from './exercise-krill.ts';
 import { scratchKeys, withScratchKrill } from './scratch-krill.ts';
 

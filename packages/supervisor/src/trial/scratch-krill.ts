@@ -6,9 +6,9 @@ import { type KrillApi, krillApi, overSocket } from '@krillmanager/krill-api';
 import { stringify } from 'smol-toml';
 import { unlessAborted } from '../abortable.ts';
 import { awaitAnswer } from '../initialise.ts';
-import { krillKeys } from '../krill-configuration.ts';
-import { startKrill } from '../krill-process.ts';
-import type { KrillKeys } from '../krill-secrets.ts';
+import { krillKeys } from '../krill/krill-configuration.ts';
+import { startKrill } from '../krill/krill-process.ts';
+import type { KrillKeys } from '../krill/krill-secrets.ts';
 
 /** The configuration of a Krill that no client can reach, and that logs no messages. */
 export function scratchKeys(

@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import type { KrillTrial } from '@krillmanager/core';
 import { orWhenMissing } from '@krillmanager/host';
-import { krillEnvironment } from '../krill-configuration.ts';
-import { type KrillKeys, parseKrillSecrets, secretValues } from '../krill-secrets.ts';
+import { krillEnvironment } from '../krill/krill-configuration.ts';
+import { type KrillKeys, parseKrillSecrets, secretValues } from '../krill/krill-secrets.ts';
 import { scratchKeys, withScratchKrill } from './scratch-krill.ts';
 
 /**

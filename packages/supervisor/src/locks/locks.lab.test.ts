@@ -5,13 +5,13 @@ import { minuteMs, volumeOptions } from '@krillmanager/core';
 import { counts } from '@krillmanager/testkit/counts';
 import { inLabHost, Lab, type LabHost } from '@krillmanager/testkit/lab';
 import { waitUntil } from '@krillmanager/testkit/until';
-import { renewEveryMs } from './policy.ts';
+import { renewEveryMs } from '../policy.ts';
 
 const lab = new Lab({ dir: '/var/tmp/krillmanager-lab-locks', net: '10.61.0', net6: 'fd61::' });
 const hosts = ['h1', 'h2', 'h3'] as const;
 const rounds = counts.brickRounds;
 const here = (path: string) => inLabHost(fileURLToPath(new URL(path, import.meta.url)));
-const contender = inLabHost(fileURLToPath(new URL('./testing/lab-contender.ts', import.meta.url)));
+const contender = inLabHost(fileURLToPath(new URL('../testing/lab-contender.ts', import.meta.url)));
 const ipOf = (host: LabHost) => `${lab.place.net}.${host.slice(1)}`;
 const node = [inLabHost(process.execPath), '--disable-warning=ExperimentalWarning'];
 
@@ -150,8 +150,8 @@ async function makeVolume(): Promise<void> {
 }
 
 async function tuneGlusterd(host: LabHost): Promise<void> {
-  const program = `import * as host from ${JSON.stringify(here('../../host/src/index.ts'))};
-    import { tuneGlusterd } from ${JSON.stringify(here('../../storage/src/glusterd/glusterd-options.ts'))};
+  const program = `import * as host from ${JSON.stringify(here('../../../host/src/index.ts'))};
+    import { tuneGlusterd } from ${JSON.stringify(here('../../../storage/src/glusterd/glusterd-options.ts'))};
     await tuneGlusterd(host.hostFiles(), host.systemdUnits());`;
   await lab.exec(host, [...node, '--input-type=module', '--eval', program]);
   await lab.sh(host, `mkdir -p /srv/krillmanager ${volume}`);
@@ -199,7 +199,7 @@ async function start(host: LabHost): Promise<void> {
   const argv = [
     ...user,
     ...node,
-    here('./testing/stage-supervisor.ts'),
+    here('../testing/stage-supervisor.ts'),
     stage,
     'cluster-1',
     'fuse',

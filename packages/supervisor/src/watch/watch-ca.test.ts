@@ -5,8 +5,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { waitUntil } from '@krillmanager/testkit/until';
-import { type Places, placesBelow } from './paths.ts';
-import { apiWith } from './testing/answers-of-krill.ts';
+import { type Places, placesBelow } from '../paths.ts';
+import { apiWith } from '../testing/answers-of-krill.ts';
 import { judgeCa, watchCa } from './watch-ca.ts';
 
 const nowMs = Date.parse('2026-12-01T00:00:00Z');

@@ -3,9 +3,9 @@ import { type CaProgress, dayMs, type KrillSettings } from '@krillmanager/core';
 import { readText, writeDurably } from '@krillmanager/host';
 import type { CaInfo, KrillApi } from '@krillmanager/krill-api';
 import { ifAnswered } from '@krillmanager/krill-api';
-import { unlessAborted } from './abortable.ts';
-import { replaceRecord } from './records.ts';
-import type { Supervision } from './supervision.ts';
+import { unlessAborted } from '../abortable.ts';
+import { replaceRecord } from '../records.ts';
+import type { Supervision } from '../supervision.ts';
 
 /**
  * Reports to the agent what Krill's CA lacks, and which certificates end soon, until Krill

@@ -16,9 +16,9 @@ import {
   usualObjectBytes,
 } from '@krillmanager/core';
 import { snapshotBytes } from '@krillmanager/krill-data';
+import type { Places } from '../paths.ts';
+import type { Permission } from '../supervision.ts';
 import { type KrillKeys, withSecrets } from './krill-secrets.ts';
-import type { Places } from './paths.ts';
-import type { Permission } from './supervision.ts';
 
 interface Start {
   readonly places: Pick<Places, 'data' | 'socket' | 'pid'>;

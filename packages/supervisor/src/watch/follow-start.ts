@@ -2,9 +2,9 @@ import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { listCas } from '@krillmanager/krill-data';
-import type { Places } from './paths.ts';
-import { progressEveryMs, standstillMs } from './policy.ts';
-import { replaceRecord } from './records.ts';
+import type { Places } from '../paths.ts';
+import { progressEveryMs, standstillMs } from '../policy.ts';
+import { replaceRecord } from '../records.ts';
 
 /**
  * Reports the progress of a starting Krill to the agent, until Krill answers or ends. Never

@@ -1,11 +1,12 @@
 import { type Fault, fault, type KrillCapabilities } from '@krillmanager/core';
 import type { Issue, KrillApi } from '@krillmanager/krill-api';
 import { ifAnswered } from '@krillmanager/krill-api';
-import { actionsOf } from './actions.ts';
-import { type ExchangingKrill, type Wait, waitFinder } from './exchanges/find-waits.ts';
-import { leaveSession } from './leave-session.ts';
-import type { Places } from './paths.ts';
-import { lastingChecks, lateChecks } from './policy.ts';
+import { actionsOf } from '../actions.ts';
+import { type ExchangingKrill, type Wait, waitFinder } from '../exchanges/find-waits.ts';
+import { leaveSession } from '../leave-session.ts';
+import type { Places } from '../paths.ts';
+import { lastingChecks, lateChecks } from '../policy.ts';
+import type { Supervision } from '../supervision.ts';
 import {
   isUnwritten,
   nothingWritten,
@@ -14,7 +15,6 @@ import {
   readPublication,
   waitingChanges,
 } from './publication.ts';
-import type { Supervision } from './supervision.ts';
 
 interface CheckedKrill extends ExchangingKrill, Pick<Supervision, 'say'> {
   /** Krill has its own repository. */

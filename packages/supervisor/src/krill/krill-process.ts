@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
-import { krillStopMs, openCallsMs } from './policy.ts';
+import { krillStopMs, openCallsMs } from '../policy.ts';
 
 /** Krill's exit code after a failed write (docs/adr/0031). */
 export const failedWriteCode = 74;

@@ -1,11 +1,11 @@
 import { writeFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { FaultCode } from '@krillmanager/core';
-import { abortAfter, unlessAborted } from './abortable.ts';
+import { abortAfter, unlessAborted } from '../abortable.ts';
+import { acquireEveryMs, longWaitMs, unreachableMs } from '../policy.ts';
+import { report } from '../records.ts';
+import type { Supervision } from '../supervision.ts';
 import type { NotHeld } from './lock-holder.ts';
-import { acquireEveryMs, longWaitMs, unreachableMs } from './policy.ts';
-import { report } from './records.ts';
-import type { Supervision } from './supervision.ts';
 import { TwoLocks } from './two-locks.ts';
 
 /** `places` has the paths of the supervisor's files, and `say` writes to its log. */

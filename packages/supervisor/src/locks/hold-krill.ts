@@ -6,9 +6,9 @@
 
 import { krillLockFiles, onVolume, paths, UserError, waitAWhile } from '@krillmanager/core';
 import { systemClock, viewWithoutLinks } from '@krillmanager/host';
-import { abortAfter } from './abortable.ts';
+import { abortAfter } from '../abortable.ts';
+import { acquireEveryMs, unreachableMs } from '../policy.ts';
 import { keepLocks, type LockKeeper } from './lock-keeper.ts';
-import { acquireEveryMs, unreachableMs } from './policy.ts';
 import { TwoLocks } from './two-locks.ts';
 
 /**

@@ -2,8 +2,8 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { waitUntil } from '@krillmanager/testkit/until';
+import { KrillStage } from '../testing/krill-stage.ts';
 import { acquireLocks } from './acquire-locks.ts';
-import { KrillStage } from './testing/krill-stage.ts';
 
 let stage: KrillStage;
 

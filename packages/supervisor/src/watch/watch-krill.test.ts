@@ -3,8 +3,8 @@ import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { waitUntil } from '@krillmanager/testkit/until';
-import { answersOfKrill } from './testing/answers-of-krill.ts';
-import { KrillStage } from './testing/krill-stage.ts';
+import { answersOfKrill } from '../testing/answers-of-krill.ts';
+import { KrillStage } from '../testing/krill-stage.ts';
 
 let stage: KrillStage;
 

@@ -2,7 +2,7 @@ import { type Fault, fault, type RepositoryVersion, sessionAndSerial } from '@kr
 import type { KrillApi } from '@krillmanager/krill-api';
 import { ifAnswered } from '@krillmanager/krill-api';
 import { publishedCa, readNotification, readPendingPublishing } from '@krillmanager/krill-data';
-import type { Places } from './paths.ts';
+import type { Places } from '../paths.ts';
 
 /**
  * Krill first records a version in its data, and then writes its files. If it dies in between, or

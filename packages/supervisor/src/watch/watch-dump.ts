@@ -1,6 +1,6 @@
 import { minuteMs } from '@krillmanager/core';
 import { readDumpFetch } from '@krillmanager/krill-data';
-import { krillCapabilities } from './krill-capabilities.ts';
+import { krillCapabilities } from '../krill/krill-capabilities.ts';
 
 /** Krill tries again every 10 minutes, and logs nothing after a success. */
 const standsMs = 15 * minuteMs;

@@ -16,8 +16,8 @@
  */
 
 import { durationText, type Fault, fault } from '@krillmanager/core';
+import { busyFaultMs, hangMs, maxBusyMs, reportSilenceAfterMs } from '../policy.ts';
 import type { Activity } from './krill-activity.ts';
-import { busyFaultMs, hangMs, maxBusyMs, reportSilenceAfterMs } from './policy.ts';
 
 export interface Verdict {
   readonly faults: readonly Fault[];

@@ -1,13 +1,13 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { hardwareSigners, messageOf } from '@krillmanager/core';
-import { actionsOf } from './actions.ts';
+import { actionsOf } from '../actions.ts';
+import type { KrillProcess } from '../krill/krill-process.ts';
+import { hangCheckEveryMs } from '../policy.ts';
+import { replaceRecord } from '../records.ts';
+import type { Supervision, Task } from '../supervision.ts';
 import { hangDetector, nothingToReport, type Verdict } from './detect-hang.ts';
 import { readActivity } from './krill-activity.ts';
-import type { KrillProcess } from './krill-process.ts';
-import { hangCheckEveryMs } from './policy.ts';
-import { replaceRecord } from './records.ts';
-import type { Supervision, Task } from './supervision.ts';
 
 /**
  * Polls Krill's health until the signal aborts. If Krill does not answer, its threads' activity

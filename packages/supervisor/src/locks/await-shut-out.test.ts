@@ -3,9 +3,9 @@ import { dirname } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { monotonicMs } from '@krillmanager/host';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
+import { placesBelow } from '../paths.ts';
+import { maxRenewalAgeMs } from '../policy.ts';
 import { awaitShutOutKrill } from './await-shut-out.ts';
-import { placesBelow } from './paths.ts';
-import { maxRenewalAgeMs } from './policy.ts';
 
 test.each([
   ['no shut-out', undefined, false],

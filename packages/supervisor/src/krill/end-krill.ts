@@ -10,11 +10,11 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { count, type KrillPhase, killedWithSupervisor, messageOf } from '@krillmanager/core';
 import { countConnections, tcpAnswers } from '@krillmanager/host';
-import { actionsOf } from './actions.ts';
+import { actionsOf } from '../actions.ts';
+import type { Places } from '../paths.ts';
+import { openCallsMs, portClosedMs } from '../policy.ts';
+import type { Supervision } from '../supervision.ts';
 import type { KrillProcess } from './krill-process.ts';
-import type { Places } from './paths.ts';
-import { openCallsMs, portClosedMs } from './policy.ts';
-import type { Supervision } from './supervision.ts';
 
 const pollEveryMs = 100;
 

@@ -2,13 +2,13 @@ import { rm } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Fault, fault, messageOf, repositoryUris } from '@krillmanager/core';
 import { findEmptyFiles, findHalfDeleted, listCas } from '@krillmanager/krill-data';
+import { oldKeyRevoker } from '../exchanges/revoke-old-keys.ts';
+import { krillCapabilities } from '../krill/krill-capabilities.ts';
+import { serviceUriOf } from '../krill/krill-configuration.ts';
+import { failedChecks, steadyChecks, unansweredChecks } from '../policy.ts';
+import { repeatedEnds, reportTroubles } from '../records.ts';
+import type { Supervision, Task } from '../supervision.ts';
 import { checkup } from './checkup.ts';
-import { oldKeyRevoker } from './exchanges/revoke-old-keys.ts';
-import { krillCapabilities } from './krill-capabilities.ts';
-import { serviceUriOf } from './krill-configuration.ts';
-import { failedChecks, steadyChecks, unansweredChecks } from './policy.ts';
-import { repeatedEnds, reportTroubles } from './records.ts';
-import type { Supervision, Task } from './supervision.ts';
 
 /** Reports the problems of a running Krill to the agent until Krill ends. Never rejects. */
 export async function watchKrill(

@@ -11,8 +11,8 @@ import {
   whyClusterOwns,
 } from '@krillmanager/core';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
+import { placesBelow } from '../paths.ts';
 import { krillKeys, secondsBetweenSerials } from './krill-configuration.ts';
-import { placesBelow } from './paths.ts';
 
 const node = parseIp('10.0.0.1');
 const settings = {

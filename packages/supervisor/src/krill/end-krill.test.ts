@@ -7,9 +7,9 @@ import { expect, test } from '@jest/globals';
 import { killedWithSupervisor } from '@krillmanager/core';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { waitUntil } from '@krillmanager/testkit/until';
+import { placesBelow } from '../paths.ts';
 import { awaitOpenCalls, hasOomKill, withPhases } from './end-krill.ts';
 import type { KrillProcess } from './krill-process.ts';
-import { placesBelow } from './paths.ts';
 
 async function openCall() {
   const server = createServer((socket) => socket.on('error', () => undefined).resume());

@@ -3,10 +3,10 @@ import { dirname, join } from 'node:path';
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { describeFault, type Fault } from '@krillmanager/core';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
+import { placesBelow } from '../paths.ts';
+import { lastingChecks, lateChecks } from '../policy.ts';
+import { answersOfKrill, apiWith } from '../testing/answers-of-krill.ts';
 import { checkup } from './checkup.ts';
-import { placesBelow } from './paths.ts';
-import { lastingChecks, lateChecks } from './policy.ts';
-import { answersOfKrill, apiWith } from './testing/answers-of-krill.ts';
 
 const startedMs = Date.parse('2026-12-01T12:00:00Z');
 const before = '2026-12-01T11:59:59.123456789Z';

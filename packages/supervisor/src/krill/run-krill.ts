@@ -9,29 +9,29 @@ import {
 import { orWhenMissing } from '@krillmanager/host';
 import { ifAnswered } from '@krillmanager/krill-api';
 import { findEmptyFiles } from '@krillmanager/krill-data';
-import { repeat, unlessAborted } from './abortable.ts';
-import { actionsOf } from './actions.ts';
+import { repeat, unlessAborted } from '../abortable.ts';
+import { actionsOf } from '../actions.ts';
+import { openExportPort } from '../export/export-port.ts';
+import { awaitAnswer, completeInitialisation } from '../initialise.ts';
+import type { LockKeeper } from '../locks/lock-keeper.ts';
+import { PublisherGuard } from '../publishers/publisher-guard.ts';
+import { countEnd, repeatedEnds, reportKilled, reportTroubles } from '../records.ts';
+import { type Refusal, RefusalAfterStart } from '../refusal.ts';
+import { reissueCas } from '../reissue/reissue-cas.ts';
+import { Reissuer } from '../reissue/reissuer.ts';
+import type { Supervision, Task } from '../supervision.ts';
+import { StaleSuspensions } from '../suspensions/stale-suspensions.ts';
+import { exchangePostponer } from '../unpatched/postpone-exchanges.ts';
+import { StandIn } from '../unpatched/stand-in.ts';
+import { describeStart, describeTestbed, followStart } from '../watch/follow-start.ts';
+import { watchCa } from '../watch/watch-ca.ts';
+import { dumpWatch } from '../watch/watch-dump.ts';
+import { watchHang } from '../watch/watch-hang.ts';
+import { watchKrill } from '../watch/watch-krill.ts';
 import { hasOomKill, withPhases } from './end-krill.ts';
-import { openExportPort } from './export/export-port.ts';
-import { describeStart, describeTestbed, followStart } from './follow-start.ts';
-import { awaitAnswer, completeInitialisation } from './initialise.ts';
 import { krillCapabilities } from './krill-capabilities.ts';
 import { krillEnvironment, serviceUriOf } from './krill-configuration.ts';
 import { failedWriteCode, type KrillProcess, startKrill } from './krill-process.ts';
-import type { LockKeeper } from './lock-keeper.ts';
-import { PublisherGuard } from './publishers/publisher-guard.ts';
-import { countEnd, repeatedEnds, reportKilled, reportTroubles } from './records.ts';
-import { type Refusal, RefusalAfterStart } from './refusal.ts';
-import { reissueCas } from './reissue/reissue-cas.ts';
-import { Reissuer } from './reissue/reissuer.ts';
-import type { Supervision, Task } from './supervision.ts';
-import { StaleSuspensions } from './suspensions/stale-suspensions.ts';
-import { exchangePostponer } from './unpatched/postpone-exchanges.ts';
-import { StandIn } from './unpatched/stand-in.ts';
-import { watchCa } from './watch-ca.ts';
-import { dumpWatch } from './watch-dump.ts';
-import { watchHang } from './watch-hang.ts';
-import { watchKrill } from './watch-krill.ts';
 
 /**
  * Starts Krill and waits for its end. Krill is killed at once if the locks may be lost.
