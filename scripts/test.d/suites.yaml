@@ -40,7 +40,7 @@ audit-remedies:
   minutes: 2
   proves: The commands in the audit's table of reasons repair their causes, in a Krill below a second one
   paths:
-    - packages/{audit/src/compare-ca,audit/src/classify-payloads,audit/src/evaluate-key,core/src/status/audit-faults}
+    - packages/{audit/src/compare/compare-ca,audit/src/compare/classify-payloads,audit/src/validate/evaluate-key,core/src/status/audit-faults}
     - docker/{krill,images.lock.json}
 ca-life:
   needs: [krill, unpatched, routinator]
@@ -447,7 +447,7 @@ debian-testing:
   minutes: 12
   proves: Three nodes behind NAT, with ufw, Rust coreutils, Docker 28, containerd's image store and GlusterFS 11.2. Their own rpki-client validates. A split-brain, a failover, a power cut, and a restore
   paths:
-    - packages/{audit/src/rpki-client,storage/src/pool,storage/src/brick,host/src/firewall,docker}
+    - packages/{audit/src/validate/rpki-client,storage/src/pool,storage/src/brick,host/src/firewall,docker}
     - scripts/{lab-base,release}
 degraded:
   needs: [hosts]
@@ -499,7 +499,7 @@ hold:
   minutes: 7
   proves: An update that removes a whole CA is held on all nodes, and accepted. A FORT that keeps running gets it. A new origin AS and a transfer need no `accept`. `roas apply` removes many ROAs
   paths:
-    - packages/audit/src/{here,jobs,review-hold,run-audit,tasks/audit,tasks/hold}
+    - packages/audit/src/{here,jobs,hold/review-hold,run-audit,tasks/audit,tasks/hold}
     - packages/cli/src/{commands/accept,commands/audit,roas/apply-roas}
     - packages/roas/src/{change-cas,served-roas}
     - packages/{core/src/status/held-,krillsync/src/checks}

@@ -21,15 +21,15 @@ import {
   readCaConfiguration,
   readCertifiedKeys,
 } from '@krillmanager/krill-data';
-import type { Ca } from './classify-payloads.ts';
-import { compareCa } from './compare-ca.ts';
-import { keyEvaluator } from './evaluate-key.ts';
-import { type FetchCache, withCache } from './fetch-cache.ts';
-import { pendingChangeTest } from './pending-changes.ts';
-import { isOwnUri, type OwnRepository, openPublished } from './published-files.ts';
-import { openValidator } from './rpki-client.ts';
+import type { Ca } from './compare/classify-payloads.ts';
+import { compareCa } from './compare/compare-ca.ts';
+import { pendingChangeTest } from './compare/pending-changes.ts';
+import { type FetchCache, withCache } from './fetch/fetch-cache.ts';
+import { isOwnUri, type OwnRepository, openPublished } from './fetch/published-files.ts';
 import type { Shell } from './shell.ts';
-import { submitKeys } from './submit-keys.ts';
+import { keyEvaluator } from './validate/evaluate-key.ts';
+import { openValidator } from './validate/rpki-client.ts';
+import { submitKeys } from './validate/submit-keys.ts';
 
 export interface AuditInput {
   /** Krill's data directory. */

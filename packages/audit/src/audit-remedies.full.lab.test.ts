@@ -17,11 +17,11 @@ import { openKrillData, readCertifiedKeys } from '@krillmanager/krill-data';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { eventually } from '@krillmanager/testkit/until';
 import { auditCas } from './audit-cas.ts';
-import { hashOf } from './publication-point.ts';
 import { parentFaults } from './testing/break-parent.ts';
 import { localShell, rsyncShell } from './testing/programs.ts';
 import { repository } from './testing/test-bed.ts';
 import { startTwoKrills, type TwoKrills } from './testing/two-krills.ts';
+import { hashOf } from './validate/publication-point.ts';
 
 jest.setTimeout(5 * minuteMs);
 

@@ -15,12 +15,12 @@ import {
 import { readCaConfiguration } from '@krillmanager/krill-data';
 import { eventually } from '@krillmanager/testkit/until';
 import type { AuditInput } from './audit-cas.ts';
-import { hashOf } from './publication-point.ts';
 import { embeddedCertificate, readCertificate } from './read-objects.ts';
 import { configuredRoa } from './roa-text.ts';
 import { parentFaults, redate } from './testing/break-parent.ts';
 import { localShell, routerRequest } from './testing/programs.ts';
 import { repository, startTestBed } from './testing/test-bed.ts';
+import { hashOf } from './validate/publication-point.ts';
 
 jest.setTimeout(3 * minuteMs);
 

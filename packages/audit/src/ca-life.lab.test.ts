@@ -15,7 +15,7 @@ import { hourMs, minuteMs, snapshotPath } from '@krillmanager/core';
 import { krillsync } from '@krillmanager/krillsync/testing/run-command';
 import type { RelyingParty } from '@krillmanager/testkit/relying-party';
 import { auditCas } from './audit-cas.ts';
-import { reviewHold } from './review-hold.ts';
+import { reviewHold } from './hold/review-hold.ts';
 import { parentFaults } from './testing/break-parent.ts';
 import {
   type CachedValidators,

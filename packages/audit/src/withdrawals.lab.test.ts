@@ -17,7 +17,7 @@ import { OutsidePublisher } from '@krillmanager/testkit/outside-publisher';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { eventually } from '@krillmanager/testkit/until';
 import { readReviewInput } from './here/review-input.ts';
-import { reviewHold } from './review-hold.ts';
+import { reviewHold } from './hold/review-hold.ts';
 import { repository } from './testing/test-bed.ts';
 
 jest.setTimeout(5 * minuteMs);

@@ -12,7 +12,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { RepositoryVersion } from '@krillmanager/core';
-import { isPlainUri } from '../published-files.ts';
+import { isPlainUri } from '../fetch/published-files.ts';
 import { makeDirectory, type Shell } from '../shell.ts';
 import { sanitiseText } from './ask-server.ts';
 import { anchorPath, openRelay, type WebServer } from './open-relay.ts';

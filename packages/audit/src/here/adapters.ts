@@ -3,7 +3,7 @@ import type { ClusterSettings, Containers, HoldReview } from '@krillmanager/core
 import { notificationName, paths } from '@krillmanager/core';
 import { servedBelow, viewWithoutLinks, withWorkDirectory } from '@krillmanager/host';
 import { probeSelf } from '../follow/probe-self.ts';
-import { reviewHold } from '../review-hold.ts';
+import { reviewHold } from '../hold/review-hold.ts';
 import { makeDirectory } from '../shell.ts';
 import { auditHere } from './audit-here.ts';
 import { rrdpProbeContainer, rsyncContainer } from './containers.ts';

@@ -12,7 +12,7 @@ import {
   repositoryUris,
 } from '@krillmanager/core';
 import { readReport, readServedVersion, readSnapshotPath, readText } from '@krillmanager/host';
-import type { ReviewInput } from '../review-hold.ts';
+import type { ReviewInput } from '../hold/review-hold.ts';
 
 /** What the review of a held update needs, from the volume and from krillsync's directory. */
 export async function readReviewInput(

@@ -11,8 +11,8 @@ import {
 } from '@krillmanager/core';
 import type { NodeView } from '@krillmanager/tasks';
 import { jobDoes, tryTasks } from '@krillmanager/tasks/testing/try-tasks';
+import { withRestoreLease } from '../hold/restore-lease.ts';
 import { reviewHoldJob } from '../jobs.ts';
-import { withRestoreLease } from '../restore-lease.ts';
 import { watchHold } from './hold.ts';
 
 const beganMs = Date.parse('2026-12-01T12:00:00Z');

@@ -30,7 +30,7 @@ import {
 } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
 import { selfOf } from '@krillmanager/tasks';
-import { readLeaseEndMs } from '../restore-lease.ts';
+import { readLeaseEndMs } from '../hold/restore-lease.ts';
 import { holdEventRecorder } from './hold-events.ts';
 import { electDecider, isPublishedByPeers } from './hold-peers.ts';
 import { belongsToHold, type HoldRecord, holdSchema } from './hold-record.ts';

@@ -1,4 +1,4 @@
-import { withRestoreLease } from '@krillmanager/audit/restore-lease';
+import { withRestoreLease } from '@krillmanager/audit/hold/restore-lease';
 import { notAMember, usageError } from '@krillmanager/core';
 import { presentSettings } from '../configuration/present-settings.ts';
 import { restoreData } from '../restore/restore-data.ts';

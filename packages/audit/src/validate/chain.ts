@@ -8,8 +8,8 @@
  * succeed. `attempt` returns these two errors as values (an `Outcome`), and `orThrow` throws them.
  */
 
-import { directoryOf, type PublishedFiles, Unverifiable } from './published-files.ts';
-import { type Certificate, readCertificate } from './read-objects.ts';
+import { directoryOf, type PublishedFiles, Unverifiable } from '../fetch/published-files.ts';
+import { type Certificate, readCertificate } from '../read-objects.ts';
 import { attempt, type Outcome, orThrow, Rejected } from './rejected.ts';
 import type { Submit, Validator, Verdict } from './rpki-client.ts';
 

@@ -7,7 +7,7 @@
 
 import { join } from 'node:path';
 import { mebibyte, printable } from '@krillmanager/core';
-import { makeDirectory, type Shell } from './shell.ts';
+import { makeDirectory, type Shell } from '../shell.ts';
 
 export const maxFileBytes = 64 * mebibyte;
 

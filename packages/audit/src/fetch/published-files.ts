@@ -10,8 +10,8 @@
 import { closeSync, constants, fstatSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { printable } from '@krillmanager/core';
+import type { Shell } from '../shell.ts';
 import { type FetchedDirectory, fetchDirectories, maxFileBytes } from './published-files-rsync.ts';
-import type { Shell } from './shell.ts';
 
 /** What relying parties get now. */
 export interface PublishedFiles {

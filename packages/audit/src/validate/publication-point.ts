@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { manifestTimes } from '@krillmanager/krillsync/objects';
-import { directoryOf, type PublishedFiles } from './published-files.ts';
-import { readFileList } from './read-objects.ts';
+import { directoryOf, type PublishedFiles } from '../fetch/published-files.ts';
+import { readFileList } from '../read-objects.ts';
 import { Rejected } from './rejected.ts';
 
 export const hashOf = (object: Buffer): string => createHash('sha256').update(object).digest('hex');

@@ -10,11 +10,11 @@
 
 import { type AuditReason, interruptedChange } from '@krillmanager/core';
 import type { CaConfiguration, CertifiedKey } from '@krillmanager/krill-data';
+import { isCovered, kindOf } from '../payload-text.ts';
+import { configuredRoa } from '../roa-text.ts';
+import type { KeyResult } from '../validate/evaluate-key.ts';
+import type { SubmittedKey } from '../validate/submit-keys.ts';
 import { findAs0BesideProviders } from './aspa-as0.ts';
-import type { KeyResult } from './evaluate-key.ts';
-import { isCovered, kindOf } from './payload-text.ts';
-import { configuredRoa } from './roa-text.ts';
-import type { SubmittedKey } from './submit-keys.ts';
 
 export type Ca = CaConfiguration & {
   readonly handle: string;

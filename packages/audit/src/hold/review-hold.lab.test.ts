@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { dayMs, minuteMs } from '@krillmanager/core';
+import { repository, startTestBed } from '../testing/test-bed.ts';
 import { type ReviewInput, reviewHold } from './review-hold.ts';
-import { repository, startTestBed } from './testing/test-bed.ts';
 
 jest.setTimeout(5 * minuteMs);
 

@@ -11,8 +11,8 @@
 
 import type { AuditReason } from '@krillmanager/core';
 import type { CertifiedKey } from '@krillmanager/krill-data';
-import type { KeyResult } from './evaluate-key.ts';
-import type { SubmittedKey } from './submit-keys.ts';
+import type { KeyResult } from '../validate/evaluate-key.ts';
+import type { SubmittedKey } from '../validate/submit-keys.ts';
 
 interface ChangeContext {
   readonly submitted: ReadonlyMap<CertifiedKey, SubmittedKey>;

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
+import { aspaText } from '../payload-text.ts';
 import { findAs0BesideProviders } from './aspa-as0.ts';
-import { aspaText } from './payload-text.ts';
 
 test.each([
   [aspaText(7, [9, 0]), true],

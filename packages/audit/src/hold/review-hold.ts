@@ -10,16 +10,16 @@
 import { open } from 'node:fs/promises';
 import type { HoldReview } from '@krillmanager/core';
 import { findWithdrawals, listCas, readCertifiedKeys } from '@krillmanager/krill-data';
-import { openPublished, Unverifiable } from './published-files.ts';
-import { type Certificate, readCertificate } from './read-objects.ts';
-import { comparePayloads, type LossContext } from './review-hold-losses.ts';
-import type { Shell } from './shell.ts';
+import { openPublished, Unverifiable } from '../fetch/published-files.ts';
+import { type Certificate, readCertificate } from '../read-objects.ts';
+import type { Shell } from '../shell.ts';
 import {
   findChangedObjects,
   lostObjects,
   type PublishedObject,
   readSnapshot,
-} from './snapshot-payloads.ts';
+} from '../snapshot-payloads.ts';
+import { comparePayloads, type LossContext } from './review-hold-losses.ts';
 
 export interface ReviewInput extends Omit<LossContext, 'certificates' | 'withdrawnUris'> {
   /** The paths of the snapshot that is served, and of the one that Krill offers. */

@@ -12,8 +12,8 @@
 import { chmodSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
 import { printable } from '@krillmanager/core';
-import { isPlainUri, Unverifiable } from './published-files.ts';
-import { makeDirectory, type Shell } from './shell.ts';
+import { isPlainUri, Unverifiable } from '../fetch/published-files.ts';
+import { makeDirectory, type Shell } from '../shell.ts';
 
 /** Why rpki-client rejects a file, or null. Call it after `run`. @throws Unverifiable without a verdict */
 export type Verdict = () => string | null;

@@ -9,8 +9,8 @@
 
 import { type HeldLoss, type HoldReview, publisherAt } from '@krillmanager/core';
 import { exceedsShare } from '@krillmanager/krillsync/objects';
-import { directoryOf } from './published-files.ts';
-import { prefixCoverTest, publishedRoa } from './roa-text.ts';
+import { directoryOf } from '../fetch/published-files.ts';
+import { prefixCoverTest, publishedRoa } from '../roa-text.ts';
 import {
   lostObjects,
   type PublishedObject,
@@ -18,7 +18,7 @@ import {
   type Snapshot,
   type ValidityContext,
   validityTest,
-} from './snapshot-payloads.ts';
+} from '../snapshot-payloads.ts';
 
 export interface LossContext extends ValidityContext {
   /**

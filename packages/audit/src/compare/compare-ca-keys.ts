@@ -7,9 +7,9 @@
  * parent's published one, and the publication point. `resultOf` gives the validator's verdict.
  */
 
+import { containsAll } from '../resources.ts';
+import { isoTime } from '../validate/publication-point.ts';
 import type { Ca, ComparisonContext } from './classify-payloads.ts';
-import { isoTime } from './publication-point.ts';
-import { containsAll } from './resources.ts';
 
 /**
  * Whether a parent publishes other resources than Krill knows of. The agent then makes Krill

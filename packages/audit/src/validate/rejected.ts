@@ -5,7 +5,7 @@
  */
 
 import type { AuditReason } from '@krillmanager/core';
-import { Unverifiable } from './published-files.ts';
+import { Unverifiable } from '../fetch/published-files.ts';
 
 /** Relying parties reject everything under a CA key. */
 export class Rejected extends Error {

@@ -9,11 +9,11 @@
  */
 
 import type { CertifiedKey } from '@krillmanager/krill-data';
+import { type PublishedFiles, Unverifiable } from '../fetch/published-files.ts';
+import { payloadsIn } from '../payload-text.ts';
+import { type Certificate, embeddedCertificate, readCertificate } from '../read-objects.ts';
 import { type CaCertificate, type Chain, fetchChains, readPublishedCertificate } from './chain.ts';
-import { payloadsIn } from './payload-text.ts';
 import { hashOf, readPublicationPoint } from './publication-point.ts';
-import { type PublishedFiles, Unverifiable } from './published-files.ts';
-import { type Certificate, embeddedCertificate, readCertificate } from './read-objects.ts';
 import { attempt, type Outcome, Rejected } from './rejected.ts';
 import type { Validator, Verdict } from './rpki-client.ts';
 

@@ -8,6 +8,8 @@
  */
 
 import { byGravity, type CaAudit, type Comparison } from '@krillmanager/core';
+import { aspaText, kindOf } from '../payload-text.ts';
+import { configuredRoa } from '../roa-text.ts';
 import {
   type Ca,
   type Cause,
@@ -16,8 +18,6 @@ import {
   type Finding,
 } from './classify-payloads.ts';
 import { hasParentChangedResources, whyCannotSign } from './compare-ca-keys.ts';
-import { aspaText, kindOf } from './payload-text.ts';
-import { configuredRoa } from './roa-text.ts';
 
 export function compareCa(ca: Ca, context: ComparisonContext): CaAudit {
   const { resultOf, isPending } = context;

@@ -16,9 +16,9 @@
  */
 
 import type { CertifiedKey } from '@krillmanager/krill-data';
+import { Unverifiable } from '../fetch/published-files.ts';
 import { assertChainValid } from './chain.ts';
 import { isoTime } from './publication-point.ts';
-import { Unverifiable } from './published-files.ts';
 import { attempt, orThrow, Rejected } from './rejected.ts';
 import type { SubmittedKey } from './submit-keys.ts';
 
