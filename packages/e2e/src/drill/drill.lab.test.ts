@@ -9,8 +9,8 @@ import { Cluster } from '../harness/cluster.ts';
 import { probeLiveness } from '../harness/liveness.ts';
 import { smallTestbed } from '../harness/small-testbed.ts';
 import { testSplitBrain } from '../nodes/split-brain-tests.ts';
-import { allFaults } from './deal-faults.ts';
 import { Drill } from './drill.ts';
+import { allFaults } from './faults/deal-faults.ts';
 import { History } from './history.ts';
 import { describeDrill, runDrill } from './run-drill.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { LabHost } from '@krillmanager/testkit/lab';
-import { allFaults, faultsNamed, suitsShape } from './deal-faults.ts';
-import type { Fault, Scene } from './faults.ts';
+import { allFaults, faultsNamed, suitsShape } from './faults/deal-faults.ts';
+import type { Fault, Scene } from './faults/faults.ts';
 import { type Layout, targetsFirst } from './layout.ts';
 
 const layout: Layout = { hasArbiter: false, managers: ['h2', 'h3', 'h4'] };

@@ -1,10 +1,10 @@
 import { count, minuteMs } from '@krillmanager/core';
 import { seeded } from '@krillmanager/testkit/random';
-import { comeback, departure, weightsBesideAbsence } from './absence.ts';
-import { describeWaits } from './check-progress.ts';
-import { type Choice, dealFaults, faultsFor, openingRounds } from './deal-faults.ts';
+import { describeWaits } from './checks/check-progress.ts';
 import type { Drill, Round } from './drill.ts';
-import type { Fault } from './faults.ts';
+import { comeback, departure, weightsBesideAbsence } from './faults/absence.ts';
+import { type Choice, dealFaults, faultsFor, openingRounds } from './faults/deal-faults.ts';
+import type { Fault } from './faults/faults.ts';
 import type { Violation } from './history.ts';
 import { isDecision } from './remedies.ts';
 

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { minuteMs, paths } from '@krillmanager/core';
 import { eventually, waitUntil } from '@krillmanager/testkit/until';
-import { startCallers } from '../drill/callers.ts';
+import { startCallers } from '../drill/clients/callers.ts';
 import type { Happening } from '../drill/history.ts';
 import { Cluster } from '../harness/cluster.ts';
 import { smallTestbed } from '../harness/small-testbed.ts';

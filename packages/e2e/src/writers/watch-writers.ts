@@ -2,7 +2,7 @@ import { expect } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
 import type { LabHost } from '@krillmanager/testkit/lab';
 import { eventually } from '@krillmanager/testkit/until';
-import { startCallers } from '../drill/callers.ts';
+import { startCallers } from '../drill/clients/callers.ts';
 import type { Happening } from '../drill/history.ts';
 import type { Cluster } from '../harness/cluster.ts';
 

@@ -6,10 +6,10 @@
  * survivor has synced every accepted change. That also holds for one data brick beside the arbiter.
  */
 import type { LabHost } from '@krillmanager/testkit/lab';
-import type { Cluster, StatusJson } from '../harness/cluster.ts';
+import type { Cluster, StatusJson } from '../../harness/cluster.ts';
+import type { History } from '../history.ts';
+import { brickHosts } from '../layout.ts';
 import type { Fault } from './faults.ts';
-import type { History } from './history.ts';
-import { brickHosts } from './layout.ts';
 import { replacement } from './tasks.ts';
 
 export const absentHostFor = (seed: number): LabHost =>

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '@krillmanager/testkit/random';
-import type { History } from './history.ts';
+import type { History } from '../history.ts';
 import {
   type CaDetails,
   type KrillApi,

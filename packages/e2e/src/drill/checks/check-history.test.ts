@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
+import type { Happening } from '../history.ts';
 import { checkHistory } from './check-history.ts';
-import type { Happening } from './history.ts';
 
 const write = (isTrue: boolean, outcome: 'accepted' | 'refused' | 'unanswered'): Happening => ({
   kind: 'write',

@@ -1,4 +1,4 @@
-import type { Entry, Violation } from './history.ts';
+import type { Entry, Violation } from '../history.ts';
 
 /** The faults of rule 9. Within this time after each, the calls that Krill had received may fail. */
 export const failsWithinMs: Readonly<Record<string, number>> = {

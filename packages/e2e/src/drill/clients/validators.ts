@@ -4,8 +4,8 @@ import type { Random } from '@krillmanager/testkit/random';
 import type { Validation } from '@krillmanager/testkit/relying-party';
 import { RelyingParty, runningFort } from '@krillmanager/testkit/relying-party';
 import { eventually } from '@krillmanager/testkit/until';
-import type { Cluster } from '../harness/cluster.ts';
-import type { History } from './history.ts';
+import type { Cluster } from '../../harness/cluster.ts';
+import type { History } from '../history.ts';
 
 /** Krill repeats a task that has failed after five minutes. */
 const agreementTimeoutMs = 7 * 60_000;

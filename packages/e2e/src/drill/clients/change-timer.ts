@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LabHost } from '@krillmanager/testkit/lab';
-import type { History } from './history.ts';
+import type { History } from '../history.ts';
 import { type CaDetails, type KrillApi, payloadOf, Refused, type Roa } from './krill-api.ts';
 import type { Reader } from './reader.ts';
 

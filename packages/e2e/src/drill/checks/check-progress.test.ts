@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { LabHost } from '@krillmanager/testkit/lab';
+import type { Entry, Happening } from '../history.ts';
 import { checkHistory } from './check-history.ts';
-import type { Entry, Happening } from './history.ts';
 
 /** Changes take 2 s before a fault on h1. Then they take these seconds, one after the other. */
 function check(waits: readonly number[], leader: LabHost = 'h2'): string {

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
+import type { Entry, Happening } from '../history.ts';
 import { contentIsFresh, noRequestHangs } from './check-freshness.ts';
-import type { Entry, Happening } from './history.ts';
 
 const at = (seconds: number, happening: Happening): Entry => ({
   ...happening,

@@ -1,8 +1,8 @@
+import type { Entry, Violation } from '../history.ts';
 import { contentIsFresh, noRequestHangs } from './check-freshness.ts';
 import { changesGoOn, healthyNodesStay } from './check-progress.ts';
 import { krillPublishesAgain } from './check-publishing.ts';
 import { writersGoOn } from './check-writers.ts';
-import type { Entry, Violation } from './history.ts';
 
 type Rule = (entries: readonly Entry[]) => Iterable<Violation>;
 

@@ -1,7 +1,7 @@
 import { paths } from '@krillmanager/core';
-import type { Cluster } from '../harness/cluster.ts';
+import type { Cluster } from '../../harness/cluster.ts';
+import { brickHosts, type Layout, type Targets, withBrick, withData } from '../layout.ts';
 import { type Fault, run, type Scene } from './faults.ts';
-import { brickHosts, type Layout, type Targets, withBrick, withData } from './layout.ts';
 
 const data = `${paths.brick}/krill/data`;
 const oldCommand = 'cas/benchmark-0/command-1.json';

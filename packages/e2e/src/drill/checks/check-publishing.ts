@@ -1,5 +1,5 @@
 import { minuteMs } from '@krillmanager/core';
-import type { Entry, Violation } from './history.ts';
+import type { Entry, Violation } from '../history.ts';
 
 const limitMs = 5 * minuteMs;
 

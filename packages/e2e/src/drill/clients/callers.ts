@@ -5,8 +5,8 @@ import { agentPort, messageOf } from '@krillmanager/core';
 import { askHttp } from '@krillmanager/host';
 import type { LabHost } from '@krillmanager/testkit/lab';
 import { OutsidePublisher } from '@krillmanager/testkit/outside-publisher';
-import type { Cluster } from '../harness/cluster.ts';
-import type { History } from './history.ts';
+import type { Cluster } from '../../harness/cluster.ts';
+import type { History } from '../history.ts';
 
 /** Longer than a request waits for Krill. */
 const timeoutMs = 130_000;

@@ -1,5 +1,5 @@
 import { minuteMs, type RepositoryVersion } from '@krillmanager/core';
-import type { Entry, Violation } from './history.ts';
+import type { Entry, Violation } from '../history.ts';
 
 const maxAgeMs = 3 * minuteMs;
 const mayHangMs = 20_000;

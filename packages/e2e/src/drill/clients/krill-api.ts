@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { askHttp } from '@krillmanager/host';
 import type { LabHost } from '@krillmanager/testkit/lab';
-import type { Cluster } from '../harness/cluster.ts';
+import type { Cluster } from '../../harness/cluster.ts';
 
 /** Krill has answered with an error of the request. Any other error leaves the outcome open. */
 export class Refused extends Error {}

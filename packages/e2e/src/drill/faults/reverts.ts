@@ -1,8 +1,8 @@
 import { minuteMs } from '@krillmanager/core';
 import type { LabHost } from '@krillmanager/testkit/lab';
+import type { History } from '../history.ts';
+import { brickHosts } from '../layout.ts';
 import type { Fault } from './faults.ts';
-import type { History } from './history.ts';
-import { brickHosts } from './layout.ts';
 
 /** Reverts in a row share a snapshot. Another fault may have replaced a server since. */
 function hasSnapshot(hosts: readonly LabHost[], { entries }: History): boolean {

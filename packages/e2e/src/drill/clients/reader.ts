@@ -5,9 +5,9 @@ import { askHttp } from '@krillmanager/host';
 import { childAt, readElement, signedContent } from '@krillmanager/krillsync/objects/der';
 import type { LabHost } from '@krillmanager/testkit/lab';
 import { runProgram } from '@krillmanager/testkit/run-program';
-import { listModules } from '../clients/client.ts';
-import type { Cluster } from '../harness/cluster.ts';
-import type { History } from './history.ts';
+import { listModules } from '../../clients/client.ts';
+import type { Cluster } from '../../harness/cluster.ts';
+import type { History } from '../history.ts';
 
 const everyMs = 300;
 /** A starved server may be slow. Validators wait longer than this. */

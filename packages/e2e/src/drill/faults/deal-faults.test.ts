@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { seeded } from '@krillmanager/testkit/random';
+import { roundsOf } from '../run-drill.ts';
 import { allFaults, dealFaults, faultsFor, faultsNamed, openingRounds } from './deal-faults.ts';
 import { lastingFaults } from './lasting-faults.ts';
-import { roundsOf } from './run-drill.ts';
 
 test('a short drill has no lasting fault, unless it was asked for', () => {
   const lastingIn = (plan: { minutes: number; areChosen?: boolean }) =>

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { withBrick } from '../layout.ts';
 import type { Fault, Roles, Scene } from './faults.ts';
-import { withBrick } from './layout.ts';
 
 type Strike = (scene: Scene) => Promise<() => Promise<unknown>>;
 type Role = keyof Roles;

@@ -1,12 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { minuteMs } from '@krillmanager/core';
 import type { LabHost } from '@krillmanager/testkit/lab';
-import { awaitReadmission, type Recovery } from './await-recovery.ts';
-import type { ChangeTimer, TimedNode } from './change-timer.ts';
+import { awaitReadmission, type Recovery } from '../await-recovery.ts';
+import type { ChangeTimer, TimedNode } from '../clients/change-timer.ts';
+import type { Reader } from '../clients/reader.ts';
+import { readSwarm, targetsFirst } from '../layout.ts';
+import type { KrillWitness } from '../witnesses/krill-witness.ts';
 import type { Fault, Roles, Scene } from './faults.ts';
-import type { KrillWitness } from './krill-witness.ts';
-import { readSwarm, targetsFirst } from './layout.ts';
-import type { Reader } from './reader.ts';
 
 /** Long enough for content to become older than rule 8 allows. */
 const lastingMinutes = 4.25;

@@ -1,5 +1,5 @@
+import { firstManager } from '../layout.ts';
 import type { Fault } from './faults.ts';
-import { firstManager } from './layout.ts';
 
 /** A command runs on while other faults strike. */
 const task = (name: string, line: string): Fault => ({

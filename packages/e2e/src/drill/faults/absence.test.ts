@@ -1,6 +1,10 @@
 import { expect, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
-import type { StatusJson } from '../harness/cluster.ts';
+import type { StatusJson } from '../../harness/cluster.ts';
+import { checkHistory } from '../checks/check-history.ts';
+import type { Entry } from '../history.ts';
+import { problemsIn } from '../remedies.ts';
+import { roundsOf } from '../run-drill.ts';
 import {
   absentHostFor,
   comeback,
@@ -8,12 +12,8 @@ import {
   weightsBesideAbsence,
   withoutAbsent,
 } from './absence.ts';
-import { checkHistory } from './check-history.ts';
 import { allFaults, faultsNamed, suitsShape } from './deal-faults.ts';
 import type { Scene } from './faults.ts';
-import type { Entry } from './history.ts';
-import { problemsIn } from './remedies.ts';
-import { roundsOf } from './run-drill.ts';
 
 const among = allFaults.filter((fault) => suitsShape(fault, { nodes: 3, absent: true }));
 

@@ -1,8 +1,8 @@
 import type { LabHost } from '@krillmanager/testkit/lab';
 import type { Random } from '@krillmanager/testkit/random';
-import type { Cluster } from '../harness/cluster.ts';
-import type { History } from './history.ts';
-import { firstManager, type Layout, type Targets, withBrick } from './layout.ts';
+import type { Cluster } from '../../harness/cluster.ts';
+import type { History } from '../history.ts';
+import { firstManager, type Layout, type Targets, withBrick } from '../layout.ts';
 
 export interface Scene {
   readonly cluster: Cluster;

@@ -3,8 +3,8 @@ import { agentPort } from '@krillmanager/core';
 import { askHttp } from '@krillmanager/host';
 import { clusterHeader } from '@krillmanager/peers/plain-port';
 import type { LabHost } from '@krillmanager/testkit/lab';
-import type { Cluster } from '../harness/cluster.ts';
-import type { History } from './history.ts';
+import type { Cluster } from '../../harness/cluster.ts';
+import type { History } from '../history.ts';
 
 /** A shut-out lasts for 20 s at least, and most nodes know of it. */
 const everyMs = 3000;

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
+import type { Entry } from '../history.ts';
 import { writersGoOn } from './check-writers.ts';
-import type { Entry } from './history.ts';
 
 const [unknown, away, twice] = [502, 503, 400].map((status) => `Krill answers ${status} to /`);
 

@@ -1,6 +1,6 @@
 import { minuteMs } from '@krillmanager/core';
-import { comebackName, departureName } from './absence.ts';
-import type { Entry, Violation } from './history.ts';
+import { comebackName, departureName } from '../faults/absence.ts';
+import type { Entry, Violation } from '../history.ts';
 
 const timeoutMs = { usual: 45_000, atLeader: 60_000 };
 const slowerTimes = 3;
