@@ -43,10 +43,11 @@ export async function loadImages(
   const { containers, local } = ports;
   const unfinished = await readUnfinished(ports);
   const others = unfinished.filter((ref) => !refs.includes(ref));
+  const wasInterrupted = refs.some((ref) => unfinished.includes(ref));
   await local.write(record, JSON.stringify([...others, ...refs]), rootOnly);
   await containers.loadImages(archive);
-  if (others.length < unfinished.length) {
-    // Only now all doubtful layers belong to an image, so that they go with it.
+  if (wasInterrupted) {
+    // The first load has attached the damaged layers to their images. Removing these deletes them.
     for (const ref of refs) await containers.removeImage(ref);
     await containers.loadImages(archive);
   }

@@ -66,7 +66,7 @@ export function raiseTo(revisions: readonly Revision[], least: number): void {
   for (const each of revisions) each.number = Math.max(each.number, Math.ceil(least));
 }
 
-/** Krill renews a manifest some hours before the end that it has stored. */
-export function letEnd(revisions: readonly Revision[], atMs: number): void {
+/** Sets when the manifests seem to expire. Krill reissues each some hours before that. */
+export function setNextUpdate(revisions: readonly Revision[], atMs: number): void {
   for (const each of revisions) each.next_update = new Date(atMs).toISOString();
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { orWhenMissing, writeDurably } from '@krillmanager/host';
 import { layout } from './layout.ts';
-import { findManifests, letEnd, type Revision, raiseTo } from './manifests.ts';
+import { findManifests, type Revision, raiseTo, setNextUpdate } from './manifests.ts';
 import { withStoreLock } from './store-lock.ts';
 import { UnknownData } from './stored-json.ts';
 import { parseTasks, readPending, type Task } from './tasks.ts';
@@ -49,7 +49,7 @@ export async function outdateManifests(
 ): Promise<void> {
   const outdate = (revisions: readonly Revision[]): void => {
     raiseTo(revisions, least);
-    letEnd(
+    setNextUpdate(
       revisions.filter((each) => !isDue(each, renewalMs)),
       Date.now() + renewalMs,
     );

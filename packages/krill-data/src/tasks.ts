@@ -50,7 +50,8 @@ export async function listPublishingTasks(
   nowMs: number,
 ): Promise<readonly string[]> {
   const names: string[] = [];
-  // A running task makes the next one before it ends. So one of the three looks finds a task.
+  // A task moves from pending to running, and queues its successor before it ends. Listing the
+  // folders in that order finds one of the two, even if they move meanwhile.
   for (const tasks of [layout.pendingTasks, layout.runningTasks, layout.pendingTasks]) {
     names.push(...(await files.list(`${onVolume.krillData}/${tasks}`)));
   }

@@ -27,7 +27,7 @@ export interface ReadyPorts {
   /** Null before the agent's first look at its node. */
   readonly view: () => View | null;
   readonly serving: ServingWatch;
-  /** Most nodes of its list are in another cluster. */
+  /** A majority of the nodes of its list is in another cluster. */
   readonly isForeign: () => boolean;
   /** A node that is shut out learns that from its peers. */
   readonly isDrainedByPeers?: () => boolean;

@@ -63,7 +63,7 @@ test('without a majority no label is looked at', async () => {
   expect(done).toEqual([`readmitted ${h3}`]);
 });
 
-test('a node whose clock differs from most nodes signs nothing', async () => {
+test('a node whose clock differs from the majority signs nothing', async () => {
   await leader()(view, h1, [seenAt(h1), seenAt(h2, 60_000), seenAt(h3, 60_000)]);
   expect(done).toEqual(['labels']);
   expect(said).toEqual([expect.stringContaining('its clock differs')]);
@@ -87,7 +87,7 @@ test('a failure to set labels does not delay the requests', async () => {
   expect(said).toContain('keeping the labels: The swarm does not have a leader.');
 });
 
-test('two of five nodes with most bricks keep the labels, and answer requests', async () => {
+test('two of five nodes with a majority of the bricks keep the labels, and answer requests', async () => {
   const absentNodes = [4, 5, 6].map((at) => ({ ...seenAt(parseIp(`10.55.0.${at}`)), seen: false }));
   await leader()(view, h1, [seenAt(h1), seenAt(h3), ...absentNodes]);
   expect(done).toEqual(['labels', `readmitted ${h3}`]);

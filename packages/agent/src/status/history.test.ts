@@ -75,7 +75,7 @@ test('a restart of the agent does not end the absence of a node, nor begin one',
   ]);
 });
 
-test('a node that is cut off from most others does not blame them', () => {
+test('a node that is cut off from the majority does not blame them', () => {
   const alone = { majority: false, nodes: { [second]: seen(minuteMs), [third]: seen(minuteMs) } };
   expect(events(after({}, { heartbeats: alone }))).toEqual([]);
 });

@@ -32,7 +32,7 @@ export interface StatusSources {
   /** The current action fails or is refused. */
   readonly stuck?: boolean;
   readonly failure?: FailedAction | null;
-  /** Most nodes of its list are in another cluster, so it serves outdated content. */
+  /** A majority of the nodes of its list is in another cluster, so it serves outdated content. */
   readonly foreign?: boolean;
   /** What other parts of the agent have found. */
   readonly faults?: readonly Fault[];

@@ -1,8 +1,9 @@
 import { once } from 'node:events';
 import { createServer, get } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { Readable } from 'node:stream';
 import { expect, test } from '@jest/globals';
-import { completely } from './fetch-export.ts';
+import { failIfTruncated } from './fetch-export.ts';
 
 test('an export that breaks off says so, and what to do', async () => {
   const server = createServer((_request, response) => {
@@ -12,7 +13,7 @@ test('an export that breaks off says so, and what to do', async () => {
   const { port } = server.address() as AddressInfo;
   const [answer] = await once(get({ host: '127.0.0.1', port }), 'response');
   server.close();
-  await expect(completely(answer).toArray()).rejects.toMatchObject({
+  await expect(Readable.from(failIfTruncated(answer)).toArray()).rejects.toMatchObject({
     message: "the copy of Krill's data broke off",
     hint: expect.stringContaining('run the command again'),
   });

@@ -18,7 +18,7 @@ import { exportAtRest } from '@krillmanager/supervisor/export/export-at-rest';
 export const exportPath = '/krill-copy';
 const socket = `${paths.supervisor}/${supervisorReports.exports}`;
 const collectEveryMs = 100;
-const worthBytes = 16 * mebibyte;
+const minGrowthBytes = 16 * mebibyte;
 
 /** GET /krill-copy on the cluster port: an export of Krill's data; 404 if Krill does not run here. */
 export const exportRoute =
@@ -27,7 +27,7 @@ export const exportRoute =
     const answer = await askSupervisor(socketPath);
     to.writeHead(answer?.statusCode ?? 404).flushHeaders();
     if (answer === null) return void to.end();
-    const endKeeping = keepMemorySmall(collectEveryMs, worthBytes);
+    const endKeeping = keepMemorySmall(collectEveryMs, minGrowthBytes);
     await pipeline(answer, to, { signal: gone })
       .finally(() => answer.destroy())
       .finally(endKeeping);
@@ -56,7 +56,7 @@ export async function fetchExport(machine: AskingMachine, krill: Ip | null): Pro
   const answer = machine.addresses().includes(krill)
     ? await askSupervisor(socket)
     : await askNode(machine, krill, exportPath);
-  if (answer?.statusCode === 200) return completely(answer);
+  if (answer?.statusCode === 200) return Readable.from(failIfTruncated(answer));
   answer?.resume();
   if (answer?.statusCode === 409) {
     throw new UserError("another copy of Krill's data is being made", {
@@ -70,8 +70,8 @@ export async function fetchExport(machine: AskingMachine, krill: Ip | null): Pro
 }
 
 /** A connection that ends early must not look like the end of the export. */
-async function* completed(answer: IncomingMessage): AsyncIterable<Buffer> {
-  const lost = (cause?: unknown) =>
+export async function* failIfTruncated(answer: IncomingMessage): AsyncIterable<Buffer> {
+  const truncation = (cause?: unknown) =>
     new UserError("the copy of Krill's data broke off", {
       hint: 'Krill may have failed over, or the volume is slow: see "krillmanager logs krill", then run the command again',
       cause,
@@ -79,8 +79,7 @@ async function* completed(answer: IncomingMessage): AsyncIterable<Buffer> {
   try {
     yield* answer as AsyncIterable<Buffer>;
   } catch (cause) {
-    throw lost(cause);
+    throw truncation(cause);
   }
-  if (!answer.complete) throw lost();
+  if (!answer.complete) throw truncation();
 }
-export const completely = (answer: IncomingMessage): Readable => Readable.from(completed(answer));

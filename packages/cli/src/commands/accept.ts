@@ -18,12 +18,12 @@ export async function acceptCommand(context: Context): Promise<number> {
   machine.requireRoot('krillmanager accept');
   const { nodes } = await ownStatus(machine.agents);
   const held = heldTogether(await statusOfAll(nodes, machine.agents));
-  const lost = held === null ? ['Nothing is held.'] : linesOf(held);
+  const warnings = held === null ? ['Nothing is held.'] : linesOf(held);
   if (held === null || options.dryRun) {
-    print({ accepted: false, held: held?.update ?? null }, `${lost.join('\n')}\n`);
+    print({ accepted: false, held: held?.update ?? null }, `${warnings.join('\n')}\n`);
     return exitCodes.ok;
   }
-  await context.confirm({ what: 'Accepting this update', lost, word: 'accept' });
+  await context.confirm({ what: 'Accepting this update', warnings, word: 'accept' });
   await acceptUpdate(machine.files, held.update);
   await awaitServed(held.update, machine, {
     nodes,

@@ -45,7 +45,7 @@ export async function continueFromBrick(context: Context, address: string): Prom
   say(listDue(plan).trimEnd());
   await context.confirm({
     what: `Continuing from the brick on ${from}`,
-    lost: [
+    warnings: [
       `${count(plan.due.length, 'name')} on the other bricks will be replaced or removed. Copies stay in ${damagedDirOf(paths.brick)}`,
       "if Krill's data changes, all manifests are reissued",
       ...(plan.losesChanges

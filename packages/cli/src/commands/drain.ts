@@ -33,7 +33,7 @@ export async function drainCommand(context: Context, name?: string): Promise<num
   const { machine, options, say, print } = context;
   machine.requireRoot('krillmanager drain');
   const node = await chosenNode(context, name);
-  let lost: readonly string[] = [];
+  let warnings: readonly string[] = [];
   let imageCheck: Promise<void> | undefined;
   return changeCluster(context, {
     name: 'drain',
@@ -45,15 +45,16 @@ export async function drainCommand(context: Context, name?: string): Promise<num
       const losses = drained.includes(node)
         ? []
         : await requireSpare(machine, node, { ...desired, settings: { drained } });
-      lost = losses.map((loss) => `${loss} while ${node} is off`);
-      if (options.dryRun) for (const line of lost) say(`! ${line}`);
+      warnings = losses.map((loss) => `${loss} while ${node} is off`);
+      if (options.dryRun) for (const line of warnings) say(`! ${line}`);
       imageCheck ??= requireKrillImages(context, node, desired);
       await imageCheck;
       return desired;
     },
     before: () => awaitSwarm(machine),
     confirm: async () => {
-      if (lost.length > 0) await context.confirm({ what: `Draining ${node}`, lost, word: 'drain' });
+      if (warnings.length > 0)
+        await context.confirm({ what: `Draining ${node}`, warnings, word: 'drain' });
     },
     finish: async (desired, steps) => {
       await awaitSpare(context, node, desired);

@@ -9,11 +9,11 @@ import {
 } from '@krillmanager/core';
 import { localStore } from '@krillmanager/host';
 import {
+  confirmationFor,
+  confirmationOnMirror,
   copyLeft,
   leaveSteps,
   poolExit,
-  severity,
-  severityOnMirror,
   staysInPool,
 } from '../leave/leave-steps.ts';
 import type { Context } from '../run/context.ts';
@@ -44,7 +44,7 @@ export async function leaveCommand(context: Context): Promise<number> {
     return exitCodes.ok;
   }
   await context.confirm(
-    machine.role === 'mirror' ? severityOnMirror : severity(self, exit, hasCopy),
+    machine.role === 'mirror' ? confirmationOnMirror : confirmationFor(self, exit, hasCopy),
   );
   const lock = await takeLocalLock('krillmanager leave', machine);
   try {

@@ -27,8 +27,8 @@ export async function recoverCommand(context: Context): Promise<number> {
   const survivors = await findSurvivors(machine, machine.agents, machine.network.reaches);
   await awaitSwarm(context, survivors);
   const { living, lost, reinstalled, epoch } = survivors;
-  const act = severity(survivors);
-  if (options.dryRun) for (const line of [`${act.what}:`, ...act.lost]) say(line);
+  const act = confirmationFor(survivors);
+  if (options.dryRun) for (const line of [`${act.what}:`, ...act.warnings]) say(line);
   let { isBegun } = survivors;
   const scope = recovery({ ...survivors, isLastCopy: options.lastCopy === true });
   const check: CommandScope['check'] = (observed, desired) => {
@@ -58,8 +58,8 @@ export async function recoverCommand(context: Context): Promise<number> {
 const settledMs = 60_000;
 
 /**
- * Docker needs a while to elect a leader, or to notice that most managers are lost. Before that, its
- * answers mislead.
+ * Docker needs a while to elect a leader, or to notice that a majority of the managers is lost.
+ * Before that, its answers mislead.
  */
 async function awaitSwarm(
   { machine: { swarm, clock, agents }, say }: Context,
@@ -85,14 +85,15 @@ async function survivingCluster({ machine }: Context, survivors: Survivors): Pro
   return desiredCluster(wanted, release, { self, slaveTimeoutSeconds: joinSeconds });
 }
 
-function severity({ living, lost, reinstalled }: Survivors): SevereAct {
+function confirmationFor({ living, lost, reinstalled }: Survivors): SevereAct {
   const ips = lost.join(', ');
   const silentIps = lost.filter((ip) => !reinstalled.includes(ip)).join(', ');
   const swarm = `a new Docker Swarm begins on ${living.join(', ')}, and Krill is away until it runs there`;
-  if (lost.length === 0) return { what: 'Recovering the Swarm', lost: [swarm], word: 'recover' };
+  if (lost.length === 0)
+    return { what: 'Recovering the Swarm', warnings: [swarm], word: 'recover' };
   return {
     what: `Recovering the cluster without ${ips}`,
-    lost: [
+    warnings: [
       ...(silentIps === ''
         ? []
         : [

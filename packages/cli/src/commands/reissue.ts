@@ -17,7 +17,7 @@ export async function reissueCommand(context: Context): Promise<number> {
   const { domains, krill } = (await presentCluster(machine)).settings;
   say("Reading Krill's CAs …");
   const others = await machine.otherParties(`https://${domains.krill}/`);
-  const lost = [
+  const warnings = [
     `the clock must be right, or no ROA stays valid. It shows ${timeText(machine.clock.now())}`,
     ...(krill.mode === 'third-party'
       ? []
@@ -27,7 +27,8 @@ export async function reissueCommand(context: Context): Promise<number> {
   const toTell = describeOthers({ ...others, withParents: [] }, []).map(
     (line) => `After a revert, ${line}.`,
   );
-  if (options.dryRun && !options.json) machine.stdout.write(`${[...lost, ...toTell].join('\n')}\n`);
+  if (options.dryRun && !options.json)
+    machine.stdout.write(`${[...warnings, ...toTell].join('\n')}\n`);
   let before: Manifests = new Map();
   return changeCluster(context, {
     name: 'reissue',
@@ -35,7 +36,7 @@ export async function reissueCommand(context: Context): Promise<number> {
     desired: () => presentCluster(machine),
     planFields: { others },
     confirm: async () => {
-      await context.confirm({ what: 'Reissuing all manifests', lost, word: 'reissue' });
+      await context.confirm({ what: 'Reissuing all manifests', warnings, word: 'reissue' });
       before = await machine.manifests();
     },
     isConfirmed: () => true,

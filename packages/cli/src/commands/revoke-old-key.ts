@@ -46,7 +46,7 @@ export async function revokeOldKeyCommand(context: Context, ca: string): Promise
     print({ ca, parents, revoked: false }, `Revoking the old key would invalidate ${loss}.\n`);
     return exitCodes.ok;
   }
-  await context.confirm({ what: 'Revoking the old key now', lost: [loss], word: 'revoke' });
+  await context.confirm({ what: 'Revoking the old key now', warnings: [loss], word: 'revoke' });
   const { delaysRevocation } = capabilitiesOf((await machine.release()).krillPatches);
   await (delaysRevocation ? api.revokeOldKey(ca) : api.sync(ca, 'parents'));
   say(`Asking ${parents.join(', ')} to revoke the old key …`);

@@ -13,7 +13,7 @@ const own = {
   cluster: null,
 };
 
-/** The output of three looks. The agent does not answer the second one. */
+/** The output of three refreshes. The agent does not answer the second one. */
 async function watched(words: Words): Promise<readonly string[]> {
   const answers = [own, null, own];
   const agents = {

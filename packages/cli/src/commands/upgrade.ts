@@ -242,11 +242,11 @@ async function tryOtherKrill(
 /** Krill may change its data, so that an earlier version cannot read it. */
 async function confirmKrill({ confirm }: Context, present: string, krillVersion: string) {
   if (krillVersion === present) return;
-  const lost = [
+  const warnings = [
     `Krill ${present} becomes ${krillVersion}`,
     'an earlier Krill may not read the data of a later one: for a rollback, you may need a backup',
   ];
-  await confirm({ what: 'Another version of Krill', lost, word: 'upgrade' });
+  await confirm({ what: 'Another version of Krill', warnings, word: 'upgrade' });
 }
 
 function installEverywhere(context: Context, wanted: Upgrade['wanted']): Promise<number> {

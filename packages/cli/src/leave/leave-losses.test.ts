@@ -1,16 +1,16 @@
 import { expect, test } from '@jest/globals';
 import { parseIp, paths } from '@krillmanager/core';
-import { severity } from './leave-steps.ts';
+import { confirmationFor } from './leave-steps.ts';
 
 test.each([
   ['has a copy of the volume hears that it stays', true],
   ['has none hears of none', false],
 ])('a server that %s', (_what, hasCopy) => {
-  const { lost } = severity(
+  const { warnings } = confirmationFor(
     parseIp('10.0.0.4'),
     { leaves: true, told: 'it leaves the pool' },
     hasCopy,
   );
-  expect(lost.some((line) => line.includes(paths.brick))).toBe(hasCopy);
-  expect(lost).toContain('it leaves the pool');
+  expect(warnings.some((line) => line.includes(paths.brick))).toBe(hasCopy);
+  expect(warnings).toContain('it leaves the pool');
 });

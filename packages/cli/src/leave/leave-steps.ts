@@ -127,9 +127,13 @@ function isHere({ host }: Brick, peers: readonly PoolPeer[]): boolean {
 const backupFirst = `it can make no backup afterwards: unless other nodes have Krill's keys, run "krillmanager backup" first`;
 
 /** What the operator has to confirm. @param hasCopy this server has a copy of the volume */
-export const severity = (self: Ip | null, { told }: PoolExit, hasCopy: boolean): SevereAct => ({
+export const confirmationFor = (
+  self: Ip | null,
+  { told }: PoolExit,
+  hasCopy: boolean,
+): SevereAct => ({
   what: `Leaving the cluster`,
-  lost: [
+  warnings: [
     `${self ?? 'this server'} stops serving RRDP and rsync, and Krill if it runs here`,
     'it leaves its Docker Swarm, even if the other nodes then lose their quorum',
     ...(told === null ? [] : [told]),
@@ -139,9 +143,9 @@ export const severity = (self: Ip | null, { told }: PoolExit, hasCopy: boolean):
   word: 'leave',
 });
 
-export const severityOnMirror: SevereAct = {
+export const confirmationOnMirror: SevereAct = {
   what: 'Ending the mirror',
-  lost: [
+  warnings: [
     'this server stops serving RRDP and rsync',
     'the files that it serves, its settings and its certificate are deleted',
   ],

@@ -60,16 +60,16 @@ export async function restoreData(context: Context, file: string): Promise<numbe
   return machine.withWorkDirectory(async (work) => {
     say(`Checking ${file} …`);
     const backup = await openBackup(resolve(file), work);
-    const { conf, change, others, gone, lost, inherits } = await judgeData(
+    const { conf, change, others, gone, losses, inherits } = await judgeData(
       context,
       backup,
       work,
       settings,
     );
     const brought = await settingsChange(machine, settings, conf);
-    if (options.dryRun && !options.json) machine.stdout.write(`${lost.join('\n')}\n`);
+    if (options.dryRun && !options.json) machine.stdout.write(`${losses.join('\n')}\n`);
     // Otherwise the question has them. A run after an interruption no longer knows who was removed.
-    else if (options.yes) lost.forEach(say);
+    else if (options.yes) losses.forEach(say);
     const result = {
       ...change,
       others,
@@ -91,7 +91,8 @@ export async function restoreData(context: Context, file: string): Promise<numbe
       }),
       desired: () => brought?.desired() ?? presentCluster(machine, started),
       planFields: result,
-      confirm: () => context.confirm({ what: "Replacing Krill's data", lost, word: 'restore' }),
+      confirm: () =>
+        context.confirm({ what: "Replacing Krill's data", warnings: losses, word: 'restore' }),
       warn: (_step, what) => say(what),
       isConfirmed: ({ kind }) => kind === 'data.replace' || kind === 'parents.rejoin',
       finish: (_desired, steps) => printRestored(context, result, steps),
@@ -127,7 +128,7 @@ async function judgeData(
   const inherits = isForeign && (await orWhenMissing([], filesBelow(backup.secrets))).length > 0;
   const isLive = others.withParents.length > 0 || settings.krill.mode === 'third-party';
   const former = await readFormerSettings(backup);
-  const lost = [
+  const losses = [
     ...describeChange(change),
     ...(isForeign && isLive ? [originalMustBeOff] : []),
     ...describeOthers(others, gone),
@@ -136,7 +137,7 @@ async function judgeData(
     ...(isForeign && former !== null ? describeLeftBehind(former, settings) : []),
     ...describeKrillConf(conf),
   ];
-  return { conf, change, others, gone, lost, inherits };
+  return { conf, change, others, gone, losses, inherits };
 }
 
 /** @returns null for a plain Krill */

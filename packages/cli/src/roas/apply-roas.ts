@@ -67,7 +67,7 @@ export async function applyRoas(
     const word = removal.aboveLimits ? 'remove' : 'apply';
     await context.confirm({
       what: 'Changing the ROAs',
-      lost: [...steps.map(stepTitle), ...effects],
+      warnings: [...steps.map(stepTitle), ...effects],
       word,
     });
   }

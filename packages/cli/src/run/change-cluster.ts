@@ -165,7 +165,7 @@ export async function requireConsent(
   const questions = questionsOf(severe);
   await confirm({
     what: questions.map(({ title }) => title).join('; '),
-    lost: severe.map(describe),
+    warnings: severe.map(describe),
     word: questions.map(({ word }) => word).join(', '),
   });
 }

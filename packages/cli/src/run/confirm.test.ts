@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { confirm, requireWord } from './confirm.ts';
 
-const act = { what: 'Leaving', lost: ['all of it'], word: 'leave' };
+const act = { what: 'Leaving', warnings: ['all of it'], word: 'leave' };
 
 test('with --yes there is no question', async () => {
   await expect(confirm(act, { yes: true, input: false }, process.stderr)).resolves.toBeUndefined();

@@ -6,25 +6,25 @@ import type { Stream } from './machine.ts';
 export interface SevereAct {
   /** Completes "… needs a confirmation". */
   readonly what: string;
-  readonly lost: readonly string[];
+  readonly warnings: readonly string[];
   readonly word: string;
 }
 
 /** @throws UserError (exit 3) unless the operator types the word or gives --yes. */
 export async function confirm(
-  { what, lost, word }: SevereAct,
+  { what, warnings, word }: SevereAct,
   { yes = false, input = true }: Options,
   stderr: Stream,
 ): Promise<void> {
   if (yes) return;
-  const losses = lost.map((line) => `  ${line}\n`).join('');
+  const lines = warnings.map((line) => `  ${line}\n`).join('');
   if (!input || !process.stdin.isTTY || !stderr.isTTY) {
-    throw new UserError(`${what} needs a confirmation:\n${losses.trimEnd()}`, {
+    throw new UserError(`${what} needs a confirmation:\n${lines.trimEnd()}`, {
       hint: 'nothing was changed; add --yes to confirm',
       exitCode: exitCodes.notConfirmed,
     });
   }
-  stderr.write(`${what}:\n${losses}`);
+  stderr.write(`${what}:\n${lines}`);
   await requireWord({ what, word }, ask);
 }
 

@@ -1,23 +1,26 @@
 import { isRollbackTo, type NodeStatus } from '@krillmanager/core';
 
 /**
- * The release to which the cluster goes back. The services run with `applied`. If a server has a
- * third release, an upgrade was interrupted before the services followed. One that has the release
- * before `applied` was left out of the upgrade, or has rolled back already.
+ * The target of a rollback. After an upgrade from 1 to 2, that is 1: the release that this server
+ * keeps. If an upgrade to 3 then stopped before the services followed, it is 2. A server that
+ * still has 1 changes nothing: it was left out of the upgrade, or has rolled back already.
+ * @param installed the release of each server
+ * @param ofServices the release with which the services run
  */
 export function releaseBefore(
   own: Pick<NodeStatus, 'installation'>,
-  present: readonly string[],
-  applied: string,
+  installed: readonly string[],
+  ofServices: string,
 ): string | null {
-  const kept = keptRelease(own, applied);
-  return present.every((release) => release === applied || release === kept) ? kept : applied;
+  const kept = keptRelease(own, ofServices);
+  const isInterrupted = installed.some((release) => release !== ofServices && release !== kept);
+  return isInterrupted ? ofServices : kept;
 }
 
-function keptRelease({ installation }: Pick<NodeStatus, 'installation'>, applied: string) {
+function keptRelease({ installation }: Pick<NodeStatus, 'installation'>, ofServices: string) {
   const { previous = null, change } = installation ?? {};
   // After a failed upgrade or a rollback, the kept release is the one that was given up.
   // A second rollback only finishes the first.
   if (change?.state === 'returned' && change.to === previous) return null;
-  return isRollbackTo(applied, installation) ? applied : previous;
+  return isRollbackTo(ofServices, installation) ? ofServices : previous;
 }

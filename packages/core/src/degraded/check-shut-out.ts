@@ -2,8 +2,8 @@
  * Whether a shut-out is safe. docs/adr/0036 lists these rules.
  *
  * Invariant: what stays has a quorum of the volume and of the Swarm, and current data of every file.
- * Only a node that reports counts as staying. So the voters have most bricks, and any two groups of
- * voters share a node. That includes the groups of 1.3.0, which have all other nodes.
+ * Only a node that reports counts as staying. So the voters have a majority of the bricks, and any
+ * two groups of voters share a node. That includes the groups of 1.3.0, which have all other nodes.
  */
 import type { Ip } from '../base/ip.ts';
 import type { ShutOut } from '../status/node-status.ts';
@@ -50,7 +50,7 @@ export function whyNotKeep(shutOut: ShutOut, picture: HealthPicture): string | n
   return shutOut.kind !== 'brick' && isAllDrained ? 'the other nodes are drained' : null;
 }
 
-/** Each change has reached most bricks. So any majority of complete bricks knows of it. */
+/** A majority of the bricks has each change. So any majority of complete bricks knows of it. */
 function whyVolumeNeeds(lostNode: Ip, { bricks, reports }: HealthPicture): string | null {
   if (bricks === null) return 'the list of bricks cannot be read';
   const otherBricks = bricks.filter((ip) => ip !== lostNode);

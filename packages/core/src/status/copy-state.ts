@@ -37,7 +37,7 @@ export function copyState(node: Ip, answers: ReadonlyMap<Ip, NodeStatus>): CopyS
     return aheadOf ? [aheadOf] : [];
   });
   if (others.some((aheadOf) => aheadOf.includes(node))) return 'behind';
-  // A change needs most copies. So if this one has missed it, any half of the others has a record.
+  // A change needs a majority. So if this brick has missed it, any half of the others has a record.
   return others.length >= Math.floor(copyCount / 2) ? 'good' : 'unknown';
 }
 

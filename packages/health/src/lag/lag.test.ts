@@ -46,7 +46,7 @@ test.each<[string, readonly Look[]]>([
 });
 
 test.each([
-  ['most nodes have another', ['new', 'new'], true],
+  ['a majority has another', ['new', 'new'], true],
   ['one node has another', ['new'], false],
   ['one node has another, one has ours', ['new', 's'], false],
 ])('sessions have no order: when %s, this node is behind: %p', (_what, others, isBehind) => {

@@ -9,20 +9,20 @@ type Collect = (options: {
 }) => void;
 
 /** Below this growth, collecting is not worth it: it took a third of the agent's processor time. */
-const worthBytes = 4 * mebibyte;
+const minGrowthBytes = 4 * mebibyte;
 
 /**
  * After a peak of work, V8 keeps free memory for the next one, which may be days away for the
  * agent. Once a minute, this returns free memory to the system (docs/adr/0017).
- * @param worth how many bytes the process must have grown since the last time
+ * @param minGrowth how many bytes the process must have grown since the last time
  * @returns a function that ends it
  */
-export function keepMemorySmall(everyMs = minuteMs, worth = worthBytes): () => void {
+export function keepMemorySmall(everyMs = minuteMs, minGrowth = minGrowthBytes): () => void {
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as Collect;
   let left = 0;
   const timer = setInterval(() => {
-    if (process.memoryUsage.rss() - left < worth) return;
+    if (process.memoryUsage.rss() - left < minGrowth) return;
     collect({ type: 'major', execution: 'sync', flavor: 'last-resort' });
     left = process.memoryUsage.rss();
   }, everyMs);

@@ -5,11 +5,11 @@ import { orWhenMissing } from '@krillmanager/host';
 import { listCas } from '../cas.ts';
 import { layout } from '../layout.ts';
 import {
-  letEnd,
   parseAnchorManifests,
   parseCaManifests,
   type Revision,
   raiseTo,
+  setNextUpdate,
 } from '../manifests.ts';
 import { UnknownData } from '../stored-json.ts';
 import { isIssuing, readPending } from '../tasks.ts';
@@ -25,7 +25,7 @@ interface Times {
   /** When the data was current. */
   readonly madeAtMs: number;
   readonly nowMs: number;
-  /** Krill issues a manifest this long before its end. */
+  /** Krill issues a manifest this long before it expires. */
   readonly issuedBeforeMs: number;
 }
 
@@ -50,19 +50,22 @@ export async function raiseManifests(
     raiseTo(revisions, Math.max(nowMs, least));
   };
   const cas = new Set(await listCas(data));
-  // Those that are known to be outdated take the first turns, and the others the last.
-  let [first, last] = [0, (await filesIn(data, layout.caObjects)).length - 1];
+  // The CAs reissue in rounds. Outdated ones take places from the front, and the others from the back.
+  let frontPlace = 0;
+  let backPlace = (await filesIn(data, layout.caObjects)).length - 1;
   for await (const { file, revisions, content } of manifestsOfCas(data)) {
     const latest = await presentRevisions(present, file);
     const served = numbersOf(latest);
     const isServed = served.join() === numbersOf(revisions).join();
-    const round = Math.floor((isServed ? last-- : first++) / reissuePace.cas);
-    const endMs = nowMs + issuedBeforeMs + round * reissuePace.everyMs;
-    // These are never put off. The date of a deleted CA's file shows `findLostCas` that it is a leftover.
-    const keepsEarlier = isServed || !cas.has(basename(file, '.json'));
-    letEnd(
-      revisions.filter((each) => !keepsEarlier || Date.parse(each.next_update) > endMs),
-      endMs,
+    const place = isServed ? backPlace-- : frontPlace++;
+    const round = Math.floor(place / reissuePace.cas);
+    const expiresMs = nowMs + issuedBeforeMs + round * reissuePace.everyMs;
+    // A manifest that is still served keeps an earlier expiry, or it would be reissued too late.
+    // So does that of a deleted CA: its old date shows `findLostCas` that the file is a leftover.
+    const keepsEarlierExpiry = isServed || !cas.has(basename(file, '.json'));
+    setNextUpdate(
+      revisions.filter((each) => !keepsEarlierExpiry || Date.parse(each.next_update) > expiresMs),
+      expiresMs,
     );
     raise(revisions, Math.max(0, ...served) + maxPerSecond * maxCopySeconds);
     followDates(revisions, latest);
@@ -91,7 +94,7 @@ export async function outdateChanged(data: string, present: string, sinceMs: num
     const changedMs = (await stat(join(present, file)).catch(() => null))?.mtimeMs ?? sinceMs;
     if (changedMs < sinceMs - clocksDifferMs || !restored.includes(file)) continue;
     const { revisions, content } = await readCa(data, file);
-    letEnd(revisions, sinceMs);
+    setNextUpdate(revisions, sinceMs);
     followDates(revisions, await presentRevisions(present, file));
     await writeFile(join(data, file), content(), { flush: true });
   }

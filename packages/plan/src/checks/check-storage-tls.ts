@@ -21,8 +21,8 @@ import type { Desired } from '../state/desired.ts';
 import { isVolumeUnreadable, type Observed } from '../state/observed.ts';
 
 /**
- * Refuses to give most bricks to newcomers while a member is down. That member would need the new
- * trust list to mount the volume, but can read the list only from the volume.
+ * Refuses to give a majority of the bricks to newcomers while a member is down. That member
+ * would need the new trust list to mount the volume, but can read it only from the volume.
  */
 export function checkLockedOut(observed: Observed, desired: Desired): readonly UserError[] {
   if (!usesTls(observed, desired) || isVolumeUnreadable(observed)) return [];

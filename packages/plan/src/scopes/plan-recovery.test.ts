@@ -92,7 +92,7 @@ test.each<[string, Observed, string]>([
   ],
   ['nothing is lost', { ...readable, swarm: formed.swarm }, 'the cluster has its quorum'],
   [
-    'the volume hangs, but most servers are there',
+    'the volume hangs, but a majority of the servers is there',
     {
       ...alone,
       swarm: formed.swarm,

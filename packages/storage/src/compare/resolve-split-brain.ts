@@ -25,8 +25,8 @@ export interface BrickMarks {
 
 /**
  * The bricks that have to give up their version of a file in split-brain; none if that is not clear.
- * An accepted write has reached most bricks, and these have marked the others. So the majority has it,
- * and so has a brick that no other has marked.
+ * An accepted write has reached a majority of the bricks, and these have marked the others. So the
+ * majority has it, and so has a brick that no other has marked.
  */
 export function resolveSplitBrain(
   path: string,

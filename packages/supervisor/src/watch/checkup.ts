@@ -26,19 +26,27 @@ interface CheckedKrill extends ExchangingKrill, Pick<Supervision, 'say'> {
 }
 
 /**
- * Checks a running Krill repeatedly.
+ * Checks a running Krill repeatedly. A finding's streak counts the consecutive checks that found it.
+ * A failed exchange becomes a fault at `lastingChecks`; a silent server or an unpublished change
+ * at `lateChecks`. `repair` acts on the same streaks.
  * @param startedMs when this Krill started, by the wall clock, which Krill's own times use
- * @returns a function that gives the lasting faults; null if Krill does not answer. If
- *   Krill recorded a version without writing its files, it is told to publish again.
+ * @returns a function that checks once, and gives the faults; null if Krill does not answer
  */
 export function checkup(krill: CheckedKrill, startedMs: number) {
   const { api, publishes, places, delayMs, can } = krill;
   const findWaits = waitFinder(krill);
   /** A reported wait stays reported after its timeout, when it has become an issue with the same key. */
   let reportedKeys: readonly string[] = [];
-  /** For each finding, in how many consecutive looks it appeared. */
   let streaks: ReadonlyMap<string, number> = new Map();
   const streakOf = (key: string): number => streaks.get(key) ?? 0;
+
+  const repair = async (unwritten: Publication | null, issueKeys: readonly string[]) => {
+    if (unwritten !== null && isAbandoned(unwritten, streakOf(versionKey(unwritten)), startedMs))
+      await ifAnswered(publishAgain(krill, unwritten, startedMs));
+    // Krill repeats some failed exchanges only after hours.
+    if (issueKeys.some((key) => streakOf(key) === lastingChecks / 2))
+      for (const whom of ['parent', 'repo'] as const) await ifAnswered(api.syncAll(whom));
+  };
 
   return async (): Promise<readonly Fault[] | null> => {
     // In this order, a request that times out meanwhile is in one of the two.
@@ -53,22 +61,17 @@ export function checkup(krill: CheckedKrill, startedMs: number) {
         : await waitingChanges(places, delayMs, blocker && blockedBy(blocker))),
       ...(unwrittenVersion === null ? [] : [unwrittenFault(unwrittenVersion)]),
     ]);
-    const standstill = JSON.stringify(unwrittenVersion);
+    const issueKeys = [...(issues?.keys() ?? [])];
     const findingKeys = [
-      ...(issues?.keys() ?? []),
+      ...issueKeys,
       ...publishFaults.keys(),
       ...waits.map(({ task }) => task),
-      standstill,
+      versionKey(unwrittenVersion),
     ];
     streaks = new Map(findingKeys.map((key) => [key, streakOf(key) + 1]));
-    if (unwrittenVersion !== null && isAbandoned(unwrittenVersion, streakOf(standstill), startedMs))
-      await ifAnswered(publishAgain(krill, unwrittenVersion, startedMs));
+    await repair(unwrittenVersion, issueKeys);
     if (issues === null) return null;
-    if ([...issues.keys()].some((key) => streakOf(key) === lastingChecks / 2)) {
-      // Krill repeats some failed exchanges only after hours.
-      for (const whom of ['parent', 'repo'] as const) await ifAnswered(api.syncAll(whom));
-    }
-    // A wait is found at its second look.
+    // `findWaits` reports a wait from its second check on, so its streak is one short.
     const silenceFaults = new Map(
       waits.filter(({ task }) => streakOf(task) + 1 >= lateChecks).map(silenceFault),
     );
@@ -81,6 +84,9 @@ export function checkup(krill: CheckedKrill, startedMs: number) {
     return [...overdueFaults.map(([, each]) => each), ...exchanges.values()];
   };
 }
+
+/** The streak of an unwritten version begins anew when Krill records or writes another. */
+const versionKey = (version: Publication | null): string => JSON.stringify(version);
 
 /**
  * Krill writes files only if there is a new object, so it issues new manifests. They queue among Krill's
@@ -108,7 +114,7 @@ async function publishAgain(
 
 /**
  * A Krill writes only versions that it recorded itself, and a large one takes minutes. A version
- * from an earlier Krill is published at the second look. One of this Krill is published only once
+ * from an earlier Krill is published at the second check. One of this Krill is published only once
  * it has certainly failed.
  */
 const isAbandoned = ({ recordedMs }: Publication, checks: number, startedMs: number): boolean =>

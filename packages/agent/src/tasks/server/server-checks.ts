@@ -90,7 +90,7 @@ export const checkMemoryAndClock = (ports: Pick<TaskPorts, 'memoryBytes' | 'link
         peer && peer.seenMs < heartbeatTimeoutMs ? { from, ms: Math.abs(peer.skewMs) } : [],
       )
       .sort((a, b) => a.ms - b.ms);
-    // The median, so that only a node that differs from most others reports it.
+    // The median, so that only a node that differs from the majority reports it.
     const skew = skews[Math.floor((skews.length - 1) / 2)];
     return checkFacts(view, { memoryBytes: ports.memoryBytes() }, { krillHost: 'present', skew });
   },

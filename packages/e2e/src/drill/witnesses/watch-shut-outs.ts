@@ -6,7 +6,7 @@ import type { LabHost } from '@krillmanager/testkit/lab';
 import type { Cluster } from '../../harness/cluster.ts';
 import type { History } from '../history.ts';
 
-/** A shut-out lasts for 20 s at least, and most nodes know of it. */
+/** A shut-out lasts for 20 s at least, and a majority of the nodes knows of it. */
 const everyMs = 3000;
 
 interface Told {
