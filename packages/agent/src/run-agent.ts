@@ -125,7 +125,7 @@ export async function runAgent(
   signal.addEventListener('abort', closeAdmission, { once: true });
   cleanUps.defer(closeAdmission);
 
-  // The link connects after the loop's first look.
+  // The link connects after the loop's first observation.
   cleanUps.defer(link.close);
   await runLoop({
     ports: { ...ports, withKrillPortTaken: link.withKrillPortTaken },

@@ -101,7 +101,7 @@ export function dockerContainers(socket: DockerSocket): Containers {
       );
       if (!isSent) throw new UserError(`${what} failed`);
     },
-    /** One request for all images, because the agent asks at every look. */
+    /** One request for all images, because the agent asks at every observation. */
     missingImages: async (refs) => {
       const found = await engine.ask('looking for the images', (docker) =>
         docker.listImages({ filters: { reference: [...refs] } }),

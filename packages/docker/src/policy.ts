@@ -8,7 +8,7 @@ export const membershipTimeoutMs = 60_000;
 export const loadTimeoutMs = 600_000;
 /** Added to a container's own grace time when it is stopped. */
 export const stopMarginMs = 30_000;
-/** For the question which node leads. Each look at the membership asks it, so it must be short. */
+/** For the question which node leads. Each check of the membership asks it, so it must be short. */
 export const leaderTimeoutMs = 3_000;
 /** An election without a majority is repeated after 10 to 20 s. */
 export const electionTimeoutMs = 90_000;

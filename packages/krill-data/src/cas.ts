@@ -33,7 +33,7 @@ const isValue = (name: string): boolean => name !== 'version' && name[0] !== '.'
 
 /** The CAs that have objects, but no directory. Krill never renews or withdraws these objects. */
 export async function findLostCas(data: string, nowMs: number): Promise<readonly string[]> {
-  // A CA's directory comes before its objects, and goes after them. So it is listed between two looks at them.
+  // A CA's directory comes before its objects, and goes after them. So it is listed between two checks of them.
   const files = await orWhenMissing([], readdir(join(data, layout.caObjects)));
   const cas = new Set(await listCas(data));
   const lostCas: string[] = [];

@@ -86,7 +86,7 @@ export async function runTasksNow(data: string, kinds: readonly string[], wanted
   const isWanted = ({ kind }: Task): boolean => kinds.includes(kind);
   const path = (name: string): string => join(data, layout.pendingTasks, name);
   const dueMs = Date.now();
-  /** Repeats a look at the pending tasks, while none of these runs, until it succeeds. */
+  /** Repeats a check of the pending tasks, while none of these runs, until it succeeds. */
   const until = async (look: (pending: readonly Task[]) => Promise<boolean>): Promise<void> => {
     const attempt = async (): Promise<boolean> => {
       const running = await orWhenMissing([], readdir(join(data, layout.runningTasks)));

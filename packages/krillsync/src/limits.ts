@@ -22,7 +22,7 @@ export const sourceLimits = {
   elementsMaxCount: 5_000_000,
   /** All deltas together may be as large as the snapshot (RFC 8182, 3.3.2) or this. */
   deltasFreeBytes: 64 * 1024 * 1024,
-  /** From the first look at the notification until all files are here and checked. */
+  /** From the first check of the notification until all files are here and checked. */
   updateMaxMs: 3600_000,
   /** If a snapshot is smaller, each update reads its names, which takes about 0.05 s. */
   namesFreeBytes: 32 * 1024 * 1024,

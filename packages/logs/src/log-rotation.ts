@@ -52,7 +52,7 @@ export function logRotation(
     await makeAccessLog(local, service, directory);
   };
 
-  /** All logs together stay within the limit, including what is written until the next look. */
+  /** All logs together stay within the limit, including what is written until the next check. */
   const removeOldest = async ({ keepDays, keepMiB }: LogSettings): Promise<void> => {
     const files = await Promise.all(
       (await local.list(directory)).map(async (name) => {

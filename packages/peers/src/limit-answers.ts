@@ -4,7 +4,7 @@ import { isFresh } from '@krillmanager/core';
 
 /**
  * One question serves all callers that arrive before its answer, and those that arrive soon after
- * it was asked. Load balancers or a flood of requests then cause only one look at Docker and NGINX
+ * it was asked. Load balancers or a flood of requests then cause only one check of Docker and NGINX
  * in that time.
  * @param forMs the maximum age of an answer, from the time of its question; a failure is not kept
  */

@@ -36,7 +36,7 @@ export interface Task<View extends NodeView = NodeView> {
   readonly roles: readonly Role[];
   /** Default: on every node with one of these roles. */
   readonly runsOn?: RunsOn;
-  /** 0: at each look of the loop, which comes every 10 s at rest. */
+  /** 0: at each observation of the loop, which comes every 10 s at rest. */
   readonly everyMs: Interval<View>;
   /** A longer run is a fault. No second run begins meanwhile. */
   readonly timeoutMs: number;

@@ -28,15 +28,15 @@ export interface AgentParts {
   readonly probes: Probes;
   readonly freshness: ReturnType<typeof watchFreshness>;
   readonly tasks: Tasks;
-  /** Null before the agent's first look at its node. */
+  /** Null before the agent's first observation of its node. */
   readonly status: () => Promise<NodeStatus | null>;
 }
 
-/** What the agent knows between two looks. */
+/** What the agent knows between two observations. */
 export interface AgentState {
-  /** The last successful look. */
+  /** The last successful observation. */
   tick: Tick | null;
-  /** Why the last look failed; null if it succeeded. */
+  /** Why the last observation failed; null if it succeeded. */
   observationFault: Fault | null;
   doing: string;
   recruitedOver: IpFamily | null;

@@ -7,7 +7,7 @@ import type { WakeUp } from '../reconcile/wake-up.ts';
 import type { Routes } from './serve.ts';
 import { mayRecruit, takeTrust } from './take-trust.ts';
 
-/** Any machine can send requests, and each look starts processes and asks Docker. */
+/** Any machine can send requests, and each observation starts processes and asks Docker. */
 const minIntervalMs = 250;
 /** This question also goes to glusterd, whose commands lock the whole cluster. */
 const drainSafetyCacheMs = 5000;
@@ -16,7 +16,7 @@ export interface AgentAnswers {
   readonly machine: Machine;
   readonly release: string;
   readonly wakeUp: WakeUp;
-  /** Null before the agent's first look at its node. */
+  /** Null before the agent's first observation of its node. */
   readonly status: () => Promise<NodeStatus | null>;
   readonly doing: () => string;
   /** A master called to add this node, over this family; null: over loopback. */

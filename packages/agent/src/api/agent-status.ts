@@ -25,7 +25,7 @@ export async function readDrainSafety(
   return checkDrainSafety(self, await observeDrainSafety({ pool, agents }, cluster));
 }
 
-/** The status of this node; null before the agent's first look. */
+/** The status of this node; null before the agent's first observation. */
 export async function agentStatus(
   { tick, observationFault, doing, portFaults }: AgentState,
   parts: Omit<AgentParts, 'state' | 'wakeUp' | 'probes' | 'reverts' | 'status'>,

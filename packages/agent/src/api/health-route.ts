@@ -13,7 +13,7 @@ import type { Answer, Routes } from './serve.ts';
 const cacheMs = 1000;
 
 interface HealthPorts {
-  /** Null before the agent's first look at its node. */
+  /** Null before the agent's first observation of its node. */
   readonly status: () => Promise<NodeStatus | null>;
   readonly agents: Pick<Agents, 'plainStatus'>;
   readonly clock: Pick<Clock, 'now'>;

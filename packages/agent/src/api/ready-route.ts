@@ -16,7 +16,7 @@ import type { Answer, Routes } from './serve.ts';
 
 const stoppedNote = 'the cluster is stopped: "krillmanager start" starts it';
 
-/** The maximum age of a look for a load balancer. Commands get a current status. */
+/** The maximum age of an observation for a load balancer. Commands get a current status. */
 const sharedForMs = 1000;
 /** A whole status asks Docker and the volume. While a node is ready, nobody waits for its problems. */
 const problemsForMs = 10_000;
@@ -24,7 +24,7 @@ const problemsForMs = 10_000;
 const answerTimeoutMs = 500;
 
 export interface ReadyPorts {
-  /** Null before the agent's first look at its node. */
+  /** Null before the agent's first observation of its node. */
   readonly view: () => View | null;
   readonly serving: ServingWatch;
   /** A majority of the nodes of its list is in another cluster. */

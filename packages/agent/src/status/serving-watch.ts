@@ -71,7 +71,7 @@ export function servingWatch(
   let lastSample: Serving | null = null;
   return {
     readContent,
-    /** The result of the last look that has ended, whoever asked for it. */
+    /** The result of the last observation that has ended, whoever asked for it. */
     last: () => lastSample,
     look: async (view: View): Promise<Serving> => {
       const [self, { settings }] = [selfOf(view), view.memory];

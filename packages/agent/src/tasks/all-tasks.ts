@@ -191,7 +191,7 @@ export function openTasks(
 
 export type Tasks = ReturnType<typeof openTasks>;
 
-/** Each task runs from the next look on. */
+/** Each task runs from the next observation on. */
 export async function startTasks(
   { add, isChosen, collectEvents }: Tasks,
   agentPorts: AgentPorts,

@@ -27,6 +27,6 @@ export type TaskPorts = SubjectPorts &
       /** @returns why Krill cannot run on this node */
       readonly follow: (view: View) => Promise<readonly Fault[]>;
     };
-    /** The node's present status; null before the first look. */
+    /** The node's present status; null before the first observation. */
     readonly status: () => Promise<NodeStatus | null>;
   };

@@ -12,7 +12,7 @@ export function canonicalJson(value: unknown): string {
 /**
  * FNV-1a over UTF-16 units, 64 bits, in hex: distinguishes a changed specification from an
  * unchanged one. It protects against accidents only, so core needs no cryptography. The agents
- * compute it at every look. Two halves of 32 bits are about 20 times as fast as a BigInt.
+ * compute it at every observation. Two halves of 32 bits are about 20 times as fast as a BigInt.
  */
 export function contentHash(value: unknown): string {
   const text = canonicalJson(value);

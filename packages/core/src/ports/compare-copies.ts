@@ -13,7 +13,7 @@ export interface Difference {
 
 /**
  * The files in which the copies differ. A file that changes is on its way to all copies, so only those
- * count that are the same in two looks. A file that only one copy has is left to GlusterFS.
+ * count that are the same in two checks. A file that only one copy has is left to GlusterFS.
  */
 export function findDifferences(
   first: ReadonlyMap<Ip, Listing>,

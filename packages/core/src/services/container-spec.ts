@@ -76,7 +76,7 @@ export interface SingletonSpec extends ContainerSpec {
 export const specHashLabel = 'net.krillmanager.spec';
 export const ownerLabel = 'net.krillmanager.part';
 
-/** Each look and each status asks for it several times. */
+/** Each observation and each status asks for it several times. */
 const hashes = new WeakMap<ContainerSpec, string>();
 
 export function specHash(spec: ContainerSpec): string {

@@ -9,7 +9,7 @@ const roundTripsOfRoa = 250;
 export function describeDistance(roundTrips: ReadonlyMap<Ip, number>): string | null {
   const far = [...roundTrips].filter(([, ms]) => ms >= farMs);
   if (far.length === 0) return null;
-  // In steps, so that the note does not change with each look.
+  // In steps, so that the note does not change with each check.
   const ms = Math.round(Math.max(...far.map(([, each]) => each)) / 5) * 5;
   const seconds = Math.round((ms * roundTripsOfRoa) / 1000);
   return `a round trip to ${far.map(([ip]) => ip).join(', ')} takes about ${ms} ms, so each ROA takes about ${seconds} s longer, and Krill starts slowly. Keep the nodes in one region, and serve others by mirrors: see docs/sizing.md`;

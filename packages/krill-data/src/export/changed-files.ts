@@ -17,12 +17,12 @@ interface Directory {
 export interface Look {
   /** All files, by path below the root. */
   readonly files: readonly string[];
-  /** Those that are new or replaced since the last look. */
+  /** Those that are new or replaced since the last scan. */
   readonly changed: readonly string[];
 }
 
 /**
- * Finds the files of Krill's data that changed between two looks. After the first look, it reads
+ * Finds the files of Krill's data that changed between two scans. After the first scan, it reads
  * only the directories that changed.
  */
 export function changedFiles(
@@ -71,7 +71,7 @@ async function lookInto(
       }),
   );
   return {
-    // An entry may change in the same moment after this look. Then the next look reads it again.
+    // An entry may change in the same moment after this scan. Then the next scan reads it again.
     changed: Date.now() - itself.changedMs > sameTimeMs ? itself.mark : '',
     directories: wanted.filter((entry) => entry.isDirectory()).map(({ name }) => join(path, name)),
     files: new Map(files.flat()),

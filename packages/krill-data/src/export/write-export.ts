@@ -31,7 +31,7 @@ export async function writeExport(
   to: Writable,
 ): Promise<ExportList> {
   const { look, send } = changesOf(data, to);
-  // The second look finds what changed during the long first one.
+  // The second scan finds what changed during the long first one.
   for (const _ of ['all files', 'changed files']) await send((await look()).changed);
   const { last, ...list } = await readLastChanges(data, look, standStill);
   await pipeline(last, to, { end: false });
@@ -57,7 +57,7 @@ function changesOf(data: string, to: Writable, skipped?: ReadonlySet<string>) {
 const maxChecks = 100;
 
 /**
- * The same export from a local disk, where a look is quick. Krill does not stand still. If two looks
+ * The same export from a local disk, where a scan is quick. Krill does not stand still. If two scans
  * find the same, nothing has changed between them. The stream fails if Krill never rests that long.
  * @param skipped files that the reader has already
  */
@@ -123,7 +123,7 @@ async function writeList(list: ExportList, to: Writable): Promise<void> {
   }
 }
 
-/** Krill may remove or replace a file between a look and its reading. */
+/** Krill may remove or replace a file between a scan and its reading. */
 const krillWorks = { options: ['--ignore-failed-read'], accept: [1] };
 
 /** @returns the files about which tar has warned */

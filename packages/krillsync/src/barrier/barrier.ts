@@ -61,7 +61,7 @@ export function fixedDelay(seconds: number): Barrier {
     async staged({ serial, time }, { stop, earliest }) {
       if (seconds > 0) await sleep(seconds * 1000, undefined, { signal: stop });
       if (earliest() === 0) return time;
-      // cron starts all servers in the same second, and the source may change between their looks.
+      // cron starts all servers in the same second, and the source may change between their checks.
       // Two serials in a row must not get the same time, so even serials get even seconds.
       const shownAt = Math.max(time, earliest());
       return shownAt + ((shownAt + serial) % 2);

@@ -11,7 +11,7 @@ export interface Order {
   readonly isWaiting: boolean;
 }
 
-/** A line from the child after each look at the directory. */
+/** A line from the child after each check of the directory. */
 export type Report = Look | { readonly failed: string };
 
 /** Gives a function that writes our marker if that is due, and reads all. `now` is monotonic. */

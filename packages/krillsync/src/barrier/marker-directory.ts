@@ -148,7 +148,7 @@ export class MarkerDirectory {
     return this.#hasOwn;
   }
 
-  /** Undefined also while the file is being replaced. The next look then finds it. */
+  /** Undefined also while the file is being replaced. The next check then finds it. */
   #readAccepted(): HeldVersion | undefined {
     try {
       const buffer = Buffer.alloc(acceptedMaxBytes);

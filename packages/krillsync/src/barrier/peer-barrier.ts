@@ -12,11 +12,11 @@ export interface MarkerExchange {
   say(marker: Omit<Marker, 'counter'>): void;
   /** Looks more often while a version waits. */
   hurry(isWaiting: boolean): void;
-  /** Called after each look. `sharedName` is our name if another server also uses it. */
+  /** Called after each check. `sharedName` is our name if another server also uses it. */
   heard: (markers: readonly Marker[], sharedName?: string, listed?: Look['listed']) => void;
-  /** The accepted version of the last look. */
+  /** The accepted version of the last check. */
   readonly accepted?: HeldVersion | undefined;
-  /** The awaited version of the last look. */
+  /** The awaited version of the last check. */
   readonly awaited?: Version | undefined;
   close(): void;
 }

@@ -31,7 +31,7 @@ export async function daemon(options: Options, io: KrillsyncIo): Promise<number>
   const metrics = daemonMetrics(setup, compressor);
   const server = options.metricsAt && (await serveMetrics(options.metricsAt, metrics.text));
   const showStatus = systemdStatus(log);
-  // Reported before the first look, which may take longer than systemd waits.
+  // Reported before the first check, which may take longer than systemd waits.
   showStatus('looking at everything for the first time', '--ready');
   log.info('watching', { source: setup.source.name, uri: options.notification.text });
   try {

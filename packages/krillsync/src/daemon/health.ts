@@ -12,7 +12,7 @@ export interface Health {
   readonly ok: boolean;
   readonly session: string | null;
   readonly serial: number | null;
-  /** In the rsync tree, if there is one. Undefined before the first look at the source. */
+  /** In the rsync tree, if there is one. Undefined before the first check of the source. */
   readonly objects?: number | null;
   /** When this process first served that serial. */
   readonly since: string | null;

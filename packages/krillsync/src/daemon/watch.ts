@@ -72,7 +72,7 @@ function createWatcher(setup: Setup, options: WatchOptions) {
     async run(): Promise<void> {
       health.report();
       while (!stop.aborted) {
-        // Created before the look, so that a request during the look skips the next pause.
+        // Created before the check, so that a request during the check skips the next pause.
         pause = new AbortController();
         // The validity is checked even without updates, because the served objects grow older.
         for (const part of [

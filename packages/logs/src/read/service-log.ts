@@ -56,7 +56,7 @@ export function serviceLog({ containers, readLog, clock }: ServiceLogPorts, gone
       const log = read(container, { follow: true, tail: null, since: null });
       for await (const entries of log) await give(entries);
     } catch {
-      // The next look tries again, from where this one ended.
+      // The next check tries again, from where this one ended.
     } finally {
       open.delete(id);
     }

@@ -79,7 +79,7 @@ export class PublisherGuard {
     }
   }
 
-  /** Checks Krill's latest snapshot once. A removal is confirmed by the next look. */
+  /** Checks Krill's latest snapshot once. A removal is confirmed by the next check. */
   async look(): Promise<void> {
     const { places, say } = this.#context;
     const notification = await readNotification(places.data);

@@ -61,7 +61,7 @@ export class Reissuer {
   #round: Round | null = null;
   /** The last order that was seen, and the clock that it has confirmed. */
   #order: { readonly id: string; readonly offsetMs: number | null } | null = null;
-  /** These are tried at each look, beside the round. */
+  /** These are tried at each check, beside the round. */
   readonly #failed = new Set<string>();
   /** The session that Krill was told to leave, as long as it has not answered. */
   #leaving: string | null = null;

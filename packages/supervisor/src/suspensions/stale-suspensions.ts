@@ -3,7 +3,7 @@ import { ChildCertificates, type StaleSuspension } from '@krillmanager/krill-dat
 import { lateChecks } from '../policy.ts';
 import { type Obstacle, type Repairer, repairChild, resumeRepair } from './repair-child.ts';
 
-/** Krill has no cheap list of the CAs with children, so each look asks some CAs. */
+/** Krill has no cheap list of the CAs with children, so each check asks some CAs. */
 const askedPerLook = 20;
 const repairsPerLook = 10;
 

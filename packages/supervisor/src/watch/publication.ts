@@ -48,7 +48,7 @@ const soonMs = 2000;
 
 /**
  * Changes that Krill accepted and has not published yet, by the task that must publish them: failed
- * tasks, and the next task. If a task is still there at a later look, it is stuck.
+ * tasks, and the next task. If a task is still there at a later check, it is stuck.
  * @param delayMs how long Krill may collect changes for one serial
  * @param blocked why no task can begin, if that is known
  */

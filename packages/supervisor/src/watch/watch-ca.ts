@@ -24,7 +24,7 @@ export async function watchCa(
       : caChecker(krill.ca, { places, api, over });
   let isComplete = false;
   while (!over.aborted) {
-    // Krill continues to run after any failure here, and the next look may succeed.
+    // Krill continues to run after any failure here, and the next check may succeed.
     const report = await unlessAborted<CaReport | PublisherCount | null>(over, look()).catch(
       () => null,
     );

@@ -28,7 +28,7 @@ export async function watchKrill(
   let answerCount = 0;
   let emptyFiles: readonly string[] = [];
   let halfDeletedCas: readonly string[] = [];
-  /** What a look cannot find out stays as it was last known. */
+  /** What a check cannot find out stays as it was last known. */
   let krillFaults: readonly Fault[] = [];
   let deletions: readonly Fault[] = [];
   let otherFindings: Awaited<ReturnType<typeof readOtherFindings>> = { faults: [], notes: [] };
@@ -55,7 +55,7 @@ export async function watchKrill(
     if (faults !== null) {
       krillFaults = faults;
       answerCount += 1;
-      // Krill runs with some kinds of damage. The search may take long, so no look waits for it.
+      // Krill runs with some kinds of damage. The search may take long, so no check waits for it.
       if (searchState === 'due') void search();
     }
     if (faults !== null && can.delaysRevocation)

@@ -23,7 +23,7 @@ import { isSeen, type NodeFindings, nodeMetrics } from './node-metrics.ts';
 const cacheMs = 1000;
 
 export interface MetricSources {
-  /** Null before the agent's first look at its node. */
+  /** Null before the agent's first observation of its node. */
   readonly status: () => Promise<NodeStatus | null>;
   /** Null before the node is in a cluster. */
   readonly settings: () => Pick<
