@@ -26,11 +26,11 @@ import {
   applyClusterPorts,
   type FirewallPlan,
   type FirewallRecord,
+  type FirewallScope,
   hostFiles,
   planClusterPorts,
   rangeText,
   requireRoot,
-  type Scope,
   worldPorts,
   writeFirewallRecord,
 } from '@krillmanager/host';
@@ -142,7 +142,7 @@ const stillClosed = (chains: readonly string[], needed: readonly PortRange[]): s
 function parse(argv: readonly string[]) {
   const { help = false, 'dry-run': dryRun = false, world: keepOpen = false, peers } = options(argv);
   if (keepOpen && peers !== undefined) throw wrongUsage('--world and --peers exclude each other');
-  const scope: Scope = peers === undefined ? 'world' : peers.flatMap(addresses);
+  const scope: FirewallScope = peers === undefined ? 'world' : peers.flatMap(addresses);
   return { help, dryRun, keepOpen, scope };
 }
 

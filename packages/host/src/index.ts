@@ -15,7 +15,6 @@ export {
   readJoinSecret,
   readSecretFile,
   readSmallFile,
-  unfit,
   whyUnreadable,
 } from './files/given-file.ts';
 export { hashFile } from './files/hash-file.ts';
@@ -33,8 +32,7 @@ export { writeDurably } from './files/write-durably.ts';
 export * from './firewall/firewall-record.ts';
 export { type ClientAccess, clientAccess } from './firewall/foreign/client-access.ts';
 export { type ForeignFirewalls, readForeignFirewalls } from './firewall/foreign/read-firewalls.ts';
-export type { Scope as FirewallScope } from './firewall/nft-ruleset.ts';
-export { rangeText, type Scope, worldPorts } from './firewall/nft-ruleset.ts';
+export { rangeText, type Scope as FirewallScope, worldPorts } from './firewall/nft-ruleset.ts';
 export {
   applyClusterPorts,
   type FirewallPlan,

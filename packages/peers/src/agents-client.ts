@@ -18,6 +18,7 @@ import {
   membershipSchema,
   type PeerQueries,
   parseIp,
+  parseOrNull,
   paths,
   peerReportSchema,
   type RecordSchema,
@@ -28,7 +29,7 @@ import {
 import { askHttp, errorCode, hostFiles, ownAddresses } from '@krillmanager/host';
 import { inspectCertificate } from '@krillmanager/tls/certificates/certificate-names';
 import { keptContext } from '@krillmanager/tls/certificates/kept-context';
-import { busyMs, connectTimeoutMs, parseAnswer } from './agent-answer.ts';
+import { busyMs, connectTimeoutMs } from './agent-answer.ts';
 import { dial, noPlainHeader } from './cluster-port/cluster-port.ts';
 import { type Identity, readIdentity } from './cluster-port/identity.ts';
 import { lastIfLate } from './limit-answers.ts';
@@ -87,14 +88,14 @@ export function agentsClient(endpoints: AgentEndpoints = realEndpoints()): Agent
     if (isOlderAgent && mayAskPlain)
       return (await askPlain(schema, peer, plainPort, path, timeoutMs))?.unverified ?? null;
     // With a 403, a former member gets the membership.
-    return status === 200 || status === 403 ? parseAnswer(schema, body) : null;
+    return status === 200 || status === 403 ? parseOrNull(String(body), schema) : null;
   };
 
   const ask = async <T>(schema: RecordSchema<T>, ip: Ip, path: string, timeoutMs = busyMs) => {
     try {
       if (isOwn(ip)) {
         const { body } = await askHttp(`http://agent${path}`, { socketPath, timeoutMs });
-        return parseAnswer(schema, body);
+        return parseOrNull(String(body), schema);
       }
     } catch (error) {
       // After a rollback, this server's agent has no socket.

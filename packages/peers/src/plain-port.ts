@@ -5,12 +5,13 @@ import {
   clusterSchema,
   factsSchema,
   type Ip,
+  parseOrNull,
   paths,
   recallRecord,
   statusSchema,
 } from '@krillmanager/core';
 import { askHttp, hostFiles } from '@krillmanager/host';
-import { busyMs, connectTimeoutMs, parseAnswer } from './agent-answer.ts';
+import { busyMs, connectTimeoutMs } from './agent-answer.ts';
 
 export const clusterHeader = 'krillmanager-cluster';
 
@@ -52,7 +53,7 @@ export async function askPlain<T>(
       connectTimeoutMs,
       headers,
     });
-    const unverified = answer.status === 200 ? parseAnswer(schema, answer.body) : null;
+    const unverified = answer.status === 200 ? parseOrNull(String(answer.body), schema) : null;
     return unverified === null ? null : { unverified };
   } catch {
     return null;

@@ -1,11 +1,7 @@
-import { printable } from '@krillmanager/core';
+import { listNames, printable } from '@krillmanager/core';
 import type { OtherParties } from '@krillmanager/krill-data';
 
 const maxNamed = 8;
-
-const named = (names: readonly string[], limit: number): string =>
-  printable(names.slice(0, limit).join(', ')) +
-  (names.length > limit ? ` and ${names.length - limit} more` : '');
 
 export const originalMustBeOff =
   'the Krill that made this data must be off for good: two Krills with one CA revoke each other\'s keys at the parent. To try a backup, use "restore --dry-run", on any server';
@@ -38,6 +34,6 @@ export function describeOthers(
   return lines.flatMap(([names, text]) =>
     names.length === 0
       ? []
-      : text.replace('%', () => named(names, names === gone ? maxGone : maxNamed)),
+      : text.replace('%', () => printable(listNames(names, names === gone ? maxGone : maxNamed))),
   );
 }

@@ -3,8 +3,7 @@ import {
   type ClusterSettings,
   comparesWithBgp,
   messageBytes,
-  messageOf,
-  UserError,
+  rethrowAs,
   usageError,
 } from '@krillmanager/core';
 import { type BgpCheck, checkBgp, notChecked } from './check-bgp.ts';
@@ -17,12 +16,10 @@ import type { WantedRoas } from './served-roas.ts';
 export async function observeCas({ machine }: RoaContext, { rows }: RoaFile): Promise<ObservedCas> {
   const { api, data: openData } = machine.roaSources();
   const data = await openData();
-  const silent = (cause: unknown): never => {
-    throw new UserError(`cannot ask Krill for its CAs: ${messageOf(cause)}`, {
-      hint: 'see "krillmanager status", then run the same command again',
-      cause,
-    });
-  };
+  const silent = rethrowAs(
+    'cannot ask Krill for its CAs',
+    'see "krillmanager status", then run the same command again',
+  );
   const named = new Set(rows.map(({ ca }) => ca));
   const observed = new Map<string, ObservedCa>();
   const explained = { ca: (ca: string) => api.ca(ca).catch(silent) };
@@ -61,13 +58,12 @@ export async function checkRoutes(
 export async function updateCa({ machine, say }: RoaContext, step: RoaStep): Promise<void> {
   say(`Changing CA ${step.ca} …`);
   const { api } = machine.roaSources();
-  await api.updateRoas(step.ca, updateOf(step)).catch((cause: unknown) => {
-    throw new UserError(
-      `Krill has not confirmed the change of CA ${step.ca}: ${messageOf(cause)}`,
-      {
-        hint: 'a CA changes as a whole or not at all; run the same command again: it plans what is left',
-        cause,
-      },
+  await api
+    .updateRoas(step.ca, updateOf(step))
+    .catch(
+      rethrowAs(
+        `Krill has not confirmed the change of CA ${step.ca}`,
+        'a CA changes as a whole or not at all; run the same command again: it plans what is left',
+      ),
     );
-  });
 }

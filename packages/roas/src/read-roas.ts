@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
 import { configuredRoa } from '@krillmanager/audit';
-import { mebibyte, messageOf, UserError, usageError } from '@krillmanager/core';
+import { mebibyte, rethrowAs, usageError } from '@krillmanager/core';
 import { errorCode } from '@krillmanager/host';
 import { readCaConfiguration } from '@krillmanager/krill-data';
 import { parseRoaText, type Roa } from './roa.ts';
@@ -10,12 +10,12 @@ import type { RoaFile } from './roa-rows.ts';
 
 /** The configured ROAs of a CA. Krill need not run. @param data Krill's data directory */
 export async function readRoas(data: string, ca: string): Promise<readonly Roa[]> {
-  const { roas, comments } = await readCaConfiguration(data, ca).catch((cause: unknown) => {
-    throw new UserError(`cannot read the ROAs of CA ${ca}: ${messageOf(cause)}`, {
-      hint: 'see "krillmanager status", or export them from an earlier backup',
-      cause,
-    });
-  });
+  const { roas, comments } = await readCaConfiguration(data, ca).catch(
+    rethrowAs(
+      `cannot read the ROAs of CA ${ca}`,
+      'see "krillmanager status", or export them from an earlier backup',
+    ),
+  );
   return [...roas].map((stored) => ({
     ca,
     ...parseRoaText(configuredRoa(stored)),

@@ -1,4 +1,4 @@
-import { usageError } from '@krillmanager/core';
+import { isObject, usageError } from '@krillmanager/core';
 import {
   type Cells,
   columnOf,
@@ -7,9 +7,6 @@ import {
   hasMaxLength,
   type RoaTable,
 } from './roa-rows.ts';
-
-const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /**
  * Validators and `roas export` print an object with `roas`. Krill and RIPE NCC give a bare list.

@@ -17,6 +17,7 @@ import {
   messageOf,
   onChange,
   repositoryUris,
+  rethrowAs,
   UserError,
 } from '@krillmanager/core';
 import { readSnapshotPath } from '@krillmanager/host';
@@ -69,12 +70,12 @@ export async function compareServed(
   const payloads =
     here.size === 0
       ? []
-      : await readPayloads(served).catch((cause: unknown) => {
-          throw new UserError(`cannot read what this node serves: ${messageOf(cause)}`, {
-            hint: 'see "krillmanager status", or run the command on another node',
-            cause,
-          });
-        });
+      : await readPayloads(served).catch(
+          rethrowAs(
+            'cannot read what this node serves',
+            'see "krillmanager status", or run the command on another node',
+          ),
+        );
   const published = [
     ...payloads.map(({ point, isRoa, text }) => ({
       ca: isRoa ? caAt.get(point) : undefined,

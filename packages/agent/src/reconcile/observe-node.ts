@@ -17,6 +17,7 @@ import {
   paths,
   type ServingSpec,
   volumeName,
+  withErrorContext,
 } from '@krillmanager/core';
 import { imagesToLoad } from '@krillmanager/docker';
 import type { LocalStore, Memory } from '@krillmanager/host';
@@ -225,8 +226,3 @@ async function allByName<T extends object>(pending: T) {
 }
 
 const orNull = <T>(answer: Promise<T>): Promise<T | null> => answer.catch(() => null);
-
-const withErrorContext = <T>(what: string, work: Promise<T>): Promise<T> =>
-  work.catch((cause: unknown) => {
-    throw new Error(`${what}: ${messageOf(cause)}`, { cause });
-  });

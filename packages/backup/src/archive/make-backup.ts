@@ -1,7 +1,7 @@
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { kilobytes, messageOf, onVolume, UserError } from '@krillmanager/core';
+import { kilobytes, onVolume, rethrowAs, UserError } from '@krillmanager/core';
 import {
   type Archive,
   filesBelow,
@@ -63,12 +63,9 @@ export const makeBackup = (file: string, source: BackupSource): Promise<Backup> 
     for (const path of [onVolume.krillGuard, onVolume.trustAnchor])
       await removeLinks(join(content, volumePart, path));
     await refuseLostData(join(content, volumePart));
-    await source.check?.(data).catch((cause: unknown) => {
-      throw new UserError(`no backup was made: ${messageOf(cause)}`, {
-        hint: 'the earlier backups stay; see "krillmanager audit"',
-        cause,
-      });
-    });
+    await source
+      .check?.(data)
+      .catch(rethrowAs('no backup was made', 'the earlier backups stay; see "krillmanager audit"'));
     const objects = (await readRepository(data))?.objects.size ?? 0;
     source.progress(`packing ${objects} objects`);
     const { parts = [], hashes = {} } = (await source.history?.complete(content)) ?? {};

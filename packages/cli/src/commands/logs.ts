@@ -61,10 +61,10 @@ function queryOf(source: LogQuery['source'], options: Options, now: Date): LogQu
     throw usageError('--follow and --until exclude each other', 'leave out one of them');
   }
   if (query.since !== null && query.until !== null && query.since >= query.until) {
-    throw new UserError(`--since=${since} is not before --until=${until}`, {
-      hint: `they are ${query.since.slice(0, 19)}Z and ${query.until.slice(0, 19)}Z`,
-      exitCode: exitCodes.usage,
-    });
+    throw usageError(
+      `--since=${since} is not before --until=${until}`,
+      `they are ${query.since.slice(0, 19)}Z and ${query.until.slice(0, 19)}Z`,
+    );
   }
   return query;
 }

@@ -1,9 +1,9 @@
 import {
   capabilitiesOf,
   exitCodes,
-  messageOf,
   minuteMs,
   onChange,
+  rethrowAs,
   UserError,
   until,
 } from '@krillmanager/core';
@@ -16,10 +16,9 @@ export async function revokeOldKeyCommand(context: Context, ca: string): Promise
   machine.requireRoot('krillmanager revoke-old-key');
   await presentCluster(machine);
   const { api } = machine.roaSources();
-  const cas = await api.cas().catch((cause: unknown) => {
-    const hint = 'see "krillmanager status"';
-    throw new UserError(`Krill does not list its CAs: ${messageOf(cause)}`, { hint, cause });
-  });
+  const cas = await api
+    .cas()
+    .catch(rethrowAs('Krill does not list its CAs', 'see "krillmanager status"'));
   if (!cas.includes(ca))
     throw new UserError(`Krill has no CA ${JSON.stringify(ca)}`, { hint: 'see "krillc list"' });
   const parentsIn = async (...states: readonly string[]) =>

@@ -8,8 +8,9 @@ import {
   paths,
   Secret,
   type TlsSettings,
+  usageError,
 } from '@krillmanager/core';
-import { readGivenFile, readSecretFile, unfit } from '@krillmanager/host';
+import { readGivenFile, readSecretFile } from '@krillmanager/host';
 import { readCertificates, readPair } from '@krillmanager/tls/certificates/read-pair';
 
 export interface GivenFiles {
@@ -82,7 +83,7 @@ const none = Promise.resolve(null);
 async function accountBinding(file: string, standIns: StandIns): Promise<string> {
   const text = (await withStandIns(standIns, readSecretFile)('tls.eabKeyFile', file)).trim();
   if (/^[\w-]+=*$/.test(text)) return text;
-  throw unfit(
+  throw usageError(
     `tls.eabKeyFile: ${file} holds no HMAC key in base64url`,
     'write the key that your ACME provider gave you, on one line',
   );
@@ -93,7 +94,7 @@ async function tokenIn(file: string): Promise<Secret> {
   if (/^[\x21-\x7e]+$/.test(text) && text.length >= shortestToken && !/["\\]/.test(text)) {
     return new Secret(text);
   }
-  throw unfit(
+  throw usageError(
     `krill.adminTokenFile: ${file} holds no token`,
     `write one line of ${shortestToken} printable characters or more, without space, " and \\: openssl rand -hex 32 > ${file}`,
   );

@@ -1,6 +1,6 @@
 import {
-  canonicalJson,
   decodeText,
+  isSameJson,
   parseConfiguration,
   paths,
   readReplaced,
@@ -12,9 +12,6 @@ import type { Context } from '../run/context.ts';
 import { readAppliedText } from './applied-text.ts';
 import { type Draft, saveConfiguration } from './draft.ts';
 import { presentSettings } from './present-settings.ts';
-
-const isSame = (one: ServiceSettings, other: ServiceSettings): boolean =>
-  canonicalJson(one) === canonicalJson(other);
 
 /**
  * The applied configuration, if this server's file is older: `edit` on another server has replaced
@@ -42,7 +39,7 @@ export function isReplaced(
 ): boolean {
   try {
     const written = serviceSettings(parseConfiguration({ file: { name: 'the file', text } }));
-    return !isSame(written, applied) && replaced.some((each) => isSame(each, written));
+    return !isSameJson(written, applied) && replaced.some((each) => isSameJson(each, written));
   } catch {
     // `init` reports its faults.
     return false;

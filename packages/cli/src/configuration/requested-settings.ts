@@ -1,9 +1,8 @@
 import type { Machine } from '@krillmanager/agent/machine/machine';
 import {
   type ClusterSettings,
-  type Configuration,
-  canonicalJson,
   type Ip,
+  isSameJson,
   onVolume,
   type Secret,
   serviceSettings,
@@ -44,8 +43,8 @@ export async function requestedSettings(
   const kept =
     (text === null || applied !== undefined) &&
     present !== null &&
-    hasTls(configuration, present) &&
-    canonicalJson(services.domains) === canonicalJson(present.domains);
+    isSameJson(configuration.tls, present.tls) &&
+    isSameJson(services.domains, present.domains);
   const hasToken =
     applied !== undefined && applied.krill.adminTokenFile === configuration.krill.adminTokenFile;
   const standIns = draft?.files ?? new Map();
@@ -65,9 +64,6 @@ export async function requestedSettings(
     nodes: configuration.nodes ?? null,
   };
 }
-
-const hasTls = ({ tls }: Configuration, present: ClusterSettings): boolean =>
-  canonicalJson(tls) === canonicalJson(present.tls);
 
 const noClusterCaches = (): UserError =>
   usageError(

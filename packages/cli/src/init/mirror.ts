@@ -1,12 +1,10 @@
 import {
   type ClusterSettings,
-  exitCodes,
   notificationUri,
   originsOf,
   paths,
   repositoryUris,
   type ServiceSettings,
-  UserError,
   usageError,
 } from '@krillmanager/core';
 import type { Desired } from '@krillmanager/plan';
@@ -46,10 +44,10 @@ export async function mirrorFiles(
   for (const { uri, host, port } of originsOf(settings)) {
     const found = await network.resolve(host).catch(() => []);
     if (port !== ports.https || found.length === 0 || !found.every(isHere)) continue;
-    throw new UserError(`publication.origin: ${uri} is this server itself`, {
-      hint: 'name the publication server by its addresses, or by a name that points to it',
-      exitCode: exitCodes.usage,
-    });
+    throw usageError(
+      `publication.origin: ${uri} is this server itself`,
+      'name the publication server by its addresses, or by a name that points to it',
+    );
   }
   if (publication.originAuthority === paths.authorities) return {};
   return { originAuthorities: await originAuthorities(publication) };

@@ -1,7 +1,7 @@
 import {
   type ClusterSettings,
-  canonicalJson,
   configurationText,
+  isSameJson,
   parseConfiguration,
   paths,
   Secret,
@@ -17,9 +17,6 @@ import { presentCluster } from '../run/present-cluster.ts';
 
 export const started = ({ stopped: _, ...settings }: ClusterSettings): ClusterSettings => settings;
 
-const hasSameKrill = (one: ClusterSettings, other: ClusterSettings): boolean =>
-  canonicalJson(one.krill) === canonicalJson(other.krill);
-
 /** What a krill.conf adds to a restore; null if nothing. @throws UserError if the result is invalid */
 export async function settingsChange(
   machine: CommandMachine,
@@ -28,7 +25,7 @@ export async function settingsChange(
 ) {
   const wanted = { ...present, krill: withKrillConf(present.krill, conf) };
   const secrets = conf?.secrets ?? null;
-  if (hasSameKrill(wanted, present) && secrets === null) return null;
+  if (isSameJson(wanted.krill, present.krill) && secrets === null) return null;
   const name = paths.configuration;
   const before = await readAppliedText(present, machine);
   const applied = parseConfiguration({ file: { name, text: before } });
@@ -37,7 +34,7 @@ export async function settingsChange(
   return {
     desired: async (): Promise<Desired> => ({
       ...(await presentCluster(machine, (now) => {
-        if (hasSameKrill(now, present)) return started({ ...now, krill: wanted.krill });
+        if (isSameJson(now.krill, present.krill)) return started({ ...now, krill: wanted.krill });
         throw new UserError("another command has changed Krill's settings meanwhile", {
           hint: 'nothing was changed; run the restore again',
         });

@@ -1,7 +1,7 @@
 import {
   type ClusterSettings,
-  canonicalJson,
   decodeText,
+  isSameJson,
   parseConfiguration,
   paths,
   serviceSettings,
@@ -42,7 +42,7 @@ export function driftedKeys(text: string, applied: ClusterSettings): readonly st
   const now: Settings = servicesOf(applied);
   const then: Settings = serviceSettings(wanted);
   const keys = [...new Set([...Object.keys(now), ...Object.keys(then)])];
-  const differing = keys.filter((key) => canonicalJson(now[key]) !== canonicalJson(then[key]));
+  const differing = keys.filter((key) => !isSameJson(now[key], then[key]));
   const { nodes } = wanted;
   const same = nodes === undefined || nodes.toSorted().join() === applied.nodes.toSorted().join();
   return same ? differing : ['nodes', ...differing];

@@ -1,5 +1,5 @@
 import { stat } from 'node:fs/promises';
-import { messageOf, UserError, usageError } from '@krillmanager/core';
+import { rethrowAs, usageError } from '@krillmanager/core';
 import {
   hashFile,
   type InstalledRelease,
@@ -29,14 +29,12 @@ export async function openRelease(file: string, work: string): Promise<ReleaseAr
       'install it on each server, one after the other, with "apt-get install FILE". Then run "krillmanager upgrade" without a file',
     );
   }
-  const directory = await unpackRelease(file, work).catch((cause: unknown) => {
-    throw unusable(file, cause, 'name the archive krillmanager-VERSION.tar.gz of a release');
-  });
-  await runInstall(directory, '--dry-run').catch((cause: unknown) => {
-    throw unusable(file, cause, 'take another copy of the archive, or the one for this server');
-  });
+  const unusable = `${file} cannot be installed`;
+  const directory = await unpackRelease(file, work).catch(
+    rethrowAs(unusable, 'name the archive krillmanager-VERSION.tar.gz of a release'),
+  );
+  await runInstall(directory, '--dry-run').catch(
+    rethrowAs(unusable, 'take another copy of the archive, or the one for this server'),
+  );
   return { file, sha256: await hashFile(file), release: await installedRelease(directory) };
 }
-
-const unusable = (file: string, cause: unknown, hint: string): UserError =>
-  new UserError(`${file} cannot be installed: ${messageOf(cause)}`, { hint, cause });

@@ -68,6 +68,19 @@ export function messageOf(error: unknown): string {
   return error.message || parts.map(messageOf).join('; ');
 }
 
+/** A handler for `catch`, which says what has failed and keeps the cause's message. */
+export const rethrowAs =
+  (what: string, hint: string) =>
+  (cause: unknown): never => {
+    throw new UserError(`${what}: ${messageOf(cause)}`, { hint, cause });
+  };
+
+/** The same for a failure that the caller reports itself. */
+export const withErrorContext = <T>(what: string, work: Promise<T>): Promise<T> =>
+  work.catch((cause: unknown) => {
+    throw new Error(`${what}: ${messageOf(cause)}`, { cause });
+  });
+
 /**
  * All results, or all faults at once.
  * @throws the only fault unchanged; NodeErrors if there are several

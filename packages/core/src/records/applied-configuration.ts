@@ -1,4 +1,4 @@
-import { canonicalJson } from '../base/canonical-json.ts';
+import { isSameJson } from '../base/canonical-json.ts';
 import { onVolume } from '../config/paths.ts';
 import { openSettings, servicesOf } from '../config/service-settings.ts';
 import type { ServiceSettings } from '../config/settings.ts';
@@ -23,9 +23,6 @@ export async function readReplaced(files: Files): Promise<readonly ServiceSettin
 
 const maxReplaced = 50;
 
-const isSame = (one: unknown, other: unknown): boolean =>
-  canonicalJson(one) === canonicalJson(other);
-
 /**
  * The list once these settings are applied; null if it stays.
  * @param before what `edit` has replaced; null after `init`, which applies what a file says
@@ -35,9 +32,9 @@ export function nextReplaced(
   before: ServiceSettings | null,
   now: ServiceSettings,
 ): readonly ServiceSettings[] | null {
-  const others = known.filter((each) => !isSame(each, now) && !isSame(each, before));
-  const replaced = before === null || isSame(before, now) ? others : [...others, before];
-  return isSame(replaced, known) ? null : replaced.slice(-maxReplaced);
+  const others = known.filter((each) => !isSameJson(each, now) && !isSameJson(each, before));
+  const replaced = before === null || isSameJson(before, now) ? others : [...others, before];
+  return isSameJson(replaced, known) ? null : replaced.slice(-maxReplaced);
 }
 
 export async function recordReplaced(

@@ -142,8 +142,7 @@ export function publisherAdvice({
 }
 
 /** "a, b, c, d, e and 2 more" */
-export function listNames(names: readonly string[]): string {
-  const maxNames = 5;
+export function listNames(names: readonly string[], maxNames = 5): string {
   const more = names.length > maxNames ? ` and ${names.length - maxNames} more` : '';
   return `${names.slice(0, maxNames).join(', ')}${more}`;
 }

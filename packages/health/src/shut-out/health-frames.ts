@@ -1,4 +1,10 @@
-import { field, healthReportSchema, type RecordOf, recordOf } from '@krillmanager/core';
+import {
+  field,
+  healthReportSchema,
+  parseOrNull,
+  type RecordOf,
+  recordOf,
+} from '@krillmanager/core';
 
 /** Heartbeats have a fixed size that earlier releases rely on. So reports have their own connection. */
 export const healthProtocol = 'krillmanager-health';
@@ -32,14 +38,6 @@ export function readLines<T>(isValid: (value: unknown) => value is T, take: (val
   return (chunk: Buffer): void => {
     const lines = `${rest}${chunk.toString('latin1')}`.split('\n');
     rest = (lines.pop() ?? '').slice(0, longestLine);
-    for (const value of lines.map(parseOrNull)) if (isValid(value)) take(value);
+    for (const value of lines.flatMap((line) => parseOrNull(line, isValid) ?? [])) take(value);
   };
-}
-
-function parseOrNull(line: string): unknown {
-  try {
-    return JSON.parse(line);
-  } catch {
-    return null;
-  }
 }

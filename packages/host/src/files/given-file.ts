@@ -38,8 +38,6 @@ export async function readGivenFile(key: string, file: string): Promise<string> 
   }
 }
 
-export { usageError as unfit } from '@krillmanager/core';
-
 const othersMask = 0o077;
 
 /**

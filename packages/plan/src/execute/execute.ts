@@ -3,7 +3,7 @@
  * a failure: the next run of the command observes what was done, and plans the rest.
  */
 
-import { exitCodes, messageOf, onChange, UserError } from '@krillmanager/core';
+import { allEnded, exitCodes, messageOf, onChange, rethrowAs, UserError } from '@krillmanager/core';
 import type { Desired } from '../state/desired.ts';
 import { describe, handlerOf } from '../steps/handlers.ts';
 import type { Plan, Step, StepPorts } from '../steps/step.ts';
@@ -44,8 +44,7 @@ export async function execute({ steps }: Plan, execution: Execution): Promise<vo
   });
   for (const group of groupConcurrentSteps(entries)) {
     await ensureMayStart(group, execution);
-    const results = await Promise.allSettled(group.map((entry) => executeStep(entry, execution)));
-    for (const result of results) if (result.status === 'rejected') throw result.reason;
+    await allEnded(group.map((entry) => executeStep(entry, execution)));
   }
 }
 
@@ -57,9 +56,7 @@ async function ensureMayStart(
 ) {
   const message = `interrupted before step ${nextStep?.number} of ${nextStep?.of}`;
   if (interrupted()) throw new UserError(message, { hint: retryHint });
-  await ready?.().catch((cause: unknown) => {
-    throw new UserError(`${message}: ${messageOf(cause)}`, { hint: retryHint, cause });
-  });
+  await ready?.().catch(rethrowAs(message, retryHint));
 }
 
 /** Groups of steps that run at the same time. Most groups have one step. */

@@ -1,10 +1,10 @@
 /** Compares the cluster's records on the shared volume (`contents`) with the desired ones. */
 
 import {
-  canonicalJson,
   certificateDays,
   covers,
   isLasting,
+  isSameJson,
   type TlsSettings,
 } from '@krillmanager/core';
 import type { Desired } from '../state/desired.ts';
@@ -24,7 +24,7 @@ export function planCluster(observed: Observed, desired: Desired): readonly Step
   // The certificate comes first. Only the stored `tls.mode` shows where the stored certificate is
   // from. If a run changed the mode and then crashed, the next one would keep the old certificate.
   steps.push(...planCertificate(observed, desired));
-  if (canonicalJson(contents?.settings ?? null) !== canonicalJson(settings)) {
+  if (!isSameJson(contents?.settings ?? null, settings)) {
     steps.push({ kind: 'settings.publish', settings });
   }
   return steps;
@@ -73,7 +73,6 @@ function planAcmeAccount(
   // Null means that the cluster has no ACME account yet.
   const storedFiles = contents?.acmeFiles ?? null;
   const isUnchanged =
-    storedFiles !== null &&
-    (!configuredFiles || canonicalJson(configuredFiles) === canonicalJson(storedFiles));
+    storedFiles !== null && (!configuredFiles || isSameJson(configuredFiles, storedFiles));
   return isUnchanged ? [] : [{ kind: 'acme.prepare', directory }];
 }

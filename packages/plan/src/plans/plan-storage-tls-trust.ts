@@ -9,9 +9,9 @@
  */
 
 import {
-  canonicalJson,
   type Ip,
   isMember as isConnectedPeer,
+  isSameJson,
   type NodeCertificateList,
   newerTrust,
 } from '@krillmanager/core';
@@ -98,7 +98,7 @@ function planTrustList(observed: Observed, desired: Desired): readonly Step[] {
   const certificates = buildTrustList(observed, nodesToTrust(observed, desired));
   const recipients = listRecipients(observed, desired);
 
-  const isListChanged = canonicalJson(certificates) !== canonicalJson(currentList?.certificates);
+  const isListChanged = !isSameJson(certificates, currentList?.certificates);
   const isRecipientBehind = recipients.some(
     (ip) => tlsOf(observed, ip)?.serial !== currentList?.serial,
   );

@@ -5,7 +5,7 @@
  * Invariant: the settings are published (written to the volume) before any service changes.
  */
 
-import { canonicalJson, finding, UserError } from '@krillmanager/core';
+import { finding, isSameJson, UserError } from '@krillmanager/core';
 import { checkRelease } from '../checks/check-node.ts';
 import { checkManager } from '../checks/preflight.ts';
 import { planKrillSecrets } from '../plans/plan-custom-settings.ts';
@@ -84,7 +84,7 @@ export function planSettings(
   const { settings, self } = desired;
   if (contents === null) throw volumeError('the volume cannot be read here');
   if (contents.cluster === null) throw volumeError('the volume has no record of its cluster');
-  const isPublished = canonicalJson(contents.settings) === canonicalJson(settings);
+  const isPublished = isSameJson(contents.settings, settings);
   return [
     // The agent also applies the settings on this server.
     ...(agentEnabled ? [] : [{ kind: 'agent.enable', node: self } as const]),

@@ -8,7 +8,7 @@
  * equal the desired ones prove that the keys are new, and an interrupted run starts over.
  */
 
-import { canonicalJson, finding } from '@krillmanager/core';
+import { finding, isSameJson } from '@krillmanager/core';
 import { usesTls } from '../plans/plan-storage-tls.ts';
 import type { Desired } from '../state/desired.ts';
 import type { Observed } from '../state/observed.ts';
@@ -20,8 +20,7 @@ const affectedServices = { krill: true } as const;
 export const newKeys: CommandScope = {
   plan: (observed, desired) => {
     const { version, steps: restartSteps } = planServices(observed, desired, affectedServices);
-    const areKeysReplaced =
-      canonicalJson(observed.contents?.settings) === canonicalJson(desired.settings);
+    const areKeysReplaced = isSameJson(observed.contents?.settings, desired.settings);
     return {
       version,
       steps: areKeysReplaced

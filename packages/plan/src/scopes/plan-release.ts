@@ -12,11 +12,11 @@
  */
 
 import {
-  canonicalJson,
   finding,
   hasPart,
   type Ip,
   ignoredSettings,
+  isSameJson,
   isShutOut,
   isUnderWay,
   isWell,
@@ -91,7 +91,7 @@ function planBackupAndStaging(
 function planUnknownKeyRemoval({ contents }: Observed, { schema }: WantedRelease): readonly Step[] {
   if (!contents?.settings || schema === undefined) return [];
   const settings = knownSettings(contents.settings, schema);
-  const isUnchanged = canonicalJson(settings) === canonicalJson(contents.settings);
+  const isUnchanged = isSameJson(settings, contents.settings);
   return isUnchanged ? [] : [{ kind: 'settings.publish', settings }];
 }
 

@@ -1,4 +1,4 @@
-import { krillKeyFaults, usageError } from '@krillmanager/core';
+import { isObject, krillKeyFaults, usageError } from '@krillmanager/core';
 import { parse, TomlError } from 'smol-toml';
 
 /** Keys of krill.conf. */
@@ -28,14 +28,11 @@ export function parseKrillSecrets(text: string, file = 'its copy on the volume')
   );
 }
 
-const isTable = (value: unknown): value is KrillKeys =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
 /** Joins tables key by key, and signers by their names. Otherwise the secret value wins. */
 export function withSecrets(open: KrillKeys, secret: KrillKeys): KrillKeys {
   const joined = Object.entries(secret).map(([key, value]) => {
     const known = open[key];
-    if (isTable(known) && isTable(value)) return [key, withSecrets(known, value)];
+    if (isObject(known) && isObject(value)) return [key, withSecrets(known, value)];
     const isSigners = key === 'signers' && Array.isArray(known) && Array.isArray(value);
     return [key, isSigners ? joinSigners(known, value) : value];
   });

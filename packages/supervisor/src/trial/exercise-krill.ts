@@ -4,8 +4,8 @@ import {
   type ClusterSettings,
   hardwareSigners,
   manifestRenewalMs,
-  messageOf,
   minuteMs,
+  withErrorContext,
 } from '@krillmanager/core';
 import type { KrillApi } from '@krillmanager/krill-api';
 import {
@@ -71,9 +71,7 @@ export async function exerciseKrill(
 }
 
 const step = <T>(name: string, work: () => Promise<T>): Promise<T> =>
-  work().catch((cause: unknown) => {
-    throw new Error(`${name} fails: ${messageOf(cause)}`, { cause });
-  });
+  withErrorContext(`${name} fails`, work());
 
 /** The first CA with addresses, and its first address. */
 async function findSigner(api: KrillApi, cas: readonly string[]) {

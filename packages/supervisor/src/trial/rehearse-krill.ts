@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type ClusterSettings, hourMs, messageOf } from '@krillmanager/core';
+import { type ClusterSettings, hourMs, withErrorContext } from '@krillmanager/core';
 import type { KrillApi } from '@krillmanager/krill-api';
 import { adoptRepository, listCas } from '@krillmanager/krill-data';
 import { keepTrustAnchor } from '../initialise.ts';
@@ -65,16 +65,15 @@ export async function rehearseKrill(
 
 /** In the other modes, the CAs try it. */
 const tryRepository = (api: KrillApi) =>
-  Promise.all([api.publishers(), api.repositoryStats()]).catch((cause: unknown) => {
-    throw new Error(`its repository does not load: ${messageOf(cause)}`, { cause });
-  });
+  withErrorContext(
+    'its repository does not load',
+    Promise.all([api.publishers(), api.repositoryStats()]),
+  );
 
 async function tryCas(cas: readonly string[], api: KrillApi, address: string) {
   const publishing: string[] = [];
   for (const ca of cas) {
-    const info = await api.ca(ca).catch((cause: unknown) => {
-      throw new Error(`CA ${ca} does not load: ${messageOf(cause)}`, { cause });
-    });
+    const info = await withErrorContext(`CA ${ca} does not load`, api.ca(ca));
     if (info.repo_info === null) continue;
     const { contact } = await api.repository(ca);
     if (!contact.server_info.service_uri.startsWith(address)) continue;

@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ProxySettings, Secret } from '@krillmanager/core';
+import { allEnded } from '@krillmanager/core';
 import { serverRequest } from '../certificates/openssl-certificates.ts';
 import {
   type AccountBinding,
@@ -195,8 +196,7 @@ export function acmeClient(options: AcmeOptions) {
       for (const url of urls) await validate(url, say);
       return;
     }
-    const ends = await Promise.allSettled(urls.map((each) => validate(each, say)));
-    for (const end of ends) if (end.status === 'rejected') throw end.reason;
+    await allEnded(urls.map((each) => validate(each, say)));
   };
 
   const obtain = async (wanted: AcmeOrder): Promise<string> => {

@@ -6,8 +6,9 @@ import {
   messageOf,
   type PairFiles,
   Secret,
+  usageError,
 } from '@krillmanager/core';
-import { readGivenFile, unfit } from '@krillmanager/host';
+import { readGivenFile } from '@krillmanager/host';
 import { certificateNames } from './certificate-names.ts';
 import { isServersKey, judgePair, type StagedPair } from './judge-pair.ts';
 
@@ -39,7 +40,7 @@ export async function readPair(
     ...faults.map((fault) => `${files.certificate} ${fault}`),
   ];
   if (all.length > 0) {
-    throw unfit(
+    throw usageError(
       all.map((fault) => `tls: ${fault}`).join('\n  '),
       'give a certificate for all the domains, then its chain, and its own key; or tls.mode: private',
     );
@@ -68,9 +69,9 @@ function parseCertificates(key: string, file: string, text: string): StagedPair[
     const [first, ...others] = certificatesIn(text);
     if (first !== undefined) return [first, ...others];
   } catch (cause) {
-    throw unfit(`${what}: ${messageOf(cause)}`, 'copy the whole file again', cause);
+    throw usageError(`${what}: ${messageOf(cause)}`, 'copy the whole file again', cause);
   }
-  throw unfit(`${what} does not hold a certificate in PEM`, howToConvert(file, text));
+  throw usageError(`${what} does not hold a certificate in PEM`, howToConvert(file, text));
 }
 
 /**
@@ -100,9 +101,9 @@ function parseKey(file: string, text: string, certificates: readonly X509Certifi
   if (key !== undefined) return key;
   if (found.length === 0) {
     const message = `tls.key: ${file} does not hold an unencrypted private key in PEM`;
-    throw unfit(message, 'see what is in it');
+    throw usageError(message, 'see what is in it');
   }
-  throw unfit(
+  throw usageError(
     `tls.key: the key in ${file} is locked with a passphrase, which NGINX cannot ask for`,
     `write it without: openssl pkey -in ${file} -out NEW-FILE`,
   );

@@ -1,8 +1,7 @@
 import { Document, isCollection, isMap, isScalar, parseDocument, YAMLMap } from 'yaml';
-import { canonicalJson } from '../../base/canonical-json.ts';
+import { isObject, isSameJson } from '../../base/canonical-json.ts';
 import { wrapText } from '../../base/wrap-text.ts';
 import type { Configuration } from '../schema.ts';
-import { isMap as isObject } from './overrides.ts';
 import { parseConfiguration } from './parse-configuration.ts';
 import { nodesAt } from './schema-tree.ts';
 
@@ -22,7 +21,7 @@ export function configurationText(wanted: Configuration, before: string | null =
   const gone = [...present.keys()].filter((key) => !values.has(key));
   const changed = [...values].filter(([key, value]) => {
     const known = present.get(key) ?? (isAlwaysNamed(key) ? undefined : usualValue(key));
-    return canonicalJson(value) !== canonicalJson(known);
+    return !isSameJson(value, known);
   });
   if (before !== null && gone.length + changed.length === 0) return before;
   // A key that only had its default is not in the file, and its section may be missing, too.

@@ -1,5 +1,5 @@
+import { isObject } from '../../base/canonical-json.ts';
 import type { Fault } from './faults.ts';
-import { isMap } from './overrides.ts';
 import type { KeyPath } from './schema-tree.ts';
 
 const reasons: readonly (readonly [keys: string, reason: string])[] = [
@@ -39,7 +39,7 @@ export function krillKeyFaults(keys: object, { maySecrets = false } = {}): reado
     const what = faultAt(path, value) ?? (!maySecrets && isKrillSecret(path) ? secret : null);
     if (what !== null) return [{ path, atKey: true, what }];
     if (Array.isArray(value)) return value.flatMap((each, at) => below(each, [...path, at]));
-    if (!isMap(value)) return [];
+    if (!isObject(value)) return [];
     return Object.entries(value).flatMap(([key, each]) => below(each, [...path, key]));
   };
   return below(keys, []);

@@ -1,3 +1,4 @@
+import { isObject } from '../../base/canonical-json.ts';
 import { wordsOfList } from '../../base/decode-text.ts';
 import { nearest } from './nearest.ts';
 import type { PlacedFault } from './placed-faults.ts';
@@ -79,7 +80,7 @@ function readAs(text: string, path: KeyPath): unknown {
 export function readAllAs(value: unknown, path: KeyPath): unknown {
   if (typeof value === 'string') return readAs(value, path);
   if (Array.isArray(value)) return value.map((each, at) => readAllAs(each, [...path, at]));
-  if (!isMap(value)) return value;
+  if (!isObject(value)) return value;
   const read = Object.entries(value)
     .filter(([key, each]) => each !== null || !isSection([...path, key]))
     .map(([key, each]) => [key, readAllAs(each, [...path, key])]);
@@ -101,12 +102,9 @@ const listOf = (text: string): readonly string[] => (text.trim() === '' ? [] : w
 
 type Keys = Record<string, unknown>;
 
-export const isMap = (value: unknown): value is Keys =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
 /** Puts settings from elsewhere over the document. Anything but a map stays, for its message. */
 export function overlay(document: unknown, settings: readonly Setting[]): unknown {
-  if (settings.length === 0 || (document !== null && !isMap(document))) return document;
+  if (settings.length === 0 || (document !== null && !isObject(document))) return document;
   return settings.reduce<Keys>(
     (keys, { path, value }) => put(withoutForeign(keys, path, value), path, value),
     document ?? {},
@@ -121,7 +119,7 @@ function put(keys: Keys, [key = '', ...rest]: readonly string[], value: unknown)
 /** If the mode changes, the document's keys that the new mode does not know are removed. */
 function withoutForeign(keys: Keys, [map = '', key]: readonly string[], mode: unknown): Keys {
   const below = keys[map];
-  if (key !== 'mode' || !isMap(below) || below['mode'] === mode) return keys;
+  if (key !== 'mode' || !isObject(below) || below['mode'] === mode) return keys;
   const known = keysWith(mode, nodesAt([map]));
   // If the mode does not exist, only the mode is reported.
   if (known.length === 0) return { ...keys, [map]: {} };
@@ -136,5 +134,5 @@ function mapOf(key: string, value: unknown): Keys {
   if (key === 'domains' && typeof value === 'string') {
     return { krill: value, rrdp: value, rsync: value };
   }
-  return isMap(value) ? value : {};
+  return isObject(value) ? value : {};
 }

@@ -1,8 +1,9 @@
 import { type Document, parseDocument, stringify } from 'yaml';
+import { isObject } from '../../base/canonical-json.ts';
 import { messageOf } from '../../base/user-error.ts';
 import { type Configuration, configurationSchema } from '../schema.ts';
 import { crossFaults, type Fault, faultsOf } from './faults.ts';
-import { environmentSettings, isMap, overlay, readAllAs, type Setting } from './overrides.ts';
+import { environmentSettings, overlay, readAllAs, type Setting } from './overrides.ts';
 import {
   invalid,
   type NamedText,
@@ -37,12 +38,12 @@ export function parseConfiguration(sources: ConfigurationSources): Configuration
   const fileValues = withTypedSettings(readAllAs(plainValue(document, file), []), file);
   const variables = environmentSettings(environment);
   const settings = [...variables.settings, ...flags];
-  const baseValues = isMap(fileValues) ? { ...defaults, ...fileValues } : fileValues;
+  const baseValues = isObject(fileValues) ? { ...defaults, ...fileValues } : fileValues;
   const values = asMirror(withMode(overlay(baseValues, settings)));
   const result = configurationSchema.safeParse(values);
   const faults = [
     ...(result.error ? faultsOf(result.error.issues, values) : []),
-    ...crossFaults(validSections(values), isMap(values) ? values['nodes'] : []),
+    ...crossFaults(validSections(values), isObject(values) ? values['nodes'] : []),
   ].filter((fault) => !isInDuplicateKey(fault, syntaxErrors));
   const placedFaults = faults.map((fault): PlacedFault => {
     const from = settings.findLast(({ path }) => isPrefix(path, fault.path))?.from;
@@ -77,8 +78,8 @@ const textOnlyOptions: Parameters<typeof parseDocument>[1] = {
 
 /** No schema here knows the types of Krill's own keys. So YAML decides: 72 is a number, "72" a text. */
 function withTypedSettings(fileValues: unknown, file: NamedText | null): unknown {
-  const krill = isMap(fileValues) ? fileValues['krill'] : null;
-  if (file === null || !isMap(krill) || !isMap(krill['settings'])) return fileValues;
+  const krill = isObject(fileValues) ? fileValues['krill'] : null;
+  if (file === null || !isObject(krill) || !isObject(krill['settings'])) return fileValues;
   const { settings } = parseDocument(withPlainQuotes(file.text)).toJS().krill;
   return { ...Object(fileValues), krill: { ...krill, settings } };
 }
@@ -93,7 +94,7 @@ const isInDuplicateKey = (fault: Fault, syntaxErrors: readonly SyntaxFault[]): b
 
 /** The valid top-level keys. Rules between them are checked even if other keys are invalid. */
 function validSections(values: unknown): Partial<Configuration> {
-  if (!isMap(values)) return {};
+  if (!isObject(values)) return {};
   const parts = Object.entries(configurationSchema.shape).flatMap(([key, schema]) => {
     const part = schema.safeParse(values[key]);
     return part.success && part.data !== undefined ? [[key, part.data]] : [];
@@ -106,15 +107,15 @@ const isPrefix = (prefix: KeyPath, path: KeyPath): boolean =>
 
 /** The default mode of Krill applies if `krill` has other keys but no mode. */
 function withMode(values: unknown): unknown {
-  if (!isMap(values) || !isMap(values['krill'])) return values;
+  if (!isObject(values) || !isObject(values['krill'])) return values;
   return { ...values, krill: { mode: 'own', ...values['krill'] } };
 }
 
 /** A mirror has no Krill. So it may have a cluster's file, whose keys about Krill it leaves out. */
 function asMirror(values: unknown): unknown {
-  if (!isMap(values) || Object(values['publication']).mode !== 'mirror') return values;
+  if (!isObject(values) || Object(values['publication']).mode !== 'mirror') return values;
   const { krill: _, backup: __, domains, ...others } = values;
-  const hasRrdpDomain = isMap(domains) && 'rrdp' in domains;
+  const hasRrdpDomain = isObject(domains) && 'rrdp' in domains;
   return {
     ...others,
     ...(domains !== undefined && {

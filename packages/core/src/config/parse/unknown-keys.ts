@@ -1,8 +1,7 @@
-import { canonicalJson } from '../../base/canonical-json.ts';
+import { canonicalJson, isObject } from '../../base/canonical-json.ts';
 import { comparesWithBgp } from '../changed-defaults.ts';
 import { servicesOf } from '../service-settings.ts';
 import type { ClusterSettings } from '../settings.ts';
-import { isMap } from './overrides.ts';
 import { nodesAt, type SchemaNode } from './schema-tree.ts';
 
 type Path = readonly string[];
@@ -18,7 +17,7 @@ interface Mismatch {
 function unknownIn(value: unknown, path: Path, nodes: readonly SchemaNode[]): readonly Mismatch[] {
   if (nodes.length === 0) return [{ path, value, isChoice: false }];
   const maps = nodes.filter(({ properties }) => properties !== undefined);
-  if (!isMap(value) || maps.length === 0) {
+  if (!isObject(value) || maps.length === 0) {
     return nodes.some((node) => allowsValue(node, value)) ? [] : [{ path, value, isChoice: true }];
   }
   const mapsOfMode = maps.filter(({ properties }) =>
@@ -38,7 +37,7 @@ const allowsValue = (node: SchemaNode | undefined, value: unknown): boolean =>
 /** The keys at or below a path that have an effect. A switch without a default is off. */
 function keysInUse(value: unknown, path: Path): readonly string[] {
   const nodes = nodesAt(path);
-  if (isMap(value) && nodes.some(({ properties }) => properties !== undefined)) {
+  if (isObject(value) && nodes.some(({ properties }) => properties !== undefined)) {
     return Object.entries(value).flatMap(([key, each]) => keysInUse(each, [...path, key]));
   }
   const defaultValue = nodes.find((node) => node.default !== undefined)?.default;

@@ -1,9 +1,9 @@
-import { isMap } from '../parse/overrides.ts';
+import { isObject } from '../../base/canonical-json.ts';
 import type { Risk } from './risk.ts';
 
 type Table = Readonly<Record<string, unknown>>;
 
-const tableOf = (value: unknown): Table => (isMap(value) ? value : {});
+const tableOf = (value: unknown): Table => (isObject(value) ? value : {});
 
 const reads = ['login', 'read', 'ca-list', 'pub-list', 'pub-read', 'rta-list'];
 const writes = ['update', 'aspas-update', 'ca-create', 'ca-update', 'pub-create', 'pub-delete'];
@@ -29,7 +29,7 @@ export function translateUsers(keys: Table) {
     const { attributes, ...others } = tableOf(user);
     const { role, inc_cas: included, exc_cas: excluded } = tableOf(attributes);
     const base = roles.get(String(role));
-    const isPlain = isMap(base) && base['cas'] === undefined && excluded === undefined;
+    const isPlain = isObject(base) && base['cas'] === undefined && excluded === undefined;
     if (!isPlain || typeof included !== 'string') return [id, user];
     // Krill did not trim the names, so "a, b" gave no right to b.
     const cas = included.split(',').filter((ca) => /^\S+$/.test(ca));
