@@ -1,4 +1,4 @@
-export { answersOf } from './base/answers-of.ts';
+export { answersOf, filterNodes } from './base/answers-of.ts';
 export * from './base/canonical-json.ts';
 export * from './base/clock.ts';
 export * from './base/count.ts';

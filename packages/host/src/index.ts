@@ -56,7 +56,7 @@ export {
   recallSettings,
 } from './local-store.ts';
 export * from './lock/lock-file.ts';
-export { askHttp } from './network/http.ts';
+export { askHttp, readAtMost } from './network/http.ts';
 export * from './network/krill-sockets.ts';
 export {
   addressTowards,

@@ -2,11 +2,12 @@ import { readdir, readFile, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { orWhenMissing, writeDurably } from '@krillmanager/host';
+import { readRunningTasks } from './exchanges.ts';
 import { layout } from './layout.ts';
 import { findManifests, type Revision, raiseTo, setNextUpdate } from './manifests.ts';
 import { withStoreLock } from './store-lock.ts';
 import { UnknownData } from './stored-json.ts';
-import { parseTasks, readPending, type Task } from './tasks.ts';
+import { readPending, type Task } from './tasks.ts';
 
 // Krill has no call that sets a manifest's number, or that reissues one CA. But it reads a CA's objects
 // from their file each time, and a regular task renews the manifests that are about to expire.
@@ -89,10 +90,8 @@ export async function runTasksNow(data: string, kinds: readonly string[], wanted
   /** Repeats a check of the pending tasks, while none of these runs, until it succeeds. */
   const until = async (look: (pending: readonly Task[]) => Promise<boolean>): Promise<void> => {
     const attempt = async (): Promise<boolean> => {
-      const running = await orWhenMissing([], readdir(join(data, layout.runningTasks)));
-      return (
-        !parseTasks(running).some(isWanted) && look((await readPending(data)).filter(isWanted))
-      );
+      const running = await readRunningTasks(data);
+      return !running.some(isWanted) && look((await readPending(data)).filter(isWanted));
     };
     while (!(await withStoreLock(data, layout.tasks, wanted, attempt)))
       await pause(500, undefined, { signal: wanted });

@@ -2,7 +2,7 @@ import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { gunzipSync } from 'node:zlib';
 import { sanitiseText } from '@krillmanager/audit/follow/ask-server';
 import { mebibyte, messageOf } from '@krillmanager/core';
-import { errorCode } from '@krillmanager/host';
+import { errorCode, readAtMost } from '@krillmanager/host';
 import { describeCertificate } from '@krillmanager/tls/certificates/describe-chain';
 import { judgeAsClient, verifyServerAt } from '@krillmanager/tls/certificates/judge-as-client';
 import { certificateTimeProblem } from '@krillmanager/tls/certificates/time-problem';
@@ -99,16 +99,8 @@ function withoutAnswer(address: string, error: unknown): RrdpResult {
   };
 }
 
-async function wholeBody(response: IncomingMessage): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  let size = 0;
-  for await (const chunk of response) {
-    size += chunk.length;
-    if (size > notificationMaxBytes) throw new Error(`more than ${notificationMaxBytes} bytes`);
-    chunks.push(chunk);
-  }
-  return Buffer.concat(chunks);
-}
+const wholeBody = (response: IncomingMessage): Promise<Buffer> =>
+  readAtMost(response, notificationMaxBytes, `more than ${notificationMaxBytes} bytes`);
 
 function readAnswer(
   { status, headers, body }: Answer<Buffer>,

@@ -1,4 +1,4 @@
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { mkdtempDisposable, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { rsyncOptions, rsyncSeconds, sanitiseText } from '@krillmanager/audit/follow/ask-server';
@@ -28,9 +28,9 @@ export async function askOverRsync(
   const server = `rsync://${bracketed(parseIp(address))}${port === '' ? '' : `:${port}`}`;
   const result = { ...unknownResult, address, transport: 'rsync' } as const;
   const began = performance.now();
-  const dir = await mkdtemp(join(tmpdir(), 'krillmanager-probe-'));
+  await using directory = await mkdtempDisposable(join(tmpdir(), 'krillmanager-probe-'));
   try {
-    const file = join(dir, 'object');
+    const file = join(directory.path, 'object');
     const path = sample === null ? '/' : new URL(sample.uri).pathname;
     const wanted = [`${server}${path}`, ...(sample === null ? [] : [file])];
     await runCommand(['rsync', ...rsyncOptions, '--', ...wanted], {
@@ -45,8 +45,6 @@ export async function askOverRsync(
     return { ...result, ms: { total }, problems: problem === null ? [] : [problem] };
   } catch (error) {
     return { ...result, ...explain(error) };
-  } finally {
-    await rm(dir, { recursive: true, force: true });
   }
 }
 

@@ -21,10 +21,7 @@ import { isPair } from '@krillmanager/tls/certificates/compare-certificates';
 import { withHash } from './reload-nginx.ts';
 import type { FileChange, ServingFiles } from './view.ts';
 
-interface WantedFile {
-  readonly path: string;
-  readonly mode: number;
-  readonly encoding: FileEncoding;
+interface WantedFile extends Omit<FileChange, 'content'> {
   /** Null if it is not available now. */
   readonly content: string | null;
 }

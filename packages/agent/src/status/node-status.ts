@@ -1,6 +1,5 @@
 import {
   type ClusterSettings,
-  type ContainerSpec,
   certificateDays,
   dayMs,
   describeFault,
@@ -9,12 +8,11 @@ import {
   type PartStatus,
   type SwarmMembership,
   type SwarmStanding,
-  specHash,
 } from '@krillmanager/core';
 import { managerCountFor } from '@krillmanager/plan';
 import { isDrained, selfOf } from '@krillmanager/tasks';
 import { findFollowerContainer } from '../reconcile/decide/follow-peers.ts';
-import { isServingContainer } from '../reconcile/decide/next-serving.ts';
+import { isServingContainer, runsAsSpecified } from '../reconcile/decide/next-serving.ts';
 import type { View } from '../reconcile/view.ts';
 import { nodeFaults } from './node-faults.ts';
 import type { Serving, StatusSources } from './status-sources.ts';
@@ -35,7 +33,7 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
     ? view.containers !== null && parts.every(({ name }) => !isServingContainer(name))
     : wantedSpecs.length > 0 &&
       wantedSpecs.every(
-        (spec) => runsAs(spec, view) || (spec.name === 'krillsync' && followsPeers(view)),
+        (spec) => runsAsSpecified(spec, view) || (spec.name === 'krillsync' && followsPeers(view)),
       ) &&
       hasLoaded(view) &&
       isReached(sources);
@@ -125,13 +123,6 @@ function notesOf({ notes = [], ageing, view }: StatusSources): Pick<NodeStatus, 
 }
 
 const followsPeers = (view: View): boolean => findFollowerContainer(view)?.running === true;
-
-/** An old container that still runs does not count. */
-const runsAs = (spec: ContainerSpec, { containers }: View): boolean =>
-  (containers ?? []).some(
-    (container) =>
-      container.name === spec.name && container.running && container.specHash === specHash(spec),
-  );
 
 /** Whether NGINX uses the present files, and not those before them. */
 const hasLoaded = ({ memory, files }: View): boolean => memory.loaded === files.hash;

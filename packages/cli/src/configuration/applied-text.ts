@@ -22,7 +22,7 @@ export const readAppliedText = async (
  *   may have changed the settings since, so only its comments and its own keys count.
  */
 export function appliedText(settings: ClusterSettings, kept: string | null): string {
-  const file = kept === null ? null : parsed(kept);
+  const file = kept === null ? null : parseIfValid(kept);
   const { nodes, krill } = file ?? {};
   const token = krill?.adminTokenFile;
   const defaults = {
@@ -37,9 +37,9 @@ const isSame = (some: readonly Ip[], others: readonly Ip[]): boolean =>
   some.toSorted().join() === others.toSorted().join();
 
 /** Null: another release wrote it, with keys that this one does not know. */
-function parsed(text: string): Configuration | null {
+export function parseIfValid(text: string): Configuration | null {
   try {
-    return parseConfiguration({ file: { name: 'the applied configuration', text } });
+    return parseConfiguration({ file: { name: 'the configuration', text } });
   } catch {
     return null;
   }

@@ -9,7 +9,7 @@ import {
   servicesOf,
 } from '@krillmanager/core';
 import type { Context } from '../run/context.ts';
-import { readAppliedText } from './applied-text.ts';
+import { parseIfValid, readAppliedText } from './applied-text.ts';
 import { type Draft, saveConfiguration } from './draft.ts';
 import { presentSettings } from './present-settings.ts';
 
@@ -37,11 +37,9 @@ export function isReplaced(
   applied: ServiceSettings,
   replaced: readonly ServiceSettings[],
 ): boolean {
-  try {
-    const written = serviceSettings(parseConfiguration({ file: { name: 'the file', text } }));
-    return !isSameJson(written, applied) && replaced.some((each) => isSameJson(each, written));
-  } catch {
-    // `init` reports its faults.
-    return false;
-  }
+  const configuration = parseIfValid(text);
+  // `init` reports its faults.
+  if (configuration === null) return false;
+  const written = serviceSettings(configuration);
+  return !isSameJson(written, applied) && replaced.some((each) => isSameJson(each, written));
 }

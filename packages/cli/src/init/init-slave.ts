@@ -1,4 +1,4 @@
-import { readTerms, writeTerms } from '@krillmanager/agent/machine/recruitment';
+import { type RecruitTerms, readTerms, writeTerms } from '@krillmanager/agent/machine/recruitment';
 import {
   type Agents,
   agentUnit,
@@ -10,7 +10,6 @@ import {
   isNodeAddress,
   membersOnly,
   parseIp,
-  type Secret,
   UserError,
   until,
   usageError,
@@ -30,9 +29,7 @@ import type { Context } from '../run/context.ts';
 import { requireRole } from '../run/require-role.ts';
 import { parseSeconds } from './parse-options.ts';
 
-interface SlaveTerms {
-  readonly master: Ip | null;
-  readonly secret: Secret | null;
+interface SlaveTerms extends RecruitTerms {
   /** How long to wait for membership. Null: do not wait. */
   readonly waitSeconds: number | null;
 }

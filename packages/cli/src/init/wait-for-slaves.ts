@@ -1,6 +1,7 @@
 import {
   exitCodes,
   familyOf,
+  filterNodes,
   glusterdPort,
   type Ip,
   isPeer,
@@ -19,14 +20,14 @@ async function requireJoinable(
   reaches: Probe,
   foreign: Probe,
 ): Promise<void> {
-  const gone = await filterAsync(silent, async (ip) => !(await reaches(ip)));
+  const gone = await filterNodes(silent, async (ip) => !(await reaches(ip)));
   if (gone.length > 0) {
     const what = `${gone.join(', ')} cannot be reached: port ${glusterdPort} does not answer`;
     throw new UserError(what, {
       hint: 'see whether the address is right, the server is up, glusterd runs, "open-cluster-ports" was run there, and its "--master" names this server',
     });
   }
-  const refusing = await filterAsync(silent, foreign);
+  const refusing = await filterNodes(silent, foreign);
   if (refusing.length === 0) return;
   throw new UserError(`in another cluster: ${refusing.join(', ')}`, {
     hint: inOtherClusterHint,
@@ -52,11 +53,6 @@ export interface Waiting {
   readonly losesLargePackets: Probe;
 }
 
-async function filterAsync(all: readonly Ip[], test: Probe): Promise<readonly Ip[]> {
-  const kept = await Promise.all(all.map(test));
-  return all.filter((_ip, at) => kept[at]);
-}
-
 /** Waits until the agents of new slaves answer. It does not wait for members that are down. */
 export async function waitForSlaves(
   { self, nodes, slaveTimeoutSeconds }: Pick<Desired, 'self' | 'nodes' | 'slaveTimeoutSeconds'>,
@@ -74,7 +70,7 @@ export async function waitForSlaves(
   const tell = onChange(say);
   let lossy: readonly Ip[] = [];
   const silent = async (): Promise<readonly Ip[]> => {
-    lossy = await filterAsync(strangers, losesLargePackets);
+    lossy = await filterNodes(strangers, losesLargePackets);
     refuseLossy(self, lossy);
     const found = await Promise.all(
       strangers.map(async (ip) => ({ ip, facts: (await agents.recruit(ip))?.unverified ?? null })),

@@ -5,6 +5,7 @@ import {
   answersOf,
   type ClusterSettings,
   field,
+  filterNodes,
   type Ip,
   notAMember,
   paths,
@@ -68,8 +69,7 @@ export async function findSurvivors(
   const begun = isCurrent ? recorded : null;
   const { nodes, epoch } = begun ?? { nodes: settings.nodes, epoch: cluster.epoch + 1 };
   const self = ownAddressIn(nodes, machine.addresses());
-  const answers = await Promise.all(nodes.map(async (ip) => ip === self || (await facts(ip))));
-  const lost = nodes.filter((_ip, at) => answers[at] === null);
+  const lost = await filterNodes(nodes, async (ip) => ip !== self && (await facts(ip)) === null);
   const claims = await answersOf(lost, plainFacts);
   const reinstalled = [...claims].flatMap(([ip, { unverified }]) =>
     isWaitingSlave(unverified) ? [ip] : [],
@@ -100,10 +100,9 @@ export function survivingSettings({ settings, living }: Survivors): ClusterSetti
 const knockedPorts = [agentPort, 24_007, 22];
 
 async function requireOff(lost: readonly Ip[], reaches: Reaches): Promise<void> {
-  const answers = await Promise.all(
-    lost.map((ip) => Promise.all(knockedPorts.map((port) => reaches(ip, port)))),
+  const up = await filterNodes(lost, async (ip) =>
+    (await Promise.all(knockedPorts.map((port) => reaches(ip, port)))).includes(true),
   );
-  const up = lost.filter((_ip, at) => answers[at]?.includes(true));
   if (up.length === 0) return;
   throw new UserError(`${up.join(', ')} is not lost: the server is up, but its agent is silent`, {
     hint: 'run "systemctl start krillmanager-agent" there, and check its clock and port 9654; if it was reinstalled, run "krillmanager --slave=1 init" there; to go on without that server, switch it off for good first',

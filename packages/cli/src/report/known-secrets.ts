@@ -1,6 +1,7 @@
 import { realpath } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Machine } from '@krillmanager/agent/machine/machine';
+import { readTerms } from '@krillmanager/agent/machine/recruitment';
 import { onVolume, paths } from '@krillmanager/core';
 import { confinedFiles } from '@krillmanager/host';
 import { parseKrillSecrets, secretValues } from '@krillmanager/supervisor/krill/krill-secrets';
@@ -32,7 +33,7 @@ export async function knownSecrets(
     files.read(onVolume.krillSecrets).then(valuesOf),
     inBrick(onVolume.krillSecrets).then(valuesOf),
     local.read('/etc/krillmanager/join-secret'),
-    local.read(`${paths.told}/recruit.json`).then(joinSecretOf),
+    readTerms(local).then((terms) => terms?.secret?.reveal() ?? null),
   ];
   const texts = await Promise.all(
     readings.map((reading) =>
@@ -47,6 +48,3 @@ export async function knownSecrets(
 }
 
 const valuesOf = (text: string | null) => secretValues(parseKrillSecrets(text ?? ''));
-
-const joinSecretOf = (text: string | null): string | null =>
-  text === null ? null : (JSON.parse(text) as { readonly secret: string | null }).secret;

@@ -2,12 +2,12 @@ import {
   type ClusterSettings,
   decodeText,
   isSameJson,
-  parseConfiguration,
   paths,
   serviceSettings,
   servicesOf,
 } from '@krillmanager/core';
 import { localStore } from '@krillmanager/host';
+import { parseIfValid } from '../configuration/applied-text.ts';
 import type { CommandMachine } from '../run/machine.ts';
 
 export interface ConfigurationDrift {
@@ -37,7 +37,7 @@ type Settings = Readonly<Record<string, unknown>>;
 
 /** The top-level keys that differ from the applied settings; null if the file is not valid. */
 export function driftedKeys(text: string, applied: ClusterSettings): readonly string[] | null {
-  const wanted = parsed(text);
+  const wanted = parseIfValid(text);
   if (wanted === null) return null;
   const now: Settings = servicesOf(applied);
   const then: Settings = serviceSettings(wanted);
@@ -46,12 +46,4 @@ export function driftedKeys(text: string, applied: ClusterSettings): readonly st
   const { nodes } = wanted;
   const same = nodes === undefined || nodes.toSorted().join() === applied.nodes.toSorted().join();
   return same ? differing : ['nodes', ...differing];
-}
-
-function parsed(text: string) {
-  try {
-    return parseConfiguration({ file: { name: paths.configuration, text } });
-  } catch {
-    return null;
-  }
 }

@@ -19,12 +19,8 @@ export interface VolumeSpec {
   readonly options: Readonly<Record<string, string>>;
 }
 
-export interface VolumeState {
-  readonly name: string;
+export interface VolumeState extends VolumeSpec {
   readonly status: 'created' | 'started' | 'stopped';
-  readonly replica: number;
-  readonly arbiter?: true;
-  readonly bricks: readonly Brick[];
   /** Options that differ from GlusterFS's defaults, as its --xml prints them. */
   readonly options: Readonly<Record<string, string>>;
 }

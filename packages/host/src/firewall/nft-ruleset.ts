@@ -7,6 +7,7 @@ import {
   serverPorts,
   usualSettings,
 } from '@krillmanager/core';
+import { deletionRules } from './refusal-rules.ts';
 
 /** Which addresses may reach the ports between the cluster's servers. */
 export type Scope = 'world' | readonly Ip[];
@@ -15,9 +16,7 @@ export type Scope = 'world' | readonly Ip[];
 export const formerMembersPort: PortRange = { protocol: 'tcp', first: clusterPort };
 
 /** Works even if there is no table: a missing table cannot be deleted, so it is created first. */
-export const withoutTable = `table inet krillmanager
-delete table inet krillmanager
-`;
+export const withoutTable = deletionRules('inet krillmanager');
 
 /**
  * The product's table for `nft -f -`. It replaces the whole table, so it can be loaded repeatedly.
@@ -47,22 +46,7 @@ export function nftRuleset(
 
 /** Without TLS, GlusterFS gives the volume to every program on a node, of whichever user. */
 function onlyRoot(scope: Scope, ports: ServedPorts): readonly string[] {
-  const peers = (family: 'ip' | 'ip6', ips: readonly Ip[]) =>
-    ips.length === 0 ? [] : [`${family} daddr ${set(ips)} `];
-  const targets =
-    scope === 'world'
-      ? ['']
-      : [
-          'oifname "lo" ',
-          ...peers(
-            'ip',
-            scope.filter((ip) => !ip.includes(':')),
-          ),
-          ...peers(
-            'ip6',
-            scope.filter((ip) => ip.includes(':')),
-          ),
-        ];
+  const targets = scope === 'world' ? [''] : ['oifname "lo" ', ...addressMatches(scope, 'daddr')];
   const glusters = matches(serverPorts(ports).filter(({ use }) => use === 'GlusterFS'));
   return targets.flatMap((to) =>
     glusters.map(({ match }) => `meta skuid != 0 ${to}${match} ${opening} reject with tcp reset`),
@@ -94,14 +78,16 @@ function balancerRules(
   return [...from, ...drop(port)];
 }
 
-function peerRules(peers: readonly Ip[], ports: readonly PortRange[]): readonly string[] {
-  const families = [
-    ['ip', peers.filter((ip) => !ip.includes(':'))],
-    ['ip6', peers.filter((ip) => ip.includes(':'))],
-  ] as const;
-  return families
-    .filter(([, ips]) => ips.length > 0)
-    .flatMap(([family, ips]) => accept(ports, `${family} saddr ${set(ips)} `));
+const peerRules = (peers: readonly Ip[], ports: readonly PortRange[]): readonly string[] =>
+  addressMatches(peers, 'saddr').flatMap((from) => accept(ports, from));
+
+/** One match for each family that has an address, IPv4 first. */
+function addressMatches(peers: readonly Ip[], end: 'saddr' | 'daddr'): readonly string[] {
+  const byFamily = Map.groupBy(peers, (ip): string => (ip.includes(':') ? 'ip6' : 'ip'));
+  return ['ip', 'ip6'].flatMap((family) => {
+    const ips = byFamily.get(family);
+    return ips === undefined ? [] : `${family} ${end} ${set(ips)} `;
+  });
 }
 
 const accept = (ports: readonly PortRange[], from = ''): readonly string[] =>

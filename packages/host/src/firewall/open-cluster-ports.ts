@@ -12,6 +12,7 @@ import { hostFiles } from '../files/host-files.ts';
 import { orWhenMissing } from '../files/read-text.ts';
 import type { Argv } from '../programs/start-program.ts';
 import { runCommand } from '../run.ts';
+import { systemdUnits } from '../system/systemd-units.ts';
 import type { FirewallWish } from './firewall-record.ts';
 import { admittedShare } from './foreign/admitted-share.ts';
 import type { Packet } from './foreign/match-packet.ts';
@@ -69,13 +70,9 @@ export async function applyClusterPorts({ ruleset, commands }: FirewallPlan): Pr
 async function commandsHere(scope: Scope, wish: FirewallWish): Promise<readonly Argv[]> {
   const ufw = await orWhenMissing('', readFile('/etc/ufw/ufw.conf', 'utf8'));
   if (ufwEnabled(ufw)) return ufwCommands(scope, wish);
-  return (await firewalldRuns()) ? firewalldCommands(scope, wish) : [];
-}
-
-/** The exit code of systemctl is the answer. Without systemd, firewalld does not run either. */
-async function firewalldRuns(): Promise<boolean> {
-  const argv = ['systemctl', 'is-active', '--quiet', 'firewalld.service'] as const;
-  return (await runCommand(argv, { accept: [1, 2, 3, 4] })).exitCode === 0;
+  // Without systemd, firewalld does not run either.
+  const hasFirewalld = await systemdUnits().isActive('firewalld.service');
+  return hasFirewalld ? firewalldCommands(scope, wish) : [];
 }
 
 async function closedHere(): Promise<readonly string[]> {

@@ -58,12 +58,16 @@ export async function askHttp(url: string, question: HttpQuestion): Promise<Http
   }
 }
 
-async function readAtMost(answer: AsyncIterable<Buffer>, largestBytes: number): Promise<Buffer> {
+export async function readAtMost(
+  answer: AsyncIterable<Buffer>,
+  largestBytes: number,
+  tooLong = 'its answer is too long',
+): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let length = 0;
   for await (const chunk of answer) {
     length += chunk.length;
-    if (length > largestBytes) throw new Error('its answer is too long');
+    if (length > largestBytes) throw new Error(tooLong);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks);

@@ -1,4 +1,4 @@
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtempDisposable, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough, Readable, type Writable } from 'node:stream';
@@ -114,13 +114,9 @@ async function readLastChanges(
 }
 
 async function writeList(list: ExportList, to: Writable): Promise<void> {
-  const directory = await mkdtemp(join(tmpdir(), 'copy-'));
-  try {
-    await writeFile(join(directory, exportList), JSON.stringify(list));
-    await archive(directory, [exportList], (tar) => pipeline(tar, to, { end: false }));
-  } finally {
-    await rm(directory, { recursive: true });
-  }
+  await using directory = await mkdtempDisposable(join(tmpdir(), 'copy-'));
+  await writeFile(join(directory.path, exportList), JSON.stringify(list));
+  await archive(directory.path, [exportList], (tar) => pipeline(tar, to, { end: false }));
 }
 
 /** Krill may remove or replace a file between a scan and its reading. */

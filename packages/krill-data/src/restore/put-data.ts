@@ -2,7 +2,7 @@ import { copyFileSync, linkSync, statSync } from 'node:fs';
 import { chmod, chown, lstat, mkdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { KrillData, Listing, SharedFiles } from '@krillmanager/core';
-import { allEnded } from '@krillmanager/core';
+import { allEnded, type FileAccess } from '@krillmanager/core';
 import { confinedFiles, copyDurably, filesBelow, orWhenMissing } from '@krillmanager/host';
 import { isRestored, isWrittenOnce, layout } from '../layout.ts';
 import { findUnchanged } from './find-unchanged.ts';
@@ -10,10 +10,7 @@ import { findUnchanged } from './find-unchanged.ts';
 /** Each file waits for about 15 round trips. cli/src/main.ts gives `restore` as many threads. */
 const filesAtATime = 32;
 
-export interface Owner {
-  readonly uid: number;
-  readonly gid: number;
-}
+export type Owner = Omit<FileAccess, 'mode'>;
 
 type Progress = Parameters<KrillData['stage']>[2];
 

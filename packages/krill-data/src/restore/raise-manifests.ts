@@ -127,8 +127,7 @@ const readCa = async (data: string, file: string) =>
 /** One file at a time, because each may have many megabytes. */
 async function* manifestsOfCas(data: string) {
   for (const file of await filesIn(data, layout.caObjects)) {
-    const { revisions, content } = await readCa(data, file);
-    yield { file, revisions, content };
+    yield { file, ...(await readCa(data, file)) };
   }
 }
 

@@ -1,19 +1,10 @@
 import { type Argv, linesOf, streamProgram } from '@krillmanager/host';
+import type { LogEntry, LogQuery } from '../log-entry.ts';
 
-export interface JournalEntry {
-  /** RFC 3339 with nine digits, UTC. */
-  readonly at: string;
-  readonly line: string;
-}
+export type JournalEntry = Omit<LogEntry, 'error'>;
 
-interface JournalRequest {
-  readonly follow: boolean;
-  /** The number of lines from the end; null: all lines. */
-  readonly tail: number | null;
-  /** RFC 3339, rounded down to the second; null: from the beginning. */
-  readonly since: string | null;
-  /** RFC 3339, rounded up to the second; null: to the end. */
-  readonly until: string | null;
+/** The journal rounds `since` down to the second, and `until` up. */
+interface JournalRequest extends Omit<LogQuery, 'source'> {
   /** Aborted when the reader has disconnected. */
   readonly gone: AbortSignal;
 }

@@ -1,3 +1,5 @@
+import { within } from '@krillmanager/host';
+
 /** The last entries from one source, and how many of them were read. */
 interface Lane<T> {
   entries: readonly T[];
@@ -109,10 +111,5 @@ function remainingMs<T>(lanes: readonly Lane<T>[], timeoutMs: number): number {
   return Math.max(0, cameAt + timeoutMs - performance.now());
 }
 
-async function woken(wake: Promise<void>, timeoutMs: number): Promise<void> {
-  if (timeoutMs === Infinity) return wake;
-  const { promise, resolve } = Promise.withResolvers<void>();
-  const timer = setTimeout(resolve, timeoutMs);
-  await Promise.race([wake, promise]);
-  clearTimeout(timer);
-}
+const woken = (wake: Promise<void>, timeoutMs: number): Promise<unknown> =>
+  timeoutMs === Infinity ? wake : within(timeoutMs, wake);

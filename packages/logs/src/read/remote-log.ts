@@ -33,7 +33,7 @@ async function* entriesOf(answer: IncomingMessage): LogStream {
 }
 
 const collectEveryMs = 100;
-const worthBytes = 16 * mebibyte;
+const minGrowthBytes = 16 * mebibyte;
 
 /** GET /logs on the cluster port: one JSON object a line; 404 if the service has not run here. */
 export const logsRoute =
@@ -43,7 +43,7 @@ export const logsRoute =
     if (log === null) return void to.writeHead(404).end();
     to.writeHead(200, { 'content-type': 'application/jsonl' }).flushHeaders();
     // Otherwise V8 lets the agent grow by 200 MB before it frees the sent data.
-    const endKeeping = keepMemorySmall(collectEveryMs, worthBytes);
+    const endKeeping = keepMemorySmall(collectEveryMs, minGrowthBytes);
     try {
       await send(log, to, gone);
     } finally {

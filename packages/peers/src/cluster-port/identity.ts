@@ -5,6 +5,7 @@ import {
   type HostFiles,
   type Ip,
   isLasting,
+  type KeyPair,
   onVolume,
   paths,
   rootOnly,
@@ -16,9 +17,7 @@ import { isPair } from '@krillmanager/tls/certificates/compare-certificates';
 import type { NodeCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
 
 /** The agent's key and certificate, and the authority that it trusts; on the local disk. */
-export interface Identity {
-  readonly key: Secret;
-  readonly certificate: string;
+export interface Identity extends KeyPair {
   readonly authority: string;
 }
 

@@ -35,9 +35,9 @@ import {
 } from '@krillmanager/core';
 import {
   leavingNodes,
+  listRecordedNodes,
   type Observed,
   type ObservedFinish,
-  type VolumeContents,
 } from '../state/observed.ts';
 import { isWaitingSlave, recruitText } from './enrolment-facts.ts';
 import { agentRetryMs, fetchPeerFacts, isAddressReused, isImpostor } from './peer-facts.ts';
@@ -294,12 +294,6 @@ async function readVolumeIfMounted(
     throw error;
   }
 }
-
-/** The nodes that the volume lists, whether they are still configured or not. */
-const listRecordedNodes = (contents: VolumeContents | null): readonly Ip[] => [
-  ...(contents?.settings?.nodes ?? []),
-  ...(contents?.members.keys() ?? []),
-];
 
 /** Null if no volume is started or glusterd does not answer. That blocks only brick removal. */
 async function fetchOnlineBricks(

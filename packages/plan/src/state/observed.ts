@@ -100,6 +100,12 @@ export interface ObservedFinish {
 export const isVolumeUnreadable = ({ volume, contents }: Observed): boolean =>
   volume !== null && volume.status !== 'created' && contents === null;
 
+/** The nodes that the volume lists, whether they are still configured or not. */
+export const listRecordedNodes = (contents: VolumeContents | null): readonly Ip[] => [
+  ...(contents?.settings?.nodes ?? []),
+  ...(contents?.members.keys() ?? []),
+];
+
 /**
  * Known nodes that are no longer configured. They are looked up in the stored settings, in the
  * records on the volume and in the pool. So a removal that was interrupted anywhere is found and
@@ -110,8 +116,7 @@ export function leavingNodes(
   { nodes }: Pick<Desired, 'nodes'>,
 ): readonly Ip[] {
   const knownNodes = [
-    ...(contents?.settings?.nodes ?? []),
-    ...(contents?.members.keys() ?? []),
+    ...listRecordedNodes(contents),
     ...peers.map(nodeOf).filter((ip) => ip !== null),
   ];
   return [...new Set(knownNodes)].filter((ip) => !nodes.includes(ip)).sort();

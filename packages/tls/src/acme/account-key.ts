@@ -1,10 +1,7 @@
-import { createHash, createHmac, createPrivateKey, createPublicKey, sign } from 'node:crypto';
+import { createHmac, createPrivateKey, createPublicKey, hash, sign } from 'node:crypto';
 
-const base64url = (value: string | Buffer | object): string =>
-  (typeof value === 'string' || Buffer.isBuffer(value)
-    ? Buffer.from(value)
-    : Buffer.from(JSON.stringify(value))
-  ).toString('base64url');
+const base64url = (value: object): string =>
+  Buffer.from(JSON.stringify(value)).toString('base64url');
 
 /** The public part of a P-256 key (PEM), with its members in the order of RFC 7638. */
 export function publicJwk(key: string) {
@@ -14,16 +11,12 @@ export function publicJwk(key: string) {
 
 /** It is a part of the answer to each challenge (RFC 8555, 8.1). */
 export const thumbprintOf = (key: string): string =>
-  createHash('sha256')
-    .update(JSON.stringify(publicJwk(key)))
-    .digest('base64url');
+  hash('sha256', JSON.stringify(publicJwk(key)), 'base64url');
 
 /** The TXT record that answers a challenge in the DNS (RFC 8555, 8.4). */
 export const dnsAnswer = (domain: string, token: string, key: string) => ({
   name: `_acme-challenge.${domain}`,
-  value: createHash('sha256')
-    .update(`${token}.${thumbprintOf(key)}`)
-    .digest('base64url'),
+  value: hash('sha256', `${token}.${thumbprintOf(key)}`, 'base64url'),
 });
 
 /** A signed request (RFC 8555, 6.2). @param payload null for POST-as-GET */

@@ -34,7 +34,7 @@ export async function checkChallenges({
       const at = answers.findIndex((answer) => typeof answer === 'string');
       if (at >= 0) return { silent: `${ip} does not answer on port ${port} (${answers[at]})` };
       const other = names.find((_, index) => {
-        const answer = answers[index] as ChallengeAnswer;
+        const answer = answers[index] as Awaited<ReturnType<typeof askChallenge>>;
         return answer.status !== 200 || answer.text.trim() !== `${token}.${thumbprint}`;
       });
       return other === undefined
@@ -48,17 +48,7 @@ export async function checkChallenges({
   };
 }
 
-interface ChallengeAnswer {
-  readonly status: number;
-  readonly text: string;
-}
-
-async function askChallenge(
-  ip: Ip,
-  port: number,
-  name: string,
-  token: string,
-): Promise<ChallengeAnswer> {
+async function askChallenge(ip: Ip, port: number, name: string, token: string) {
   const url = `http://${bracketed(ip)}:${port}/.well-known/acme-challenge/${token}`;
   const headers = { host: name, 'user-agent': 'krillmanager-agent' };
   const { status, body } = await askHttp(url, { headers, timeoutMs });

@@ -1,10 +1,7 @@
-import { hourMs, minuteMs } from '@krillmanager/core';
+import { type CertificateFacts, hourMs, minuteMs } from '@krillmanager/core';
+import type { RenewalWindow } from './renewal-info.ts';
 
-interface Lifetime {
-  /** Milliseconds since the epoch. */
-  readonly notBeforeMs: number;
-  readonly notAfterMs: number;
-}
+type Lifetime = Omit<CertificateFacts, 'names'>;
 
 /**
  * When a certificate is renewed if its authority suggests no time: when a third of its lifetime is
@@ -19,7 +16,7 @@ export function usualRenewal({ notBeforeMs, notAfterMs }: Lifetime, chance: numb
 /** A time in the window that the authority suggests, but well before the certificate expires. */
 export function suggestedRenewal(
   { notBeforeMs, notAfterMs }: Lifetime,
-  { startMs, endMs }: { readonly startMs: number; readonly endMs: number },
+  { startMs, endMs }: RenewalWindow,
   chance: number,
 ): number {
   const latestMs = notAfterMs - (notAfterMs - notBeforeMs) / 10;

@@ -1,5 +1,5 @@
 import { generateKeyPair, randomUUID } from 'node:crypto';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtempDisposable, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import {
@@ -61,12 +61,8 @@ export async function inScratch<T>(
   nowMs: number,
   work: (scratch: Scratch) => Promise<T>,
 ): Promise<T> {
-  const dir = await mkdtemp(join(parent, 'krillmanager-key-'));
-  try {
-    return await work({ dir, nowMs });
-  } finally {
-    await rm(dir, { recursive: true, force: true });
-  }
+  await using directory = await mkdtempDisposable(join(parent, 'krillmanager-key-'));
+  return await work({ dir: directory.path, nowMs });
 }
 
 /** Signed by the authority, or by its own key if there is none. */

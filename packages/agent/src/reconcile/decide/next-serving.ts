@@ -47,7 +47,8 @@ function* servingActions(view: View): Generator<Action> {
   yield* startsAndRestarts(view, wantedSpecs);
   const nginx = wantedSpecs.find(({ name }) => name === 'nginx');
   const hasLoadedFiles = memory.loaded === files.hash;
-  if (nginx && !hasLoadedFiles && isRunning(nginx, view)) yield { do: 'reload', hash: files.hash };
+  if (nginx && !hasLoadedFiles && runsAsSpecified(nginx, view))
+    yield { do: 'reload', hash: files.hash };
   yield* removals(view, wantedSpecs);
 }
 
@@ -76,7 +77,7 @@ function* startsAndRestarts(view: View, wantedSpecs: readonly ContainerSpec[]): 
 function* removals(view: View, wantedSpecs: readonly ContainerSpec[]): Generator<Action> {
   const containers = view.containers ?? [];
   const neededSuccessors = wantedSpecs
-    .filter((spec) => !isRunning(spec, view))
+    .filter((spec) => !runsAsSpecified(spec, view))
     .map(({ name }) => successor(name));
   const exitedRetirees = containers.filter(({ name, running }) => isRetired(name) && !running);
   const unwantedServices = containers.filter(
@@ -92,7 +93,8 @@ function* removals(view: View, wantedSpecs: readonly ContainerSpec[]): Generator
     yield { do: 'removeContainer', name };
 }
 
-const isRunning = (spec: ContainerSpec, { containers }: View): boolean =>
+/** An old container that still runs does not count. */
+export const runsAsSpecified = (spec: ContainerSpec, { containers }: View): boolean =>
   (containers ?? []).some((actual) => runsWithSpec(actual, spec));
 
 const matchesSpec = (actual: ContainerState, spec: ContainerSpec): boolean =>

@@ -2,6 +2,7 @@ import {
   agentPort,
   type ClusterSettings,
   fault,
+  filterNodes,
   type Ip,
   krillPortOf,
   membersOnly,
@@ -28,12 +29,8 @@ export function checkClosedPorts({
   let problems: readonly string[] = [];
 
   /** A server that is down answers on no port, and is reported elsewhere. */
-  const nodesBlocking = async (nodes: readonly Ip[], port: number): Promise<readonly Ip[]> => {
-    const isBlocked = await Promise.all(
-      nodes.map(async (ip) => !(await reaches(ip, port)) && (await reaches(ip, agentPort))),
-    );
-    return nodes.filter((_, at) => isBlocked[at]);
-  };
+  const nodesBlocking = (nodes: readonly Ip[], port: number) =>
+    filterNodes(nodes, async (ip) => !(await reaches(ip, port)) && (await reaches(ip, agentPort)));
 
   const findClosedPorts = async (settings: ClusterSettings, ownAddresses: readonly Ip[]) => {
     const { nodes, stopped } = settings;
