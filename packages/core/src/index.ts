@@ -78,7 +78,6 @@ export { missingModules, originOptions, originsForNginx, originsOf } from './ser
 export * from './services/proxy.ts';
 export * from './services/request-limits.ts';
 export {
-  krillsyncSpec,
   nginxSpec,
   rsyncdConnections,
   rsyncdSpec,

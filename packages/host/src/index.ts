@@ -69,7 +69,7 @@ export { floatingAddresses, serviceAddresses } from './network/service-addresses
 export { tcpAnswers, tcpReaches } from './network/tcp-answers.ts';
 export { detachChildren, interruptChildren } from './programs/child-sessions.ts';
 export { ourselves } from './programs/ourselves.ts';
-export { below, hasOtherPassword, lastWords, rclone } from './programs/rclone.ts';
+export { below, hasOtherPassword, rclone } from './programs/rclone.ts';
 export { isRefusal, remoteAdvice } from './programs/rclone-advice.ts';
 export { allAddressesOf, locateRemote, type RemoteLocation } from './programs/rclone-location.ts';
 export { runContainer } from './programs/run-container.ts';

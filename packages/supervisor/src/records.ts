@@ -1,7 +1,6 @@
 import { renameSync, writeFileSync } from 'node:fs';
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { basename } from 'node:path';
-import type { RecordSchema } from '@krillmanager/core';
 import {
   describeEmptyFiles,
   describeFault,
@@ -10,6 +9,8 @@ import {
   hourMs,
   type KrillRefusal,
   otherFault,
+  parseOrNull,
+  type RecordSchema,
 } from '@krillmanager/core';
 import { orWhenMissing, readText } from '@krillmanager/host';
 import type { Places } from './paths.ts';
@@ -22,12 +23,8 @@ import { Refusal } from './refusal.ts';
 export async function readGuarded<T>(path: string, isRecord: RecordSchema<T>): Promise<T | null> {
   const text = await orWhenMissing(null, readText(path));
   if (text === null) return null;
-  try {
-    const record: unknown = JSON.parse(text);
-    if (isRecord(record)) return record;
-  } catch {
-    // The same as another value.
-  }
+  const record = parseOrNull(text, isRecord);
+  if (record !== null) return record;
   throw new Refusal('krill-record-damaged', `${path} is damaged`, {
     todo: `if krill/data on the volume is complete, remove krill/guard/${basename(path)} there: the next message says how to get a new one`,
   });

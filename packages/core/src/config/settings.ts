@@ -20,8 +20,6 @@ export type ServicePorts = ServiceSettings['ports'];
 
 export type AccessSettings = ServiceSettings['access'];
 
-export type BackupSettings = ServiceSettings['backup'];
-
 export type LogSettings = ServiceSettings['log'];
 
 /** The operator's certificate and key, on the nodes that have them; absolute paths. */

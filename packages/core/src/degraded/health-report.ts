@@ -113,7 +113,6 @@ export const healthReportSchema = recordOf(() => ({
 }));
 
 export type DiskHealth = ValueOf<typeof disk>;
-export type LinkHealth = HealthReport['links'][number];
 export type Suspicion = NonNullable<HealthReport['suspicions']>[number];
 export type ShutOutMemory = NonNullable<HealthReport['memory']>;
 export type Readmission = ShutOutMemory['last'];

@@ -38,16 +38,11 @@ export function parseRecord<T>(
   if (text === null) return null;
   const last = cacheBySchema.get(isRecord);
   if (last?.text === text) return last.value as T;
-  try {
-    const value: unknown = JSON.parse(text);
-    if (isRecord(value)) {
-      cacheBySchema.set(isRecord, { text, value });
-      return value;
-    }
-  } catch {
-    // The parser's message would quote the text, which may be a secret.
-  }
-  throw new DamagedRecordError(path, { hint });
+  // The parser's message is not passed on: it would quote the text, which may be a secret.
+  const value = parseOrNull(text, isRecord);
+  if (value === null) throw new DamagedRecordError(path, { hint });
+  cacheBySchema.set(isRecord, { text, value });
+  return value;
 }
 
 /** For a record whose loss does no harm: null if the text is missing or damaged. */

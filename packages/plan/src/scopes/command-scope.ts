@@ -74,7 +74,7 @@ export const drainOnly = (node: Ip): CommandScope => ({
 });
 
 /** Lets a scope take a member that is shut out for a dead one: it is neither checked nor awaited. */
-export function ignoringShutOut(scope: CommandScope): CommandScope {
+function ignoringShutOut(scope: CommandScope): CommandScope {
   const { plan, check, warnings = () => [] } = scope;
   return {
     ...scope,

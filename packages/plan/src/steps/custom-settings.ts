@@ -14,7 +14,6 @@ import {
   type FormerKrill,
   type Ip,
   type KrillTrial,
-  krillUid,
   onVolume,
   openSettings,
   paths,
@@ -25,6 +24,7 @@ import {
   type VolumeFiles,
 } from '@krillmanager/core';
 import type { Desired } from '../state/desired.ts';
+import { krillOnly, privateDirectory } from './krill.ts';
 import type { Handlers, StepContext } from './step.ts';
 
 export type CustomSettingsStep = Readonly<
@@ -34,9 +34,6 @@ export type CustomSettingsStep = Readonly<
   | { kind: 'krill.keepFormer' }
   | { kind: 'krill.secrets' }
 >;
-
-const privateDirectory = { mode: 0o700, uid: krillUid, gid: krillUid } as const;
-const krillOnly = { ...privateDirectory, mode: 0o600 } as const;
 
 const configurationKeys = { nginx: 'nginx.http or nginx.server', rsyncd: 'rsync.extra' } as const;
 

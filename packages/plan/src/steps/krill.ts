@@ -48,7 +48,7 @@ export type KrillStep = Readonly<
   | { kind: 'krill.await'; mode: ClusterSettings['krill']['mode'] }
 >;
 
-const privateDirectory = { mode: 0o700, uid: krillUid, gid: krillUid } as const;
+export const privateDirectory = { mode: 0o700, uid: krillUid, gid: krillUid } as const;
 export const krillOnly = { mode: 0o600, uid: krillUid, gid: krillUid } as const;
 const traversableDirectory = { mode: 0o711, uid: krillUid, gid: krillUid } as const;
 const publicDirectory = { mode: 0o755, uid: krillUid, gid: krillUid } as const;

@@ -13,10 +13,10 @@ export interface ServiceUsage {
 
 /** The usage and the limits of each running service. */
 export const serviceUsage =
-  (memoryOf: ContainerMemory, filesOf: typeof maxOpenFiles = maxOpenFiles) =>
+  (memoryOf: ContainerMemory) =>
   async (parts: NodeStatus['parts']): Promise<readonly ServiceUsage[]> => {
     const runningParts = parts.filter((part) => part.running);
-    const files = await filesOf(runningParts.map(({ id }) => id)).catch(() => new Map());
+    const files = await maxOpenFiles(runningParts.map(({ id }) => id)).catch(() => new Map());
     return Promise.all(
       runningParts.map(async ({ name, id }) => {
         const memory = await memoryOf(id).catch(() => null);
