@@ -746,9 +746,9 @@ writers:
 vm:
   needs: [hosts, vm, optimised]
   minutes: 16
-  proves: The package on a Debian 12 with its own kernel and AppArmor, under QEMU. It forms a cluster of one, holds slow downloads under cgroup v2, reboots, and loses its power. Its clock runs at a quarter of real time, so it proves nothing about deadlines
+  proves: The package on a Debian 12 with its own kernel and AppArmor, under QEMU. It forms a cluster of one, holds slow downloads under cgroup v2, reboots, and loses its power. The lab's commands work there with one host. Its clock runs at a quarter of real time, so it proves nothing about deadlines
   paths:
-    - "{scripts/vm,scripts/package.d/krillmanager,templates/units,packages/core/src/services/container-spec,packages/core/src/base/canonical-json}"
+    - "{scripts/vm,scripts/lab.d,scripts/package.d/krillmanager,templates/units,packages/core/src/services/container-spec,packages/core/src/base/canonical-json}"
 vm-clock:
   needs: [hosts, vm, optimised, routinator]
   minutes: 35

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { mebibyte, paths } from '@krillmanager/core';
@@ -41,6 +42,39 @@ beforeAll(async () => {
 });
 
 afterAll(removeVm);
+
+// It comes first, because a host of the lab would see the files of the VM's own cluster.
+test("the lab's commands work with one host on cgroup v2", async () => {
+  const scripts = new URL('../../../../scripts', import.meta.url);
+  await vm('exec', 'tar -x', execFileSync('tar', ['-c', 'lab', 'lab.d'], { cwd: scripts }));
+  const lab = (command: string) => vm('exec', `./lab ${command}`);
+  const stateAfter = async (command: string) => {
+    await lab(command);
+    return JSON.parse(await lab('status --json')).hosts[0].state;
+  };
+  const group = '/sys/fs/cgroup/krillmanager-lab*';
+
+  expect(await vm('exec', 'stat -fc %T /sys/fs/cgroup')).toBe('cgroup2fs\n');
+  expect(await stateAfter('up 1')).toBe('running');
+  expect(await stateAfter('freeze h1')).toBe('frozen');
+  expect(await stateAfter('thaw h1')).toBe('running');
+  expect(await stateAfter('cut h1')).toBe('cut');
+  expect(await stateAfter('join h1')).toBe('running');
+  expect(await stateAfter('reboot h1')).toBe('running');
+  await lab('exec h1 sh -c "echo synced >/root/file; sync"');
+  await lab('starve h1 50');
+  expect(await vm('exec', `cat ${group}/h1/cpu.max`)).toBe('50000 100000\n');
+  await lab('throttle h1 1000');
+  expect(await vm('exec', `cat ${group}/h1/io.max`)).toContain('wiops=1000');
+  expect(await stateAfter('kill h1')).toBe('off');
+  expect(await stateAfter('boot h1')).toBe('running');
+  expect(await lab('pull h1 /root/file -')).toBe('synced\n');
+
+  // The host's cgroup stays busy until this is on its disk.
+  await lab('exec h1 dd if=/dev/zero of=/root/unsynced bs=1M count=300');
+  await lab('down');
+  expect(await vm('exec', `losetup --list; ls -d ${group} /var/tmp/krill* || true`)).toBe('');
+});
 
 test('the package forms a cluster of one, under AppArmor', async () => {
   await vm('exec', 'cat >k.deb && dpkg --install k.deb', readFileSync(ownPackage()));
