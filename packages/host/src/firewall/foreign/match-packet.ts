@@ -2,7 +2,7 @@
  * Whether the conditions of a rule hold for the first packet of a connection. Unless the packet names its
  * sender, it stands for all clients at once: every address but those of the nodes and of this server.
  */
-import { type Ip, type IpFamily, isNodeAddress, resourceRange } from '@krillmanager/core';
+import { type Ip, type IpFamily, isIp, isNodeAddress, resourceRange } from '@krillmanager/core';
 import { fieldOf, type InputChain, type Json, type JsonObject, listOf, objectOf } from './rules.ts';
 
 export interface Packet {
@@ -152,9 +152,9 @@ function blockOf(value: Json | undefined) {
   const { prefix, range } = objectOf(value);
   const { addr, len } = objectOf(prefix);
   const text = prefix ? `${addr}/${len}` : listOf(range ?? value).join('-');
-  if (!/^[\da-f.:]+(\/\d+|-[\da-f.:]+)?$/.test(text)) return null;
+  const [, start = '', end = start] = /^([^/-]+)(?:\/\d+|-(.+))?$/.exec(text) ?? [];
+  if (!isIp(start) || !isIp(end)) return null;
   const { bits, first, last } = resourceRange(text);
-  const [start = ''] = text.split(/[/-]/);
   const has = (ip: Ip): boolean => {
     const address = resourceRange(ip);
     return address.bits === bits && first <= address.first && address.first <= last;
