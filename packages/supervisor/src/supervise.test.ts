@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { mkdir, readFile, stat } from 'node:fs/promises';
+import { mkdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
@@ -19,6 +19,19 @@ beforeEach(async () => {
   stage = await KrillStage.prepare();
 });
 afterEach(() => stage.end());
+
+test('names a lost lock as the reason why it stops waiting for the witnesses', async () => {
+  await stage.initialised();
+  await mkdir(dirname(stage.places.clock), { recursive: true });
+  await writeFile(stage.places.clock, JSON.stringify({ state: 'synchronised', offsetMs: 0 }));
+  const supervisor = stage.start();
+  await waitUntil(() => supervisor.said.includes('asked the other nodes'));
+  while (!/aborted|has exited/.test(supervisor.said)) {
+    await killHolderOf(stage.places.locks[0]);
+    await pause(300);
+  }
+  expect(supervisor.said).toContain('a process that holds a lock has exited');
+});
 
 // lock-keeper.test.ts checks with a fake clock how soon a loss of the locks is noticed.
 describe('a running Krill', () => {

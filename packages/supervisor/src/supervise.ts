@@ -71,7 +71,8 @@ export async function supervise(supervision: Supervision): Promise<number> {
     if (signal.aborted) return 0;
     if (error instanceof Refusal)
       return await refuse(supervision, error, () => recheckStartConditions(supervision));
-    say(messageOf(error));
+    // An aborted pause has the reason only as its cause.
+    say(messageOf(error instanceof Error && error.name === 'AbortError' ? error.cause : error));
     return volumeTroubleCode;
   } finally {
     if (signal.aborted) say('ended as asked');

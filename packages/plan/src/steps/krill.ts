@@ -130,7 +130,7 @@ function awaitInitialised({ ports, desired, progress }: StepContext): Promise<vo
     progress: watch.startupProgress,
     timeoutMs: timeoutsMs.krillInitialised,
     what: 'Krill to be initialised',
-    hint: 'see "docker service ps krillmanager-krill --no-trunc" and "docker service logs krillmanager-krill"',
+    hint: 'see "docker service ps krillmanager-krill --no-trunc" and "docker service logs krillmanager-krill". If the locks on the volume are late there, the servers are overloaded: give them more CPU, and run this command again',
   });
 }
 
