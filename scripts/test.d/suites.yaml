@@ -588,9 +588,9 @@ swarm-revert:
 admission:
   needs: [hosts]
   minutes: 6
-  proves: No change fails beside a stranger at a dead node's address. The node returns with a dead agent. A barred brick and a replaced disk are not used, also after reboots, until `init` fills a new one. A reverted brick heals, and keeps its keys
+  proves: No change fails beside a stranger at a dead node's address, and `init` removes such a node. The node returns with a dead agent. A barred brick and a replaced disk are not used, also after reboots, until `init` fills a new one. A reverted brick heals, and keeps its keys
   paths:
-    - packages/storage/src/{admission,reverts,brick/generation,tasks/admission}
+    - packages/storage/src/{admission,reverts,glusterd/read-pool-peers,brick/generation,tasks/admission}
     - packages/host/src/firewall/storage-rules
 survivors:
   needs: [hosts, routinator]

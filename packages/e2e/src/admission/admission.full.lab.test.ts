@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
-import { minuteMs, paths } from '@krillmanager/core';
+import { hostName, minuteMs, parseIp, paths } from '@krillmanager/core';
 import type { LabHost } from '@krillmanager/testkit/lab';
 import { eventually } from '@krillmanager/testkit/until';
 import { Cluster } from '../harness/cluster.ts';
@@ -214,4 +214,29 @@ test('a reverted brick heals by itself, and keeps a copy of its keys', async () 
   // With a second copy, diff would refuse its operands.
   const savedKeys = `${brick}/.glusterfs/krillmanager-damaged/repair.*/krill/data/keys`;
   await lab.sh('h3', `diff -r ${savedKeys} ${brick}/krill/data/keys`);
+});
+
+test('a node with a stranger at its address is removed, and stays closed until it has left the pool', async () => {
+  await lab.kill('h3');
+  await lab.wipe('h3');
+  await lab.boot('h3');
+  await awaitFault('address-taken');
+  await awaitKrill();
+  const isPeer = `grep -qx 'hostname.=${hostName(parseIp(subject))}' /var/lib/glusterd/peers/*`;
+  const openings = lab.sh(
+    'h2',
+    `while ${isPeer}; do
+       nft list set inet krillmanager_absent nodes | grep -qwF ${subject} || ! ${isPeer} || date
+       sleep 0.2
+     done`,
+    { timeoutMs: 5 * minuteMs },
+  );
+  const slaves = `--slave-ips=${cluster.ip('h2')},${cluster.ip('h4')}`;
+  await lab.exec('h1', ['krillmanager', slaves, '--yes', 'init'], { timeoutMs: 5 * minuteMs });
+  expect(await openings).toBe('');
+  for (const host of others) expect((await lab.tryExec(host, ['sh', '-c', isPeer])).code).toBe(1);
+  for (let change = 0; change < 10; change += 1) await addRoa();
+  expect(await lab.exec('h1', ['krillmanager', slaves, '--dry-run', 'init'])).toContain(
+    'nothing to do',
+  );
 });

@@ -10,12 +10,11 @@ import {
   installedRelease,
   localStore,
   monotonicMs,
-  orWhenMissing,
   within,
 } from '@krillmanager/host';
 import { heartbeatTimeoutMs, type TaskPorts } from '@krillmanager/tasks';
-import { readBrickIds } from '../brick/own-brick.ts';
 import { readTlsFile } from '../glusterd/glusterfs-tls-files.ts';
+import { readPoolPeers } from '../glusterd/read-pool-peers.ts';
 import { absentNodes } from './absent-nodes.ts';
 import { barredFault, firewallFault, formerBrickFault, strangerFault } from './admission-faults.ts';
 import { type BarPorts, barWatch } from './bar-watch.ts';
@@ -92,9 +91,9 @@ export function watchAdmission(ports: AdmissionPorts) {
   };
 
   const followAbsent = async (): Promise<void> => {
-    // A server that joins mounts the volume before it knows the list of nodes.
     const members = bars.place() ?? (await localStore(ports.local).recall()).settings;
-    const nodes = members?.nodes ?? (await orWhenMissing(new Map(), readBrickIds())).keys();
+    // A server is in the pool before it knows the list of nodes, and after it was taken off that list.
+    const nodes = new Set([...(members?.nodes ?? []), ...(await readPoolPeers())]);
     const ownAddresses = ports.addresses();
     const checks = absent.follow([...nodes].filter((node) => !ownAddresses.includes(node)));
     await Promise.all(
