@@ -84,9 +84,11 @@ export async function runOpenClusterPorts(
 
 async function open(record: FirewallRecord, dryRun: boolean, output: CommandOutput) {
   requireRoot('open-cluster-ports');
-  const { scope, keepOpen } = record;
+  const { keepOpen } = record;
   const files = hostFiles();
-  const { ports: services, networks } = await servicesHere(files);
+  const { ports: services, networks, nodes } = await servicesHere(files);
+  // The agent would restrict them only a moment later.
+  const scope = record.scope === 'world' && !keepOpen ? (nodes ?? 'world') : record.scope;
   const plan = await planClusterPorts(scope, { ports: services, networks, gone: [] });
   const [world, between] = [worldPorts(services), serverPorts(services)];
   if (dryRun) output.stdout(shown(plan));
@@ -104,8 +106,10 @@ async function open(record: FirewallRecord, dryRun: boolean, output: CommandOutp
 /** The settings of the cluster if this server is a member, otherwise the defaults. */
 async function servicesHere(files: HostFiles) {
   const stored = await recallRecord(files, `${paths.local}/settings.json`, settingsSchema);
-  const settings = stored === null ? usualSettings : openSettings(stored);
-  return { ports: servedPorts(settings), networks: knownNetworks(settings.access) };
+  const ownSettings = stored === null ? null : openSettings(stored);
+  const settings = ownSettings ?? usualSettings;
+  const networks = knownNetworks(settings.access);
+  return { ports: servedPorts(settings), networks, nodes: ownSettings?.nodes };
 }
 
 const shown = ({ ruleset, commands }: FirewallPlan): string =>

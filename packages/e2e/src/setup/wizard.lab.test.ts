@@ -178,6 +178,7 @@ describe('the three commands that form a cluster', () => {
   });
 
   test('each command can be run again', async () => {
+    expect(await ended(type('h2', 'open-cluster-ports'))).toMatch(/^✓ open to .* only/);
     expect(await ended(type('h2', 'krillmanager --slave=1 init'))).toContain('already a member');
     expect(await ended(type('h1', `${initWith('h2', 'h3')} --dry-run`))).toContain('nothing to do');
   });
