@@ -63,7 +63,7 @@ fault-sequences:
   proves: In 500 simulated sequences of a fault, its relapse, an agent's restart and a command, changes go on, content is fresh, and no healthy node is shut out. `--full` has 2,000
   paths:
     - packages/simulation/src/{simulated-machine,simulated-tasks}
-    - packages/core/src/degraded
+    - packages/{core/src/degraded,health/src/shut-out/decide,health/src/shut-out/thresholds}
 hundred-backups:
   needs: [root, krill, optimised]
   minutes: 3
@@ -397,7 +397,7 @@ arbiter:
   minutes: 6
   proves: Beside an arbiter, the only current data is not shut out, bit rot is found, and backups have content
   paths:
-    - packages/core/src/degraded
+    - packages/{core/src/degraded,health/src/shut-out/decide,health/src/shut-out/thresholds}
     - packages/plan/src/state/layout
     - packages/{backup/src/source/read-krill,storage/src/compare}
 bad-servers:
@@ -478,7 +478,7 @@ drill:
     - packages/{core/src/config/policy,host/src/files/confined-files,supervisor,tasks}
     - "{docker/krill,scripts/lab.d/power}"
     - packages/cli/src/commands/compare-copies
-    - packages/{core/src/degraded,host/src/firewall/shut-out-rules}
+    - packages/{core/src/degraded,health/src/shut-out/decide,health/src/shut-out/thresholds,host/src/firewall/shut-out-rules}
 floods:
   needs: [hosts]
   minutes: 8

@@ -9,7 +9,8 @@ import {
 import { sharedAnswer } from '@krillmanager/peers/limit-answers';
 import { isDrained } from '@krillmanager/tasks';
 import type { View } from '../reconcile/view.ts';
-import { drainedNote, isReady } from '../status/node-status.ts';
+import { drainedNote } from '../status/node-status.ts';
+import { isReady } from '../status/readiness.ts';
 import type { ServingWatch } from '../status/serving-watch.ts';
 import type { Serving } from '../status/status-sources.ts';
 import type { Answer, Routes } from './serve.ts';

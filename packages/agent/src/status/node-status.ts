@@ -15,7 +15,8 @@ import { findFollowerContainer } from '../reconcile/decide/follow-peers.ts';
 import { isServingContainer, runsAsSpecified } from '../reconcile/decide/next-serving.ts';
 import type { View } from '../reconcile/view.ts';
 import { nodeFaults } from './node-faults.ts';
-import type { Serving, StatusSources } from './status-sources.ts';
+import { isReached, isReady } from './readiness.ts';
+import type { StatusSources } from './status-sources.ts';
 
 export function nodeStatus(sources: StatusSources): NodeStatus {
   const { release, view, storage, copies, content, brick, copyCount, swarmDrained = [] } = sources;
@@ -126,22 +127,6 @@ const followsPeers = (view: View): boolean => findFollowerContainer(view)?.runni
 
 /** Whether NGINX uses the present files, and not those before them. */
 const hasLoaded = ({ memory, files }: View): boolean => memory.loaded === files.hash;
-
-type ReadySources = Serving & Pick<StatusSources, 'foreign' | 'faults'>;
-
-export const isReached = ({ content }: Serving): boolean =>
-  content.httpProblem === null && content.rsyncProblem === null;
-
-/** Old content is better than none, as long as some of it is valid. */
-export const isReady = (sources: ReadySources): boolean =>
-  isReached(sources) &&
-  sources.foreign !== true &&
-  !sources.faults?.some(({ code }) => code === 'node-aside' || code === 'serving-port-taken') &&
-  (!sources.ageing?.expired || isWayToKrill(sources));
-
-/** If content has expired everywhere, publishers still need a node through which they can renew it. */
-const isWayToKrill = ({ krillAnswers, faults = [] }: ReadySources): boolean =>
-  krillAnswers && !faults.some(({ code }) => code === 'node-behind');
 
 function partsOf({ containers }: View, krillAnswers: boolean): readonly PartStatus[] {
   return (containers ?? []).map(({ name, id, running, health, startedAtMs }) => ({

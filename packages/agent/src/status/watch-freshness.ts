@@ -10,7 +10,7 @@ import { lastIfLate } from '@krillmanager/peers/limit-answers';
 import { isDrained, selfOf } from '@krillmanager/tasks';
 import type { Machine } from '../machine/machine.ts';
 import type { View } from '../reconcile/view.ts';
-import { isReached, isReady } from './node-status.ts';
+import { isReached, isReady } from './readiness.ts';
 import { isSyncAlive } from './service-health.ts';
 import { filesTimeoutMs, readSyncHealth, type ServingWatch } from './serving-watch.ts';
 

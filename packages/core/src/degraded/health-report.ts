@@ -9,11 +9,6 @@ import type { ShutOut } from '../status/node-status.ts';
  */
 export type Strain = number;
 
-/** From this strain on, a disk, a brick or a link fails. A backup's freeze of 5 s reaches half of it. */
-export const failingStrain = 8;
-/** Up to this strain, it counts as healthy. */
-export const calmStrain = 2;
-
 export interface BrickHealth extends BrickReport {
   /** Its process accepts connections. */
   readonly runs: boolean;

@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
-import { noShutOuts, parseIp, type ShutOut } from '@krillmanager/core';
+import { parseIp, type ShutOut } from '@krillmanager/core';
+import { noShutOuts } from './decide/shut-out-memory.ts';
 import { enforceShutOut } from './enforce-shut-out.ts';
 
 const node: ShutOut = { kind: 'node', nodes: [parseIp('10.0.0.2')] };

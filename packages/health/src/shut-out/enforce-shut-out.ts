@@ -1,7 +1,5 @@
 import {
   type Actions,
-  type Decision,
-  degradedFaults,
   type Fault,
   fault,
   isSameShutOut,
@@ -10,6 +8,8 @@ import {
   subjectOf,
 } from '@krillmanager/core';
 import { shutOutExpiresSeconds } from '@krillmanager/host';
+import type { Decision } from './decide/decide-shut-out.ts';
+import { degradedFaults } from './decide/degraded-faults.ts';
 
 const renewEveryMs = (shutOutExpiresSeconds * 1000) / 3;
 

@@ -2,9 +2,6 @@ import {
   type Actions,
   type ClusterSettings,
   clusterPort,
-  type Decision,
-  degradedFaults,
-  failingStrain,
   type Ip,
   servedPorts,
   shutsOutDegraded,
@@ -23,6 +20,8 @@ import { brickPinger, connectToBrick } from '@krillmanager/storage/brick/ping-br
 import { readBrickWaits } from '@krillmanager/storage/volume/brick-waits';
 import type { NodeView } from '@krillmanager/tasks';
 import { pulse } from '../pulse.ts';
+import type { Decision } from './decide/decide-shut-out.ts';
+import { degradedFaults } from './decide/degraded-faults.ts';
 import { enforceShutOut } from './enforce-shut-out.ts';
 import { type HandOverPorts, krillHandOver } from './hand-over-krill.ts';
 import { healthMetrics } from './health-metrics.ts';
@@ -30,6 +29,7 @@ import type { LinkPorts } from './measure/measure-links.ts';
 import { measureNode } from './measure/measure-node.ts';
 import { tickMs } from './measure/strain.ts';
 import { shutOutVoter } from './shut-out-voter.ts';
+import { failingStrain } from './thresholds.ts';
 
 export interface HealthPorts extends HandOverPorts, Pick<LinkPorts, 'way' | 'hears'> {
   readonly brick: OwnBrick;

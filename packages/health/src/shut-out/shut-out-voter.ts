@@ -4,19 +4,11 @@
  * Invariant: the restart of an agent ends no shut-out. The new agent takes over the memory of another
  * one, and reports nothing until it has. Meanwhile the others count its last report.
  */
-import {
-  type Decision,
-  decideShutOut,
-  degradedFaults,
-  type Fault,
-  forgetNode,
-  type HealthPicture,
-  type HealthReport,
-  type Ip,
-  noShutOuts,
-  type ShutOutMemory,
-  shiftMemory,
-} from '@krillmanager/core';
+
+import type { Fault, HealthPicture, HealthReport, Ip, ShutOutMemory } from '@krillmanager/core';
+import { type Decision, decideShutOut } from './decide/decide-shut-out.ts';
+import { degradedFaults } from './decide/degraded-faults.ts';
+import { forgetNode, noShutOuts, shiftMemory } from './decide/shut-out-memory.ts';
 import { recentReports, reportsForVote, reportsToRelay } from './exchange-reports.ts';
 import { lineOf, questionSchema, readLines } from './health-frames.ts';
 import { type LinkPorts, measureLinks } from './measure/measure-links.ts';

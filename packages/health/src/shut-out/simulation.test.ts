@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { degradedFaults } from '@krillmanager/core';
 import fc from 'fast-check';
+import { degradedFaults } from './decide/degraded-faults.ts';
 import { checkSequences } from './testing/check-sequences.ts';
 import { type LinkState, simulate, type Weather } from './testing/simulate-nodes.ts';
 

@@ -32,14 +32,14 @@ import {
   recordRepairs,
   updateRecords,
 } from './record-decisions.ts';
-import { type GuardContext, repairGuard } from './repair-guard.ts';
+import { type LockContext, repairLocks } from './repair-locks.ts';
 import { hasSurvivors, type RunningBricks } from './running-bricks.ts';
 import { type SurveyPorts, surveyBricks } from './survey-bricks.ts';
 
-type Machine = GuardContext['machine'] &
+type Machine = LockContext['machine'] &
   SurveyPorts & { readonly clock: Clock; readonly files: Pick<VolumeFiles, 'write'> };
 
-export type SurvivorContext = JobContext<Machine> & Pick<GuardContext, 'lockCluster'>;
+export type SurvivorContext = JobContext<Machine> & Pick<LockContext, 'lockCluster'>;
 
 export interface SurvivorResult extends Pick<RepairPlan, 'doubts' | 'holdings'> {
   /** The entries that were replaced, with the nodes of their bricks. */
@@ -82,8 +82,8 @@ export async function repairSurvivors(
   const found = await machine.survivors.find();
   if (!hasSurvivors(found)) return null;
   say(`Reading the bricks on ${[...found.running.keys()].join(', ')} …`);
-  const guard = repairGuard(context);
-  const change = guard.whileHeld(machine.survivors.change);
+  const heldLocks = repairLocks(context);
+  const change = heldLocks.whileHeld(machine.survivors.change);
   const survey = () => surveyBricks(machine, found, mayRepair ? change : null);
   const reissue = () =>
     orderReissue({ id: randomUUID(), atMs: machine.clock.now() }, machine.files);
@@ -107,12 +107,12 @@ export async function repairSurvivors(
       const update = mayRepair ? recordOfProgress(bricks, plan, atMs) : {};
       if (update.isReissueDue === false && isReissueDue(bricks)) await reissue();
       await updateRecords(bricks, update, change);
-      if (plan.isKrillEqual) await guard.releaseKrill();
+      if (plan.isKrillEqual) await heldLocks.releaseKrill();
       // A repair's own marks count as outdated only in the second survey after it.
-      const isFinished = isSettled && !guard.holdsKrill() && round !== repairedInRound + 1;
+      const isFinished = isSettled && !heldLocks.holdsKrill() && round !== repairedInRound + 1;
       if (isFinished || !mayRepair || round === maxRounds)
         return { ...resultOf(done, repairs.map(summarise)), doubts, holdings, isSettled };
-      const dueRepairs = await guard.prepare(bricks, repairs);
+      const dueRepairs = await heldLocks.prepare(bricks, repairs);
       if (dueRepairs === null) continue;
       await requireSameBricks(machine, found);
       if (done.length === 0 && dueRepairs.length > 0) await announce(machine, dueRepairs, from);
@@ -129,7 +129,7 @@ export async function repairSurvivors(
       if (outdatedPaths.length > 0) await clearOutdatedMarks(earlier, outdatedPaths, change);
     }
   } finally {
-    await guard.release();
+    await heldLocks.release();
   }
 }
 

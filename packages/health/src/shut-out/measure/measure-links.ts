@@ -1,9 +1,10 @@
 import type { RequestOptions } from 'node:https';
-import { failingStrain, glusterdPort, type HealthReport, type Ip } from '@krillmanager/core';
+import { glusterdPort, type HealthReport, type Ip } from '@krillmanager/core';
 import type { TcpCounters } from '@krillmanager/host';
 import type { PeerTable } from '../../peer-table.ts';
 import { withoutOverlap } from '../../without-overlap.ts';
 import { isHeardByOthers, noteReports } from '../exchange-reports.ts';
+import { failingStrain } from '../thresholds.ts';
 import { lossGauge } from './loss-gauge.ts';
 import type { BrickPinger } from './peer-gauge.ts';
 import { type Connect, openPeerLink, type PeerLink } from './peer-link.ts';

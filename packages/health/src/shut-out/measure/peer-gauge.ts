@@ -7,7 +7,9 @@
  *
  * Invariant: a node that is down, or whose agent alone is stopped, is at most `late`.
  */
-import { calmStrain, failingStrain, type Suspicion } from '@krillmanager/core';
+
+import type { Suspicion } from '@krillmanager/core';
+import { calmStrain, failingStrain } from '../thresholds.ts';
 import { strainAfter, strainGauge } from './strain.ts';
 
 const slowPingMs = 300;

@@ -1,4 +1,5 @@
-import { failingStrain, type Strain } from '@krillmanager/core';
+import type { Strain } from '@krillmanager/core';
+import { failingStrain } from '../thresholds.ts';
 
 /** Probes are counted in the agent's own ticks. So a paused or starved agent blames nothing else. */
 export const tickMs = 1000;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { degradedFaults } from '@krillmanager/core';
 import fc from 'fast-check';
+import { degradedFaults } from '../decide/degraded-faults.ts';
 import { type Shape, simulate, type Weather } from './simulate-nodes.ts';
 
 /** The seconds for which changes may wait. A flapping node lets them pass half of the time. */

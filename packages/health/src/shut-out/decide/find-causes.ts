@@ -1,15 +1,6 @@
-import type { Ip } from '../base/ip.ts';
+import type { Cause, HealthPicture, HealthReport, Ip } from '@krillmanager/core';
+import { failingStrain, slowerDiskTimes, slowWriteMs } from '../thresholds.ts';
 import { countsForQuorum } from './check-shut-out.ts';
-import {
-  type Cause,
-  failingStrain,
-  type HealthPicture,
-  type HealthReport,
-} from './health-report.ts';
-
-/** A ROA needs dozens of synced writes in turn. A spinning disk takes a tenth of this for one. */
-const slowMs = 300;
-const slowerTimes = 10;
 
 /**
  * All nodes, disks, bricks and links that fail.
@@ -60,7 +51,9 @@ function slowDisk(ip: Ip, { disks, brick }: HealthReport, { reports }: HealthPic
   );
   if (brick?.complete === false || others.length === 0) return undefined;
   const slowest = Math.max(...others.map(({ usualMs }) => usualMs ?? Number.POSITIVE_INFINITY));
-  return disks.find(({ usualMs }) => (usualMs ?? 0) >= Math.max(slowMs, slowerTimes * slowest));
+  return disks.find(
+    ({ usualMs }) => (usualMs ?? 0) >= Math.max(slowWriteMs, slowerDiskTimes * slowest),
+  );
 }
 
 /** One end is enough, because a link may fail in one direction. */

@@ -1,9 +1,13 @@
-import { durationText } from '../base/units.ts';
-import { type Fault, fault } from '../faults/fault.ts';
-import type { FaultCode } from '../faults/fault-codes.ts';
-import type { ShutOut } from '../status/node-status.ts';
+import {
+  type Cause,
+  type DiskHealth,
+  durationText,
+  type Fault,
+  fault,
+  subjectOf,
+} from '@krillmanager/core';
+import { failingStrain } from '../thresholds.ts';
 import { type Decision, switchedOff } from './decide-shut-out.ts';
-import { type Cause, type DiskHealth, failingStrain } from './health-report.ts';
 
 /** One fault for each cause. All agents have the same picture, so they all report the same. */
 export function degradedFaults({ causes, shutOut, whyNot, endsInMs }: Decision): readonly Fault[] {
@@ -34,26 +38,6 @@ export function degradedFaults({ causes, shutOut, whyNot, endsInMs }: Decision):
     };
   });
 }
-
-const codes = [
-  'disk-stalls',
-  'brick-hangs',
-  'link-fails',
-  'node-unresponsive',
-  'node-flaps',
-  'node-shut-out',
-] satisfies FaultCode[];
-
-/** The text of these faults names their nodes, because other nodes report them, too. */
-export const namesItsNodes = ({ code }: Pick<Fault, 'code'>): boolean =>
-  codes.some((each) => each === code);
-
-export const subjectOf = ({ kind, nodes }: ShutOut): string =>
-  ({
-    node: nodes.join(),
-    brick: `the brick on ${nodes.join()}`,
-    link: `the link between ${nodes.join(' and ')}`,
-  })[kind];
 
 function describeCause(cause: Cause): Fault {
   const names = cause.nodes.join(' and ');

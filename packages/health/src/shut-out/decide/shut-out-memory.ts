@@ -1,7 +1,11 @@
-import type { Ip } from '../base/ip.ts';
-import { hourMs, minuteMs } from '../base/units.ts';
-import type { ShutOut } from '../status/node-status.ts';
-import type { Readmission, ShutOutMemory } from './health-report.ts';
+import {
+  hourMs,
+  type Ip,
+  minuteMs,
+  type Readmission,
+  type ShutOut,
+  type ShutOutMemory,
+} from '@krillmanager/core';
 
 const firstBackoffMs = 20_000;
 const longestBackoffMs = 30 * minuteMs;

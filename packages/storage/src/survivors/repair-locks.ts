@@ -4,7 +4,7 @@ import type { AreaRepair } from './plan-repair.ts';
 import { isClusterLockRefused, repairOfKrillLocks } from './refused-locks.ts';
 import type { SurvivorPorts } from './running-bricks.ts';
 
-export interface GuardContext {
+export interface LockContext {
   readonly machine: {
     readonly survivors: SurvivorPorts;
     readonly holdKrill: (timeoutMs: number) => Promise<KrillLocks>;
@@ -17,7 +17,7 @@ export interface GuardContext {
 }
 
 /** The cluster's lock, and Krill's. Each is taken when a repair first needs it. */
-export function repairGuard({ machine, lockCluster, say }: GuardContext) {
+export function repairLocks({ machine, lockCluster, say }: LockContext) {
   let clusterLock: Awaited<ReturnType<typeof lockCluster>> | null = null;
   let krillLocks: KrillLocks | null = null;
   const releaseKrill = async (): Promise<void> => {

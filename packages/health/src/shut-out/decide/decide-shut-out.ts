@@ -1,13 +1,13 @@
-import type { Ip } from '../base/ip.ts';
-import type { ShutOut } from '../status/node-status.ts';
-import { countsForQuorum, isCalm, votersOf, whyNotBegin, whyNotKeep } from './check-shut-out.ts';
-import { findCauses } from './find-causes.ts';
 import {
   type Cause,
   type HealthPicture,
+  type Ip,
   isSameShutOut,
+  type ShutOut,
   type ShutOutMemory,
-} from './health-report.ts';
+} from '@krillmanager/core';
+import { countsForQuorum, isCalm, votersOf, whyNotBegin, whyNotKeep } from './check-shut-out.ts';
+import { findCauses } from './find-causes.ts';
 import { backoffMs, countReadmission } from './shut-out-memory.ts';
 
 export interface Decision {

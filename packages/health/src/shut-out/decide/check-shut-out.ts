@@ -5,9 +5,8 @@
  * Only a node that reports counts as staying. So the voters have a majority of the bricks, and any
  * two groups of voters share a node. That includes the groups of 1.3.0, which have all other nodes.
  */
-import type { Ip } from '../base/ip.ts';
-import type { ShutOut } from '../status/node-status.ts';
-import { type Cause, calmStrain, failingStrain, type HealthPicture } from './health-report.ts';
+import type { Cause, HealthPicture, Ip, ShutOut } from '@krillmanager/core';
+import { calmStrain, failingStrain } from '../thresholds.ts';
 
 /** Whether a node counts for the quorum of the volume or of the Swarm. */
 export const countsForQuorum = (ip: Ip, { bricks, reports }: HealthPicture): boolean =>

@@ -1,13 +1,17 @@
 import { expect, test } from '@jest/globals';
-import { type Ip, parseIp } from '../base/ip.ts';
-import { shutsOutDegraded } from '../config/changed-defaults.ts';
-import type { ClusterSettings } from '../config/settings.ts';
-import { fault } from '../faults/fault.ts';
-import { foldFaults } from '../faults/fold-faults.ts';
-import type { ShutOut } from '../status/node-status.ts';
+import {
+  type ClusterSettings,
+  fault,
+  foldFaults,
+  type HealthPicture,
+  type HealthReport,
+  type Ip,
+  parseIp,
+  type ShutOut,
+  shutsOutDegraded,
+} from '@krillmanager/core';
 import { decideShutOut } from './decide-shut-out.ts';
 import { degradedFaults } from './degraded-faults.ts';
-import type { HealthPicture, HealthReport } from './health-report.ts';
 import { noShutOuts } from './shut-out-memory.ts';
 
 const [a, b, c] = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp) as [Ip, Ip, Ip];
