@@ -36,6 +36,15 @@ test.each(['nosuch', '--since nosuch', '--since HEAD drill', '--fast'])('%s is r
   });
 });
 
+test("only the README's command leaves out long files, and says so", () => {
+  const row = '{ needs: [], minutes: 1, proves: u, longFiles: ["packages/a/src/{a,b}"] }';
+  clone.write('scripts/test.d/suites.yaml', `unit: ${row}`);
+  for (const name of ['a', 'b', 'short']) clone.write(`packages/a/src/${name}.test.ts`, '');
+  const said = (line: string) => clone.run(`scripts/test ${line}`, { KRILLMANAGER_SEED: '3' }).said;
+  expect(said('')).toMatch(/Jest has the files b short\n.*! skipped: 1 long files of unit/s);
+  for (const line of ['unit', '--since HEAD']) expect(said(line)).toContain('files a b short\n');
+});
+
 test('without hosts, the rest runs, and a run for proof fails before it installs anything', () => {
   clone.write('scripts/lab', '#!/bin/sh\necho they need root; exit 1');
   clone.write('scripts/bootstrap', '#!/bin/sh\n[ "$*" = workspace ] || echo installing');

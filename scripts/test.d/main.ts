@@ -10,7 +10,7 @@ import { buildFor, installTools } from './prepare.ts';
 import { readProofs, releaseTable, remember } from './proofs.ts';
 import { earlierPass, runSuite } from './run-suite.ts';
 import { say, seconds } from './say.ts';
-import { anyNeeds, readSuites, type Suite } from './suites.ts';
+import { anyNeeds, outsideSample, readSuites, type Suite } from './suites.ts';
 import { addUp, nothing, report, type Tally } from './tally.ts';
 import { seedOf } from './turns.ts';
 
@@ -63,8 +63,17 @@ async function runSuites(
       return;
     }
     const began = seconds();
-    const tally = await runSuite(suite, { results, givesWay, isLive: suites.length === 1 });
+    const isSampled = scope === 'readme' && named.length === 0;
+    const omittedFiles = isSampled
+      ? outsideSample(suite, Number(process.env['KRILLMANAGER_SEED']))
+      : [];
+    const isLive = suites.length === 1;
+    const tally = await runSuite(suite, { results, givesWay, isLive, omittedFiles });
     tallies.push(tally);
+    if (omittedFiles.length > 0) {
+      const line = `${omittedFiles.length} long files of ${suite.name}: "scripts/test ${suite.name}" runs all`;
+      tallies.push({ ...nothing, skipped: [line] });
+    }
     if (!isForRelease(options)) return;
     const [hasPassed, isFull] = [tally.failures.length === 0, scope === 'full'];
     const proof = { commit, hasPassed, isFull, minutes: seconds(began) / 60 };

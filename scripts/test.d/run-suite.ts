@@ -4,7 +4,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { say, seconds } from './say.ts';
-import { manualFiles, needsAll, type Suite } from './suites.ts';
+import { manualFiles, needsAll, type Suite, unitFiles } from './suites.ts';
 import { readTally, type Tally } from './tally.ts';
 
 interface Conditions {
@@ -13,6 +13,8 @@ interface Conditions {
   readonly givesWay: boolean;
   /** Jest's output is shown as it comes. Otherwise it is only shown if the suite fails. */
   readonly isLive: boolean;
+  /** Files of `unit` that do not run. */
+  readonly omittedFiles: readonly string[];
 }
 
 /** The result of an earlier run with the same options, if it has passed there. */
@@ -40,15 +42,21 @@ export async function runSuite(suite: Suite, conditions: Conditions): Promise<Ta
   return tally;
 }
 
+function filesOf({ name, file }: Suite, { omittedFiles }: Conditions): readonly string[] {
+  if (file !== null) return [file];
+  return name === 'manual'
+    ? manualFiles()
+    : unitFiles().filter((each) => !omittedFiles.includes(each));
+}
+
 async function runJest(suite: Suite, log: string, results: string, conditions: Conditions) {
-  const files = suite.name === 'manual' ? manualFiles() : suite.file === null ? [] : [suite.file];
   const command = [
     ...['-n', conditions.givesWay ? '5' : '0', process.execPath, 'node_modules/jest/bin/jest.js'],
     // A process that a test has left must not block the run.
     ...['--forceExit', '--json', `--outputFile=${results}`],
     // Many unit tests wait, and would leave a core idle.
-    ...(files.length === 0 ? [`--maxWorkers=${availableParallelism() + 2}`] : []),
-    ...(files.length > 0 ? ['--runTestsByPath', ...files] : []),
+    ...(suite.name === 'unit' ? [`--maxWorkers=${availableParallelism() + 2}`] : []),
+    ...['--runTestsByPath', ...filesOf(suite, conditions)],
   ];
   const env = {
     ...process.env,

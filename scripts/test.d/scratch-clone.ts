@@ -23,6 +23,8 @@ const name = require('node:path').basename(file, '.json');
 const { FAILS, CRASHES, KRILLMANAGER_SEED: seed, KRILLMANAGER_TRIAL: trial = 0 } = process.env;
 if (name === CRASHES) process.exit(1);
 console.log('Jest has', name, 'with seed', seed, 'and trial', trial);
+const files = process.argv.flatMap((word) => word.match(/a\\/src\\/(\\w+)\\.test/)?.[1] ?? []);
+if (files.length > 0) console.log('Jest has the files', ...files.sort());
 if (process.env.KRILLMANAGER_ALL) console.log('Jest runs every case');
 if (process.env.KRILLMANAGER_KRILL_CLONE) console.log('Jest has the clone');
 const status = name === FAILS ? 'failed' : 'passed';

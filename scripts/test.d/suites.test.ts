@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { globSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { isProductFile, selectingPaths } from './selects.ts';
-import { isInReadme, readSuites, type Suite } from './suites.ts';
+import { isInReadme, outsideSample, readSuites, type Suite, unitFiles } from './suites.ts';
 import { sumOfMinutes, turnsOf } from './turns.ts';
 
 const suites = readSuites();
@@ -23,6 +23,16 @@ test('each path of suites.yaml exists, so that no move of a file hides it from i
       .map((path) => `${name}: ${path}`),
   );
   expect(gone).toEqual([]);
+});
+
+test('each long file exists, and is in one of four successive samples', () => {
+  const samples = suites.flatMap((suite) =>
+    [7, 8, 9, 10].flatMap((seed) =>
+      suite.longFiles.filter((file) => !outsideSample(suite, seed).includes(file)),
+    ),
+  );
+  expect(samples.toSorted()).toEqual(suites.flatMap(({ longFiles }) => longFiles).toSorted());
+  expect(unitFiles()).toEqual(expect.arrayContaining(samples));
 });
 
 test("each product file selects a suite beyond the README's, so that no release keeps a stale pass", () => {

@@ -24,6 +24,10 @@ const row = z.strictObject({
   minutes: z.number().nonnegative(),
   replacesCluster: z.boolean().default(false),
   proves: z.string(),
+  longFiles: z
+    .array(z.string())
+    .default([])
+    .transform((names) => names.flatMap(expandBraces).map((name) => `${name}.test.ts`)),
   paths: z
     .array(z.string())
     .default([])
@@ -77,8 +81,15 @@ export const releasesOf = (suite: Suite, isFull: boolean): readonly string[] => 
   ...(isFull ? suite.releasesIfFull : []),
 ];
 
+export const unitFiles = (): readonly string[] =>
+  globSync(['packages/*/src/**/*.test.ts', 'scripts/**/*.test.ts']).filter(
+    (file) => !file.endsWith('.lab.test.ts'),
+  );
+
 /** The files of the suite `manual`: the unit tests that name the manual's folder or a page. */
 export const manualFiles = (): readonly string[] =>
-  globSync(['packages/*/src/**/*.test.ts', 'scripts/**/*.test.ts']).filter(
-    (file) => !file.endsWith('.lab.test.ts') && /\bdocs\b|\.md\b/.test(readFileSync(file, 'utf8')),
-  );
+  unitFiles().filter((file) => /\bdocs\b|\.md\b/.test(readFileSync(file, 'utf8')));
+
+/** The README's command runs every fourth of the long files. @returns the others */
+export const outsideSample = ({ longFiles }: Suite, seed: number): readonly string[] =>
+  longFiles.filter((_, index) => (index + seed) % 4 !== 0);

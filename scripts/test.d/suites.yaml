@@ -7,6 +7,7 @@
 # replacesCluster  scripts/test runs it where hosts cannot run
 # minutes   measured on two cores with warm caches. "scripts/test --all" prints them
 # proves    what its tests show
+# longFiles the test files that take the most CPU time, longest first. The README's command runs every fourth, by its seed
 # paths     a changed file that begins with one of them selects the suite. So does the suite's own file, and each
 #           file that it imports by a relative path or from the helpers of tests.
 #           A page selects it only if one of its code blocks has changed.
@@ -16,6 +17,17 @@ unit:
   needs: [pebble]
   minutes: 11
   proves: Each package by itself, and the commands on a simulated cluster
+  longFiles:
+    - packages/{backup/src/retention/off-site,storage/src/survivors/repair-survivors}
+    - scripts/test.d/main
+    - packages/simulation/src/{restore,converge,membership}
+    - packages/{host/src/firewall/foreign/client-access,e2e/src/web/public-certificate}
+    - packages/simulation/src/{absent-node,migration}
+    - packages/e2e/src/{monitoring/alerts,web/caching}
+    - packages/{cli/src/wizard/wizard,krillsync/src/update/crash,storage/src/brick/repairs}
+    - packages/krillsync/src/{source/hostile-source,source/hostile-https,checks/removal.property}
+    - packages/e2e/src/{web/download-limits,web/probe-self,web/own-lines.effects,workspace/pins}
+    - packages/{simulation/src/changing-lists,host/src/firewall/real-firewalls}
 cluster:
   needs: [hosts]
   minutes: 7

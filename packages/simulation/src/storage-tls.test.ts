@@ -72,7 +72,7 @@ describe('a new cluster', () => {
     expect(talk(world, h3, h4)).toBe(true);
   });
 
-  test('does not move most bricks to new servers while a node is off', async () => {
+  test('does not move a majority of the bricks to new servers while a node is off', async () => {
     const [h5, h6] = addresses(6).slice(4) as [Ip, Ip];
     const world = await formedWorld(4, 2);
     world.at(h4).machine.host.powerOff();
