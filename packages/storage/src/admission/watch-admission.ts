@@ -69,8 +69,10 @@ export function watchAdmission(ports: AdmissionPorts) {
   const findings = (): readonly Fault[] => {
     const { nodes, hasFormerBrick } = bars.barred();
     const self = bars.place()?.self ?? null;
+    // A server that joins or leaves may be changing its keys.
+    const strangers = absent.strangers().filter((node) => bars.place()?.nodes.includes(node));
     return [
-      ...absent.strangers().map(strangerFault),
+      ...strangers.map(strangerFault),
       ...nodes.map(barredFault),
       ...(hasFormerBrick && self !== null ? [formerBrickFault(self)] : []),
     ];
