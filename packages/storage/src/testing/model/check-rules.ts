@@ -31,14 +31,15 @@ const [objects, commands] = [`${data}/ca_objects/other.json`, `${data}/cas/other
 
 const snapshot = `${data}/pubd_objects/0/snapshot.json`;
 
-/** A snapshot that was under way at a crash counts if each brick with content has it. */
-function compactionMsOf({ accepted, openPaths, bricks }: Cluster): number {
+/** A snapshot that was under way at a crash counts if each running brick with content has it. */
+function compactionMsOf(cluster: Cluster): number {
+  const { accepted, openPaths } = cluster;
   const acceptedMs = accepted.get(snapshot)?.modifiedMs ?? 0;
   if (!openPaths.has(snapshot)) return acceptedMs;
-  const times = bricks.flatMap(({ entries, isArbiter }) =>
+  const times = runningOf(cluster).flatMap(({ entries, isArbiter }) =>
     isArbiter ? [] : (entries.get(snapshot)?.modifiedMs ?? 0),
   );
-  return Math.max(acceptedMs, Math.min(...times));
+  return times.length === 0 ? acceptedMs : Math.max(acceptedMs, Math.min(...times));
 }
 
 /** Krill has begun to delete it. */
