@@ -40,6 +40,15 @@ async function after(history: string, layout: Layout = 'three') {
   return cluster;
 }
 
+test('a sink with an outdated file stays blamed while the source gets that file back', async () => {
+  const settings = 'config/settings.json';
+  const { bricks, accepted } = await after(
+    `delete-ca, kill 2 3 5, back 2 3 5, settings, kill 1, back 1, kill 4, slow-clock, kill 3, settings, lose 2 ${settings}, back 3, repair`,
+    'five',
+  );
+  expect(bricks[2]?.entries.get(settings)?.gfid).toBe(accepted.get(settings)?.gfid);
+});
+
 test.each(['1 2', '2 1'])(
   'a lost key comes back after a blackout, in boot order %s',
   async (order) => {

@@ -127,6 +127,10 @@ export async function repairSurvivors(
         repairedInRound = round;
       }
       if (outdatedPaths.length > 0) await clearOutdatedMarks(earlier, outdatedPaths, change);
+      // Beside the former survey, a restored name would look like a write under way. A sink with an
+      // outdated version of it would then count as equal, and no longer be blamed.
+      if (dueRepairs.some(({ restorations }) => restorations.length > 0)) bricks = await survey();
+      if (bricks === null) return null;
     }
   } finally {
     await heldLocks.release();
