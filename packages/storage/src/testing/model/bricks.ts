@@ -141,6 +141,14 @@ export function heal(
     if (entry.isDirectory) heal(bricks, onMerge, path);
     for (const brick of bricks) for (const { id } of bricks) setMark(brick, path, id, null);
   }
+  // A healed directory gets the time of its source.
+  const modifiedMs = Math.max(
+    ...bricks.map(({ entries }) => entries.get(directory)?.modifiedMs ?? 0),
+  );
+  for (const { entries } of bricks) {
+    const entry = entries.get(directory);
+    if (entry !== undefined) entries.set(directory, { ...entry, modifiedMs });
+  }
   if (directory !== '.') return;
   for (const brick of bricks) {
     for (const { id } of bricks) setMark(brick, '.', id, null);

@@ -20,7 +20,7 @@ const isKey = (path: string): boolean => path.startsWith(`${data}/keys/`);
 /** Their writers make them again. */
 const isExpendable = (path: string): boolean => /^status|\/\.tmp\/|\/tasks\/|\.cmd$/.test(path);
 
-const isLost = ({ lostPath }: Cluster, path: string): boolean =>
+export const isLost = ({ lostPath }: Cluster, path: string): boolean =>
   lostPath !== null && isBelow(path, lostPath);
 
 /** Nothing reads a key or a change set that was deleted. Nor has anybody deleted what a disk has lost. */

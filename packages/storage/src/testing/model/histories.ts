@@ -26,6 +26,7 @@ import {
   checkNoNeedlessDoubt,
   checkNotWorse,
   checkSameEnd,
+  isLost,
   lackedBy,
 } from './check-rules.ts';
 import {
@@ -185,9 +186,12 @@ function adoptState(cluster: Cluster, isConfirmed: boolean): void {
     cluster.retiringGfids.includes(gfid),
   );
   if (isRetired && !cluster.accepted.has(retiredKey)) paths.delete(retiredKey);
+  // An arbiter's name is no copy.
+  const hasCopy = (path: string): boolean =>
+    cluster.bricks.some((brick) => !brick.isArbiter && !lackedBy(cluster, brick).includes(path));
   for (const path of paths) {
-    // Only the absent brick has it. That stays its last copy, unless the operator has given it up.
-    if (lacks.has(path) && !isConfirmed) continue;
+    // Only an absent brick has it. That stays its last copy, unless the operator has given it up.
+    if (lacks.has(path) && !isConfirmed && (!isLost(cluster, path) || hasCopy(path))) continue;
     const entry: Entry | undefined = source.entries.get(path);
     if (entry === undefined) cluster.accepted.delete(path);
     else if (isConfirmed || !/\/wal-|\/keys\//.test(path) || cluster.openPaths.has(path))
