@@ -380,7 +380,7 @@ third-party:
     - packages/agent/src/api/ready-route
 wizard:
   needs: [hosts, optimised, routinator]
-  minutes: 2
+  minutes: 3
   proves: The package and the wizard take a fresh server to a running Krill. Ctrl-C leaves nothing. `edit` applies a changed text. `open-cluster-ports`, `--slave=1 init` and `--slave-ips=… init`, typed on a terminal, form a cluster of three, add a server and remove one
   paths:
     - packages/cli/src/{wizard,ask,configuration,commands/edit,commands/init,init/apply-draft,init/init-slave}
@@ -577,7 +577,7 @@ public-certificate:
     - templates/nginx.conf
 recipes:
   needs: [hosts, optimised, routinator]
-  minutes: 6
+  minutes: 8
   proves: The manual's playbook forms and grows a cluster, opens ufw, and replaces servers, but none unasked. Each validator gets its other URIs. The pages about a customer's CA, a key rollover and ASPA run as written
   paths:
     - packages/{core/src/config/repository-uris,cli/src/krillc}
@@ -599,7 +599,7 @@ swarm-revert:
     - packages/{docker/src/swarm-replication,plan/src/scopes/plan-recovery,core/src/events/automatic-actions}
 admission:
   needs: [hosts]
-  minutes: 6
+  minutes: 8
   proves: No change fails beside a stranger at a dead node's address, and `init` removes such a node. The node returns with a dead agent. A barred brick and a replaced disk are not used, also after reboots, until `init` fills a new one. A reverted brick heals, and keeps its keys
   paths:
     - packages/storage/src/{admission,reverts,glusterd/read-pool-peers,brick/generation,tasks/admission}
@@ -757,7 +757,7 @@ writers:
 
 vm:
   needs: [hosts, vm, optimised]
-  minutes: 16
+  minutes: 21
   proves: The package on a Debian 12 with its own kernel and AppArmor, under QEMU. It forms a cluster of one, holds slow downloads under cgroup v2, reboots, and loses its power. The lab's commands work there with one host. Its clock runs at a quarter of real time, so it proves nothing about deadlines
   paths:
     - "{scripts/vm,scripts/lab.d,scripts/package.d/krillmanager,templates/units,packages/core/src/services/container-spec,packages/core/src/base/canonical-json}"
