@@ -193,6 +193,8 @@ function adoptState(cluster: Cluster, isConfirmed: boolean): void {
     // Only an absent brick has it. That stays its last copy, unless the operator has given it up.
     if (lacks.has(path) && !isConfirmed && (!isLost(cluster, path) || hasCopy(path))) continue;
     const entry: Entry | undefined = source.entries.get(path);
+    // To get the content of an emptied file back is no harm, also after the operator's choice.
+    if (lacks.has(path) && entry?.hash === 'empty' && hasCopy(path)) continue;
     if (entry === undefined) cluster.accepted.delete(path);
     else if (isConfirmed || !/\/wal-|\/keys\//.test(path) || cluster.openPaths.has(path))
       cluster.accepted.set(path, entry);
