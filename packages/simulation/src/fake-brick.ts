@@ -42,6 +42,7 @@ export class FakeBrick {
         return this.state() === 'used' ? { complete: this.#isComplete, aheadOf: [] } : null;
       },
       lookUpUnhealed: async () => undefined,
+      renewFullHeals: async () => undefined,
       removeWithoutGfid: async () => [],
       findSplitBrains: async () => [],
       markComplete: async () => {

@@ -13,6 +13,7 @@ import {
 import { brickState, hostFiles, orWhenMissing, readText, runCommand } from '@krillmanager/host';
 import { gfidLinkOf, indexOf, metaDirOf } from './brick-layout.ts';
 import { listDirtyDirectories, refusedFiles, removeWithoutGfid } from './failed-writes.ts';
+import { renewFullHeals } from './renew-full-heals.ts';
 
 const brickDefinitions = `/var/lib/glusterd/vols/${volumeName}/bricks`;
 
@@ -81,6 +82,7 @@ export function ownBrick(brick: string = paths.brick, definitions = brickDefinit
       // In another process, because the volume may hang. 1: a file is gone meanwhile.
       if (files.length > 0) await runCommand(['stat', '--', ...files], { accept: [1] });
     },
+    renewFullHeals: (): Promise<void> => renewFullHeals(brick),
     removeWithoutGfid: (isPermitted: () => boolean): Promise<readonly string[]> =>
       removeWithoutGfid(brick, isPermitted),
     /**

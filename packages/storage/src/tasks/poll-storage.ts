@@ -94,6 +94,8 @@ export async function pollStorage(
   // A lookup gives nothing to a brick that is down. The next poll tries it again.
   if (isAnswering && allRun && healPending)
     void ports.brick.lookUpUnhealed().catch(() => undefined);
+  // GlusterFS has nothing left to heal, and yet this brick blames another.
+  if (isWhole && brick?.aheadOf?.length) void ports.brick.renewFullHeals().catch(() => undefined);
   const isComplete = isFilled || brick?.complete === true;
   const health = healthOf(report, view, isComplete);
   // The question starts a process. So a node whose brick runs leaves it to the agent that polls.

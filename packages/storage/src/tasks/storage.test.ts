@@ -3,7 +3,7 @@ import { hostName, parseIp } from '@krillmanager/core';
 import type { NodeView } from '@krillmanager/tasks';
 import { problemIn } from '@krillmanager/tasks/testing/problem-in';
 import { tryTasks } from '@krillmanager/tasks/testing/try-tasks';
-import { storagePollMs } from './poll-storage.ts';
+import { pollStorage, storagePollMs } from './poll-storage.ts';
 import type { StorageTaskPorts } from './ports.ts';
 import { storageTasks } from './storage.ts';
 
@@ -325,3 +325,25 @@ test('while a brick is down, its growing backlog is written once a minute, and n
   for (; now <= 150_000; now += 10_000) await watch.lookAs(view as unknown as NodeView, true);
   expect(reports.map((text) => JSON.parse(text).atMs / 1000)).toEqual([0, 60, 120, 140]);
 });
+
+test.each([
+  [0, ['10.55.0.2'], 1],
+  [0, [], 0],
+  [3, ['10.55.0.2'], 0],
+])(
+  'with %d entries to heal and marks against %j, full heals are renewed %d times',
+  async (healPending, aheadOf, times) => {
+    const bricks = [{ host: 'km-10-55-0-1', path: '/brick' }];
+    const report = { volume: { bricks, options: {} }, online: bricks, healPending, atMs: 0 };
+    const renewFullHeals = jest.fn(async () => undefined);
+    const ports = {
+      brick: { lookUpUnhealed, renewFullHeals, report: async () => ({ complete: true, aheadOf }) },
+      clock: { now: () => 0 },
+      files: { read: async () => JSON.stringify(report) },
+    } as unknown as StorageTaskPorts;
+    const [mount, nodes] = [{ mounted: true, answering: true }, ['10.55.0.1']];
+    const view = { mount, addresses: nodes, memory: { settings: { nodes } } };
+    await pollStorage(ports, view as unknown as NodeView, false);
+    expect(renewFullHeals).toHaveBeenCalledTimes(times);
+  },
+);
