@@ -9,6 +9,7 @@
  */
 
 import { finding, isSameJson } from '@krillmanager/core';
+import { checkBarredBricks } from '../checks/preflight.ts';
 import { usesTls } from '../plans/plan-storage-tls.ts';
 import type { Desired } from '../state/desired.ts';
 import type { Observed } from '../state/observed.ts';
@@ -30,6 +31,7 @@ export const newKeys: CommandScope = {
   },
   check: (observed, desired) => [
     ...checkServiceChange(observed, desired, affectedServices),
+    ...checkBarredBricks(observed),
     ...(usesTls(observed, desired) || desired.nodes.length === 1
       ? []
       : finding(
