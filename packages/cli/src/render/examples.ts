@@ -85,9 +85,9 @@ const ofCommands: Readonly<Record<string, readonly string[]>> = {
   recover: ['krillmanager recover --dry-run', 'krillmanager recover'],
   'replace-keys': ['krillmanager replace-keys --dry-run', 'krillmanager replace-keys'],
   upgrade: [
-    'krillmanager upgrade --dry-run krillmanager-1.5.0.tar.gz',
-    'krillmanager upgrade krillmanager-1.5.0.tar.gz',
-    'krillmanager upgrade --without 10.0.0.3 krillmanager-1.5.0.tar.gz',
+    'krillmanager upgrade --dry-run krillmanager-1.6.0.tar.gz',
+    'krillmanager upgrade krillmanager-1.6.0.tar.gz',
+    'krillmanager upgrade --without 10.0.0.3 krillmanager-1.6.0.tar.gz',
     'krillmanager upgrade --rollback',
   ],
   report: ['krillmanager report', 'krillmanager report --json /tmp/report.tar.gz'],
