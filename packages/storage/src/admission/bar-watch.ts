@@ -12,6 +12,8 @@ import {
 } from '@krillmanager/host';
 import { type AskingMachine, askNode } from '@krillmanager/peers/cluster-port/ask-agent';
 import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
+import { sharedAnswer } from '@krillmanager/peers/limit-answers';
+import { readPoolPeers } from '../glusterd/read-pool-peers.ts';
 import { barKeeper, isBrickGone, noBarredBricks, type Place } from './bar-keeper.ts';
 import { type Bars, barsSchema, endBars, mergeBars, standingBars } from './bars.ts';
 import { keepRules } from './keep-rules.ts';
@@ -22,6 +24,8 @@ const barsPath = '/brick-bars';
 const answerTimeoutMs = 3000;
 /** For a node that is silent, or has a release without this route. */
 const retryMs = 10_000;
+/** A member's lists of nodes seldom change. Reading them each second would show in an idle node's CPU time. */
+const listsCacheMs = 5000;
 
 export function barWatch(machine: BarPorts) {
   const { local, agents } = machine;
@@ -32,6 +36,14 @@ export function barWatch(machine: BarPorts) {
   let isExpiring = false;
   /** What each node was last told, and when it is told again. */
   const toldNodes = new Map<Ip, { readonly text: string; readonly againAtMs: number }>();
+
+  /** A server that is joining reads anew each time, to close the addresses of absent nodes at once. */
+  const cachedIfMember = <T>(read: () => Promise<T>): (() => Promise<T>) => {
+    const readCached = sharedAnswer(read, { now: monotonicMs }, listsCacheMs);
+    return () => (place === null ? read() : readCached());
+  };
+  const recall = cachedIfMember(localStore(local).recall);
+  const poolPeers = cachedIfMember(readPoolPeers);
 
   const isOwnBarred = (): boolean =>
     barred.hasFormerBrick || barred.nodes.some((node) => node === place?.self);
@@ -56,7 +68,7 @@ export function barWatch(machine: BarPorts) {
 
   /** @returns null if this server is in no cluster */
   const update = async (): Promise<Bars | null> => {
-    const { cluster, settings } = await localStore(local).recall();
+    const { cluster, settings } = await recall();
     if (cluster === null || settings === null) {
       [place, barred] = [null, noBarredBricks];
       return applyRules().then(() => null);
@@ -120,6 +132,13 @@ export function barWatch(machine: BarPorts) {
     },
     routes: { [barsPath]: route },
     place: () => place,
+    /** A server is in the pool before it knows the list of nodes, and after it was taken off that list. */
+    otherNodes: async (): Promise<readonly Ip[]> => {
+      const members = place ?? (await recall()).settings;
+      const nodes = new Set([...(members?.nodes ?? []), ...(await poolPeers())]);
+      const ownAddresses = place?.self ? [place.self] : machine.addresses();
+      return [...nodes].filter((node) => !ownAddresses.includes(node));
+    },
     barred: () => barred,
     isBarred: (node: Ip): boolean =>
       node === place?.self ? isOwnBarred() : barred.nodes.includes(node),

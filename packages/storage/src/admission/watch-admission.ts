@@ -8,13 +8,11 @@ import {
   absentNodeRules,
   applyNftRules,
   installedRelease,
-  localStore,
   monotonicMs,
   within,
 } from '@krillmanager/host';
 import { heartbeatTimeoutMs, type TaskPorts } from '@krillmanager/tasks';
 import { readTlsFile } from '../glusterd/glusterfs-tls-files.ts';
-import { readPoolPeers } from '../glusterd/read-pool-peers.ts';
 import { absentNodes } from './absent-nodes.ts';
 import { barredFault, firewallFault, formerBrickFault, strangerFault } from './admission-faults.ts';
 import { type BarPorts, barWatch } from './bar-watch.ts';
@@ -93,11 +91,7 @@ export function watchAdmission(ports: AdmissionPorts) {
   };
 
   const followAbsent = async (): Promise<void> => {
-    const members = bars.place() ?? (await localStore(ports.local).recall()).settings;
-    // A server is in the pool before it knows the list of nodes, and after it was taken off that list.
-    const nodes = new Set([...(members?.nodes ?? []), ...(await readPoolPeers())]);
-    const ownAddresses = ports.addresses();
-    const checks = absent.follow([...nodes].filter((node) => !ownAddresses.includes(node)));
+    const checks = absent.follow(await bars.otherNodes());
     await Promise.all(
       [...checks, null].map(async (check) => {
         await check;
