@@ -57,7 +57,7 @@ describe('another list of nodes', () => {
   });
 
   test(
-    'moves the copy of a node that goes, and leaves nothing on it',
+    'moves the copy of a node that goes, and leaves no data on it',
     async () => {
       const before = await krillTask();
       await cluster.initWith(['h3', 'h4', 'h5'], '--yes');
@@ -71,6 +71,7 @@ describe('another list of nodes', () => {
       expect(await lab.sh('h1', 'gluster volume info; gluster peer status')).not.toMatch(
         /km-10-93-0-2|10\.93\.0\.2/,
       );
+      // The ids of its bricks stay. A disk that was unmounted at the removal may come back after a rejoin.
       const left = `docker ps -q; docker info -f '{{.Swarm.LocalNodeState}}'
       ls /var/lib/krillmanager/volume /var/lib/krillmanager/local; ls -d /srv/krillmanager/brick || true`;
       await eventually(
@@ -80,7 +81,7 @@ describe('another list of nodes', () => {
             .trim()
             .split('\n')
             .filter((line) => !line.endsWith(':') && line !== '')
-            .join() === 'inactive',
+            .join() === 'inactive,brick-ids.json',
         minuteMs,
       );
       const { vrps } = await cluster.validate('h4', 'fort', 'rsync');
