@@ -58,11 +58,10 @@ const onPeers = (script: string) =>
 
 /** The rules are on the peers, so they outlast the follower's reboot. */
 async function blockVolume(): Promise<void> {
-  const xml = await lab.sh(peer, 'gluster --xml volume status');
-  const ports = new Set(['24007', ...(xml.match(/(?<=<port>)\d+/g) ?? [])]);
+  // "gluster volume status" may list no port while the follower's glusterd reconnects.
+  const ports = '24007, 49152-49251';
   const rules = ['sport', 'dport'].map(
-    (end) =>
-      `add rule inet cut in ip saddr ${cluster.ip(follower)} tcp ${end} { ${[...ports]} } drop`,
+    (end) => `add rule inet cut in ip saddr ${cluster.ip(follower)} tcp ${end} { ${ports} } drop`,
   );
   const chain = 'add chain inet cut in { type filter hook input priority -300; }';
   await onPeers(`nft 'add table inet cut; ${chain}; ${rules.join('; ')}'`);
