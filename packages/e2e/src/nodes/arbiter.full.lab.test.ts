@@ -84,5 +84,7 @@ test('the only current data is not shut out when its disk stalls during a heal',
 
   await sleep(10_000);
   await expectWritersServed();
-  expect(await lab.sh(arbiter, 'krillmanager events')).not.toMatch(/action +shut-out/);
+  // It fails until the disk's strain has decayed, because that node does not read its log before.
+  const events = await eventually(() => lab.sh(arbiter, 'krillmanager events'), Boolean, minuteMs);
+  expect(events).not.toMatch(/action +shut-out/);
 });
