@@ -65,10 +65,12 @@ async function tryInit(keys: Record<string, unknown>) {
 }
 
 async function apply(keys: Record<string, unknown>): Promise<void> {
-  const { code, stderr } = await tryInit(keys);
+  const { code, stdout, stderr } = await tryInit(keys);
   if (code !== 0) throw new Error(stderr);
   // Another manager has none of the files of h1.
-  expect(await lab.sh('h2', 'krillmanager init --dry-run')).toBe('nothing to do\n');
+  const plan = await lab.sh('h2', 'krillmanager init --dry-run');
+  // A failed ACME order does not fail "init", which only prints the cause.
+  if (plan !== 'nothing to do\n') throw new Error(`left to do: ${plan}after:\n${stderr}${stdout}`);
 }
 
 const { krillHost } = cluster;
