@@ -60,6 +60,7 @@ async function start(
 ): Promise<LocalNginx> {
   nginx = new LocalNginx(address, temporaryDirectory());
   nginx.workers = 1;
+  nginx.waitsForPeers = true;
   for (const file of files) {
     await nginx.write(`../publish/rrdp/${file}`, '');
     await truncate(join(nginx.serving, '../publish/rrdp', file), fileBytes);

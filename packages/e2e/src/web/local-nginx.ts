@@ -30,6 +30,8 @@ export class LocalNginx {
   log = '';
   /** For the next start. With one worker, all connections share its limits. */
   workers: number = limits.nginxWorkers;
+  /** For the next start. A busy machine can stall another node for longer than the template allows. */
+  waitsForPeers = false;
   readonly #dir: string;
   #nginx: ChildProcess | null = null;
 
@@ -125,6 +127,9 @@ export class LocalNginx {
         (_, last) => `${this.ip}:${19_655 + Number(last)}`,
       )
       .replace(/worker_processes \d+/, `worker_processes ${this.workers}`)
+      .replace(/location @peers .*?proxy_pass /s, (relay) =>
+        this.waitsForPeers ? relay.replaceAll(/(?<=_timeout )\w+/g, '60s') : relay,
+      )
       .replace('load_module modules', `load_module ${unpacked}/lib/nginx/modules`)
       .replace('include /etc/nginx/mime.types;', '')
       .replace('user www-data;', isRoot ? 'user root;' : '')
