@@ -7,16 +7,14 @@ import {
   type BarredAddresses,
   barredBrickRules,
   brickState,
-  localStore,
   monotonicMs,
 } from '@krillmanager/host';
 import { type AskingMachine, askNode } from '@krillmanager/peers/cluster-port/ask-agent';
 import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
-import { sharedAnswer } from '@krillmanager/peers/limit-answers';
-import { readPoolPeers } from '../glusterd/read-pool-peers.ts';
 import { barKeeper, isBrickGone, noBarredBricks, type Place } from './bar-keeper.ts';
 import { type Bars, barsSchema, endBars, mergeBars, standingBars } from './bars.ts';
 import { keepRules } from './keep-rules.ts';
+import type { Membership } from './member-lists.ts';
 
 export type BarPorts = AskingMachine & { readonly agents: Pick<Agents, 'facts'> };
 
@@ -24,10 +22,8 @@ const barsPath = '/brick-bars';
 const answerTimeoutMs = 3000;
 /** For a node that is silent, or has a release without this route. */
 const retryMs = 10_000;
-/** A member's lists of nodes seldom change. Reading them each second would show in an idle node's CPU time. */
-const listsCacheMs = 5000;
 
-export function barWatch(machine: BarPorts) {
+export function barWatch(machine: BarPorts, membership: () => Promise<Membership>) {
   const { local, agents } = machine;
   const firewall = keepRules(applyNftRules, monotonicMs);
   let place: Place | null = null;
@@ -36,14 +32,6 @@ export function barWatch(machine: BarPorts) {
   let isExpiring = false;
   /** What each node was last told, and when it is told again. */
   const toldNodes = new Map<Ip, { readonly text: string; readonly againAtMs: number }>();
-
-  /** A server that is joining reads anew each time, to close the addresses of absent nodes at once. */
-  const cachedIfMember = <T>(read: () => Promise<T>): (() => Promise<T>) => {
-    const readCached = sharedAnswer(read, { now: monotonicMs }, listsCacheMs);
-    return () => (place === null ? read() : readCached());
-  };
-  const recall = cachedIfMember(localStore(local).recall);
-  const poolPeers = cachedIfMember(readPoolPeers);
 
   const isOwnBarred = (): boolean =>
     barred.hasFormerBrick || barred.nodes.some((node) => node === place?.self);
@@ -68,7 +56,7 @@ export function barWatch(machine: BarPorts) {
 
   /** @returns null if this server is in no cluster */
   const update = async (): Promise<Bars | null> => {
-    const { cluster, settings } = await recall();
+    const { cluster, settings } = await membership();
     if (cluster === null || settings === null) {
       [place, barred] = [null, noBarredBricks];
       return applyRules().then(() => null);
@@ -132,13 +120,6 @@ export function barWatch(machine: BarPorts) {
     },
     routes: { [barsPath]: route },
     place: () => place,
-    /** A server is in the pool before it knows the list of nodes, and after it was taken off that list. */
-    otherNodes: async (): Promise<readonly Ip[]> => {
-      const members = place ?? (await recall()).settings;
-      const nodes = new Set([...(members?.nodes ?? []), ...(await poolPeers())]);
-      const ownAddresses = place?.self ? [place.self] : machine.addresses();
-      return [...nodes].filter((node) => !ownAddresses.includes(node));
-    },
     barred: () => barred,
     isBarred: (node: Ip): boolean =>
       node === place?.self ? isOwnBarred() : barred.nodes.includes(node),

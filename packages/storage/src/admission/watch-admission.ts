@@ -8,16 +8,19 @@ import {
   absentNodeRules,
   applyNftRules,
   installedRelease,
+  localStore,
   monotonicMs,
   within,
 } from '@krillmanager/host';
 import { heartbeatTimeoutMs, type TaskPorts } from '@krillmanager/tasks';
 import { readTlsFile } from '../glusterd/glusterfs-tls-files.ts';
+import { readPoolPeers } from '../glusterd/read-pool-peers.ts';
 import { absentNodes } from './absent-nodes.ts';
 import { barredFault, firewallFault, formerBrickFault, strangerFault } from './admission-faults.ts';
 import { type BarPorts, barWatch } from './bar-watch.ts';
 import { checkKey, type KeyCheck } from './check-key.ts';
 import { keepRules } from './keep-rules.ts';
+import { memberLists } from './member-lists.ts';
 
 interface AdmissionPorts extends BarPorts {
   readonly glusterd: Pick<Glusterd, 'tls'>;
@@ -34,7 +37,13 @@ export type Admission = ReturnType<typeof watchAdmission>;
 
 export function watchAdmission(ports: AdmissionPorts) {
   const { glusterd, actions, link, say } = ports;
-  const bars = barWatch(ports);
+  const lists = memberLists({
+    recall: localStore(ports.local).recall,
+    poolPeers: readPoolPeers,
+    addresses: ports.addresses,
+    now: monotonicMs,
+  });
+  const bars = barWatch(ports, lists.membership);
   const firewall = keepRules(applyNftRules, monotonicMs);
   let timer: NodeJS.Timeout | undefined;
   let isUpdating = false;
@@ -91,7 +100,7 @@ export function watchAdmission(ports: AdmissionPorts) {
   };
 
   const followAbsent = async (): Promise<void> => {
-    const checks = absent.follow(await bars.otherNodes());
+    const checks = absent.follow(await lists.otherNodes());
     await Promise.all(
       [...checks, null].map(async (check) => {
         await check;

@@ -26,7 +26,7 @@ export async function checkBrickAtBoot(
   const [identity, { settings }] = [await readIdentity(local), await localStore(local).recall()];
   const nodes = settings?.nodes ?? [];
   if (await units.isActive('glusterd.service')) return;
-  const bars = barWatch(machine);
+  const bars = barWatch(machine, localStore(local).recall);
   const updateBars = () =>
     bars.update().catch((error: unknown) => void say(`bars are not checked: ${messageOf(error)}`));
   // It needs neither an address nor another node.
