@@ -8,6 +8,9 @@ const readOnly =
 const readOnlyInKrillc =
   /^(list|show|info|health|issues|history|bgp|stats|stale|statuses|status|connections|contact|request|response|config|report|help|--help|-h|--dryrun)$/;
 
+/** The options of `krillc` that name what it changes. A deleted CA takes its own history with it. */
+const handleOptions = /(?<= )(?:-c|--ca|--child|--parent|--publisher)[ =]\w[\w/-]*(?= |$)/g;
+
 /** Runs a command. One that can change something leaves an event, and a second one if it fails. */
 export async function withEvents(
   context: Context,
@@ -30,7 +33,7 @@ export async function withEvents(
   }
 }
 
-/** Without the options, which may have a token. Krill's own history has the details. */
+/** Without the other options, which may have a token. Krill's own history has the details. */
 export async function recordKrillc(context: Context, argv: readonly string[]): Promise<void> {
   const words = argv.filter(
     (word, at) => /^[a-z][a-z-]*$/.test(word) && !/^-[^=]*$/.test(argv[at - 1] ?? ''),
@@ -39,7 +42,8 @@ export async function recordKrillc(context: Context, argv: readonly string[]): P
   if (words.length === 0 || [...words, ...flags].some((word) => readOnlyInKrillc.test(word)))
     return;
   const record = await recorder(context, 'krillc');
-  await record(['krillc', ...words].join(' '));
+  const handles = ['krillc', ...argv].join(' ').match(handleOptions) ?? [];
+  await record(['krillc', ...words, ...handles].join(' ').replaceAll('=', ' '));
 }
 
 async function recorder({ machine }: Context, code: string) {
