@@ -38,7 +38,7 @@ const rows: readonly Row[] = [
     { ...slave, pool, swarm: inNoSwarm, joinTerms: { master: null, seal: 'missing' } },
     {
       do: 'wait',
-      for: 'the master to prove that it has the join secret: give it --join-secret-file',
+      for: 'the master to prove that it has the join secret. If this lasts, give the master --join-secret-file',
     },
   ],
   [

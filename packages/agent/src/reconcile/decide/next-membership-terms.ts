@@ -37,7 +37,7 @@ export function checkJoinTerms({ joinTerms, volume, swarm, memory }: View): Acti
   if (seal === 'missing') {
     return {
       do: 'wait',
-      for: 'the master to prove that it has the join secret: give it --join-secret-file',
+      for: 'the master to prove that it has the join secret. If this lasts, give the master --join-secret-file',
     };
   }
   const managers = volume?.join?.managers ?? [];
