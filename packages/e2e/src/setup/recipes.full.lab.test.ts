@@ -96,7 +96,9 @@ test('Ansible adds two servers, and a second run changes nothing', async () => {
 });
 
 test('Ansible removes no node that it was not asked to give up', async () => {
-  expect(await play(['h1'], 'h2')).toContain('needs a confirmation');
+  const output = await play(['h1'], 'h2');
+  expect(output).toContain('needs a confirmation');
+  expect(output).not.toContain('stdout_lines');
   expect(await nodesNow()).toEqual(addresses);
 });
 
