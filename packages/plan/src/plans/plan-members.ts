@@ -97,27 +97,21 @@ const shouldKrillAvoidSelf = ({ swarm }: Observed, { nodes }: Desired): boolean 
   // The node that creates the Swarm leads it.
   (swarm.state === 'inactive' || swarm.leader) && nodes.length > 2;
 
-/** Demotes the leaving managers, and those above the desired number. */
-const planDemotions = (observed: Observed, desired: Desired): readonly Step[] =>
-  nodesToDemote(observed, desired).map((node): Step => ({ kind: 'swarm.demote', node }));
-
-/** Managers that are down come first: while they count, the Swarm tolerates fewer losses. */
+/** The leaving managers, and those above the desired number. */
 function nodesToDemote(observed: Observed, desired: Desired): readonly Ip[] {
   const { self, nodes, managers } = desired;
   const isManager = (ip: Ip): boolean => swarmNodeOf(observed, ip)?.role === 'manager';
   // Surplus managers slow down Raft. Those that are down, or last in the list, are demoted.
   const surplusCount = Math.max(0, stayingManagers(observed, desired).length - managers);
   const otherManagers = nodes.filter((ip) => ip !== self && isManager(ip)).toReversed();
-  const surplusManagers = downFirst(observed, otherManagers).slice(0, surplusCount);
-  return downFirst(observed, [
-    ...leavingNodes(observed, desired).filter(isManager),
-    ...surplusManagers,
-  ]);
+  const surplusManagers = splitByHealth(observed, otherManagers).flat().slice(0, surplusCount);
+  return [...leavingNodes(observed, desired).filter(isManager), ...surplusManagers];
 }
 
-function downFirst(observed: Observed, nodes: readonly Ip[]): readonly Ip[] {
+/** @returns the nodes that are down, and the others */
+function splitByHealth(observed: Observed, nodes: readonly Ip[]): readonly [Ip[], Ip[]] {
   const isDown = (ip: Ip): boolean => swarmNodeOf(observed, ip)?.ready === false;
-  return [...nodes.filter(isDown), ...nodes.filter((ip) => !isDown(ip))];
+  return [nodes.filter(isDown), nodes.filter((ip) => !isDown(ip))];
 }
 
 /** How many managers remain, and how many of these answer; null if no manager is demoted. */
@@ -162,11 +156,25 @@ export function swarmNodeOf(observed: Observed, ip: Ip): SwarmNode | null {
   return observed.swarmNodes.find(({ id }) => id === record?.swarmNodeId) ?? null;
 }
 
-/** Moves Krill off leaving and drained nodes. Demotes leaving ones while the Swarm has a quorum. */
-export const planDrain = (observed: Observed, desired: Desired): readonly Step[] => [
-  ...planKrillEvacuation(observed, desired),
-  ...planDemotions(observed, desired),
-];
+/**
+ * Moves Krill off leaving and drained nodes, and demotes managers. Those that are down go before
+ * the promotions: beside them, the quorum would depend on a new manager, which may also ask one of
+ * them to join Raft. Those that answer go after them, so that the quorum holds.
+ */
+export function planDrain(
+  observed: Observed,
+  desired: Desired,
+  promotions: readonly Step[],
+): readonly Step[] {
+  const [downManagers, liveManagers] = splitByHealth(observed, nodesToDemote(observed, desired));
+  const demote = (node: Ip): Step => ({ kind: 'swarm.demote', node });
+  return [
+    ...downManagers.map(demote),
+    ...promotions,
+    ...planKrillEvacuation(observed, desired),
+    ...liveManagers.map(demote),
+  ];
+}
 
 /**
  * Takes the Krill label from leaving and drained nodes, so that Krill fails over to another one.
