@@ -57,6 +57,15 @@ describe('membership', () => {
     },
   );
 
+  test.each([
+    ['waits for its next attempt', { Error: 'manager stopped' }, 'error'],
+    ['is making that attempt', { NodeID: 'n1', Error: 'manager stopped' }, 'error'],
+    ['is back', { NodeID: 'n1' }, 'active'],
+    ['is back, without a leader', { NodeID: 'n1', ControlAvailable: true, Error: 'no' }, 'active'],
+  ])('of a dockerd whose Swarm has failed, and that %s', (_what, info, state) => {
+    expect(membership({ ...alone, LocalNodeState: 'error', ...info }).state).toBe(state);
+  });
+
   test('of a manager without a leader', () => {
     const info = {
       LocalNodeState: 'active',

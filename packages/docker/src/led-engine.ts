@@ -54,9 +54,18 @@ const orNull = (text: string | undefined): string | null => text || null;
 
 const address = (text: string): Ip | null => (isIp(text) ? parseIp(text) : null);
 
+/**
+ * dockerd restarts its Swarm node after a failure, but then reports the state "error" until its own
+ * next start. It clears only the message, which a manager also uses to say that it has no leader.
+ */
+const hasRecovered = (info: SwarmInfo): boolean =>
+  info.LocalNodeState === 'error' &&
+  info.NodeID !== '' &&
+  (info.Error === '' || info.ControlAvailable);
+
 /** Without `leader`, which takes a second request. */
 export const membership = (info: SwarmInfo): Omit<SwarmMembership, 'leader'> => ({
-  state: info.LocalNodeState || 'inactive',
+  state: hasRecovered(info) ? 'active' : info.LocalNodeState || 'inactive',
   nodeId: orNull(info.NodeID),
   clusterId: orNull(info.Cluster?.ID),
   manager: info.ControlAvailable,

@@ -19,6 +19,7 @@ import { type ImageArchive, makeImageArchive } from '@krillmanager/testkit/contr
 import { storagePoolContract } from '@krillmanager/testkit/contracts/storage-pool-contract';
 import { swarmContract } from '@krillmanager/testkit/contracts/swarm-contract';
 import { Lab, type LabHost, type LabHostStatus } from '@krillmanager/testkit/lab';
+import { eventually } from '@krillmanager/testkit/until';
 
 const lab = new Lab({
   dir: '/var/tmp/krillmanager-lab-contract',
@@ -91,6 +92,33 @@ describe('a Swarm of real dockerds', () =>
     for (const { containers } of nodes) await containers.loadImages(archive.path);
     return { nodes, clock, image: archive.image };
   }));
+
+test(
+  'a dockerd whose Swarm has failed once is active again when it is back',
+  async () => {
+    const [first, second] = hosts;
+    if (!first || !second) throw new Error('the lab has no two hosts');
+    const [leader, promoted] = [dockerSwarm(socketOf(first)), dockerSwarm(socketOf(second))];
+    const awaitState = (expected: string) =>
+      eventually(promoted.membership, ({ state }) => state === expected, minuteMs);
+    await leader.init(parseIp(first.ip), '10.255.0.0/16');
+    await promoted.join([parseIp(first.ip)], await leader.joinToken(), parseIp(second.ip));
+    const { nodeId } = await awaitState('active');
+    // Its manager cannot start while the port is taken.
+    const listener =
+      'my $port = IO::Socket::INET->new(LocalPort => 2377, Listen => 1) or die; sleep';
+    const unit = ['--unit=taken-port', 'perl', '-MIO::Socket::INET', '-e', listener];
+    await lab.exec(second.name, ['systemd-run', ...unit]);
+    await eventually(() => lab.sh(second.name, 'ss -Hltn sport = 2377'), Boolean, minuteMs);
+    await lab.exec(first.name, ['docker', 'node', 'promote', `${nodeId}`]);
+    await awaitState('error');
+    await lab.sh(second.name, 'systemctl stop taken-port');
+    await leader.setRole(`${nodeId}`, 'manager');
+    expect(await awaitState('active')).toMatchObject({ nodeId, manager: true });
+    await Promise.all([promoted.leave(), leader.leave()]);
+  },
+  3 * minuteMs,
+);
 
 describe('a pool of real glusterds', () =>
   storagePoolContract(async () => {
