@@ -106,7 +106,7 @@ test(
     const { nodeId } = await awaitState('active');
     // Its manager cannot start while the port is taken.
     const listener =
-      'my $port = IO::Socket::INET->new(LocalPort => 2377, Listen => 1) or die; sleep';
+      'my $port = IO::Socket::INET->new(LocalPort => 2377, Listen => 1, ReuseAddr => 1) or die; sleep';
     const unit = ['--unit=taken-port', 'perl', '-MIO::Socket::INET', '-e', listener];
     await lab.exec(second.name, ['systemd-run', ...unit]);
     await eventually(() => lab.sh(second.name, 'ss -Hltn sport = 2377'), Boolean, minuteMs);
