@@ -9,7 +9,7 @@ const readOnlyInKrillc =
   /^(list|show|info|health|issues|history|bgp|stats|stale|statuses|status|connections|contact|request|response|config|report|help|--help|-h|--dryrun)$/;
 
 /** The options of `krillc` that name what it changes. A deleted CA takes its own history with it. */
-const handleOptions = /(?<= )(?:-c|--ca|--child|--parent|--publisher)[ =]\w[\w/-]*(?= |$)/g;
+const optionWithHandle = /^(-c|--ca|--child|--parent|--publisher)=\w[\w/-]*$/;
 
 /** Runs a command. One that can change something leaves an event, and a second one if it fails. */
 export async function withEvents(
@@ -42,7 +42,9 @@ export async function recordKrillc(context: Context, argv: readonly string[]): P
   if (words.length === 0 || [...words, ...flags].some((word) => readOnlyInKrillc.test(word)))
     return;
   const record = await recorder(context, 'krillc');
-  const handles = ['krillc', ...argv].join(' ').match(handleOptions) ?? [];
+  const handles = argv
+    .map((word, at) => (word.includes('=') ? word : `${word}=${argv[at + 1] ?? ''}`))
+    .filter((option) => optionWithHandle.test(option));
   await record(['krillc', ...words, ...handles].join(' ').replaceAll('=', ' '));
 }
 
