@@ -27,7 +27,7 @@ import {
 } from './plan-custom-settings.ts';
 import { onlyReplacesKrill, planKrill } from './plan-krill.ts';
 import { planLeaving, planUnfinishedRemovals } from './plan-leaving.ts';
-import { planDrain, planMembers, planPromotions } from './plan-members.ts';
+import { planHandover, planMembers, planPromotions } from './plan-members.ts';
 import { planNode, planSwarm } from './plan-node.ts';
 import { type IsUnavailable, planFirstServing, planServing } from './plan-serving.ts';
 import { planStorage } from './plan-storage.ts';
@@ -51,7 +51,7 @@ export function planInit(rawObserved: Observed, rawDesired: Desired): Plan {
     ...insertBefore('volume.start', planStorage(observed, desired), planSwarm(observed, desired)),
   ];
   if (isVolumeUnreadable(observed)) return { version: 1, steps: infrastructureSteps };
-  // If nodes leave, new managers come first, so that the quorum holds while old ones are demoted.
+  // If nodes leave, the promotions are part of the handover. Otherwise Krill starts meanwhile.
   const promotesFirst = leavingNodes(observed, desired).length > 0;
   const promotions = planPromotions(observed, desired);
   // A trial tests the operator's custom settings in a throw-away container.
@@ -67,7 +67,7 @@ export function planInit(rawObserved: Observed, rawDesired: Desired): Plan {
       ...planCluster(observed, desired),
       ...planMembersAndKrillFiles(observed, desired),
       ...trials.onNewNodes,
-      ...planDrain(observed, desired, promotesFirst ? promotions : []),
+      ...planHandover(observed, desired, promotesFirst ? promotions : []),
       ...planServiceStart(observed, desired, promotesFirst ? [] : promotions),
       ...planLeaving(observed, desired),
       ...planTrustRevocation(observed, desired),

@@ -157,11 +157,11 @@ export function swarmNodeOf(observed: Observed, ip: Ip): SwarmNode | null {
 }
 
 /**
- * Moves Krill off leaving and drained nodes, and demotes managers. Those that are down go before
- * the promotions: beside them, the quorum would depend on a new manager, which may also ask one of
- * them to join Raft. Those that answer go after them, so that the quorum holds.
+ * Hands Krill and the managers' role over to the nodes that keep them. Managers that are down are
+ * demoted before the promotions: beside them, the quorum would depend on a new manager, which may
+ * also ask one of them to join Raft. Those that answer are demoted last, so that the quorum holds.
  */
-export function planDrain(
+export function planHandover(
   observed: Observed,
   desired: Desired,
   promotions: readonly Step[],
