@@ -50,13 +50,15 @@ afterEach(() => {
 });
 
 test('goes on for longer than an answer may take to begin', async () => {
+  // On a busy machine, the TLS handshake alone can take `answerMs`.
+  const limitMs = 6 * answerMs;
   answer = async (to) => {
     to.write(`${JSON.stringify(entry('first'))}\n`);
-    await pause(2 * answerMs);
+    await pause(limitMs + answerMs);
     to.end(`${JSON.stringify(entry('second'))}\n`);
   };
   const lines: string[] = [];
-  for await (const some of (await remoteLog(way, query, answerMs)) ?? []) {
+  for await (const some of (await remoteLog(way, query, limitMs)) ?? []) {
     lines.push(...some.map(({ line }) => line));
   }
   expect(lines).toEqual(['first', 'second']);
