@@ -156,7 +156,7 @@ reissue:
 repository-writes:
   needs: [root, krill]
   minutes: 1
-  proves: A real Krill renames one file for a publication, and four for a serial. A kill before the serial, or within the daily compaction, loses no object
+  proves: A real Krill renames one file for a publication, and four for a serial. A kill before the serial, or within the daily compaction, loses no object. A start needs only the changes since a recent snapshot
   paths:
     - packages/krill-data/src/start
     - packages/supervisor/src/testing/kill-at-write

@@ -1,4 +1,4 @@
-import { readdir, readFile, rename } from 'node:fs/promises';
+import { readdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { snapshotPath } from '@krillmanager/core';
@@ -175,5 +175,56 @@ describe('a compaction', () => {
     });
     await krill.restart();
     expect(await krill.published(publisher.handle)).toEqual(accepted.toSorted());
+  });
+});
+
+describe('between two compactions', () => {
+  const [setsPerSnapshot, commandsPerSnapshot] = [200, 100];
+  const snapshotIn = async (store: string) =>
+    JSON.parse(await readFile(join(krill.data, store, 'snapshot.json'), 'utf8'));
+
+  async function publishUntil(setCount: number): Promise<void> {
+    while ((await storedChanges()).length < setCount) await publish(1);
+  }
+
+  test('a start needs no change set from before the 200th', async () => {
+    await startCopy(3600);
+    await publishUntil(setsPerSnapshot + 3);
+    await krill.process.kill();
+    expect((await snapshotIn('pubd_objects/0')).revision).toBe(setsPerSnapshot);
+    // Krill has kept them, because the review of a hold reads them. Otherwise this fails.
+    for (let set = 0; set < setsPerSnapshot; set += 1)
+      await rm(join(krill.data, `pubd_objects/0/wal-${set}.json`));
+    await krill.restart();
+    expect(await krill.published(publisher.handle)).toEqual(accepted.toSorted());
+  });
+
+  test('a large repository stores no snapshot, because publishers would wait for it', async () => {
+    await startCopy(10);
+    const { revision } = await snapshotIn('pubd_objects/0');
+    for (const path of ['0/a.roa', '0/b.roa', '0/c.roa']) {
+      await publisher.through(krill.socket).publish({ [path]: 3_500_000 });
+      accepted.push(publisher.base + path);
+    }
+    await expectAllServed();
+    await publishUntil(setsPerSnapshot + 3);
+    expect((await snapshotIn('pubd_objects/0')).revision).toBe(revision);
+  });
+
+  test("a CA's start needs no command from before the 100th, also after a kill at the snapshot", async () => {
+    await startCopy(3600);
+    const [ca, store] = ['benchmark-0', 'cas/benchmark-0'];
+    await killAt(krill.root, [1, `/${store}/snapshot.json`]);
+    const routes = (await krill.read(`cas/${ca}/routes`)).length;
+    let callCount = 0;
+    for (let code = 0; code === 0 && callCount < commandsPerSnapshot; callCount += 1)
+      ({ code } = await krill.krillc(`roas update --ca ${ca} --add 10.0.0.0/24=>${callCount + 1}`));
+    await krill.process.kill();
+    expect((await snapshotIn(store)).version).toBe(commandsPerSnapshot);
+    for (let command = 1; command < commandsPerSnapshot; command += 1)
+      await rm(join(krill.data, store, `command-${command}.json`));
+    await krill.restart();
+    // The last call got no answer, but Krill had stored it.
+    expect(await krill.read(`cas/${ca}/routes`)).toHaveLength(routes + callCount);
   });
 });
