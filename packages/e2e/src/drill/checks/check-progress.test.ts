@@ -3,8 +3,8 @@ import type { LabHost } from '@krillmanager/testkit/lab';
 import type { Entry, Happening } from '../history.ts';
 import { checkHistory } from './check-history.ts';
 
-/** Changes take 2 s before a fault on h1. Then they take these seconds, one after the other. */
-function check(waits: readonly number[], leader: LabHost = 'h2'): string {
+/** Changes take 2 or 3 s before a fault on h1. Then they take these seconds, one after the other. */
+function roundOf(waits: readonly number[], leader: LabHost = 'h2', before = [2, 2, 3]): Entry[] {
   let atMs = 0;
   const timed = (seconds: number): Entry => {
     const beganMs = atMs;
@@ -12,16 +12,18 @@ function check(waits: readonly number[], leader: LabHost = 'h2'): string {
     return { kind: 'timed', beganMs, atMs, isServed: Number.isFinite(seconds) };
   };
   const fault = { fault: 'f', hosts: ['h1'] } as const;
-  const round: readonly Entry[] = [
-    ...[2, 2, 3].map(timed),
+  return [
+    ...before.map(timed),
     { kind: 'struck', ...fault, leader, atMs },
     ...waits.map(timed),
     { kind: 'repaired', ...fault, atMs },
   ];
-  return checkHistory(round)
+}
+
+const check = (...rounds: readonly Entry[][]): string =>
+  checkHistory(rounds.flat())
     .map(({ what }) => what)
     .join();
-}
 
 test.each<readonly [string, readonly number[], LabHost?]>([
   ['', [45, 15, 6, 6, 9], 'h2'],
@@ -36,7 +38,14 @@ test.each<readonly [string, readonly number[], LabHost?]>([
     'h2',
   ],
 ])('rule 7 says "%s" of %j', (words, waits, leader) => {
-  expect(check(waits, leader)).toBe(words);
+  expect(check(roundOf(waits, leader))).toBe(words);
+});
+
+test.each([
+  ['', 9],
+  ['after a minute of f, the slowest change took 10.0 s, and 3.0 s without it', 10],
+])('rule 7 remembers the slowest change of an earlier round, and says "%s"', (words, seconds) => {
+  expect(check(roundOf([2]), roundOf([30, 30, 2, 2, seconds], 'h2', [2, 2, 2]))).toBe(words);
 });
 
 const struck: Happening = { kind: 'struck', fault: 'f', hosts: ['h1'] };

@@ -48,9 +48,14 @@ const seconds = (ms: number): string =>
 export const describeWaits = ({ before, during, late }: Waits): string =>
   `a change took ${seconds(median(before))} before, ${seconds(slowest(during))} at worst, and ${seconds(median(late))} after a minute`;
 
-/** Rule 7. Times vary without a fault, too. So medians are compared, and the slowest changes. */
+/**
+ * Rule 7. Times vary without a fault, too. So medians are compared, and the slowest changes. The few
+ * changes before one fault seldom include a slow one, so the slowest is that of all rounds so far.
+ */
 export function* changesGoOn(entries: readonly Entry[]): Iterable<Violation> {
+  let slowestMs = 0;
   for (const { fault, atMs, isAtLeader, before, during, late } of waitsIn(entries)) {
+    slowestMs = Math.max(slowestMs, slowest(before));
     const limitMs = isAtLeader ? timeoutMs.atLeader : timeoutMs.usual;
     if (!Number.isFinite(slowest(before)))
       yield { atMs, what: `a change was not served before ${fault}` };
@@ -58,10 +63,14 @@ export function* changesGoOn(entries: readonly Entry[]): Iterable<Violation> {
       const what = `during ${fault}, a change took ${seconds(slowest(during))}`;
       yield { atMs, what: `${what}, and may take ${seconds(limitMs)}` };
     }
-    for (const [name, of] of Object.entries({ median, slowest })) {
-      if (of(late) <= slowerTimes * of(before)) continue;
-      const what = `after a minute of ${fault}, the ${name} change took ${seconds(of(late))}`;
-      yield { atMs, what: `${what}, and ${seconds(of(before))} without it` };
+    const comparisons = [
+      ['median', median(late), median(before)],
+      ['slowest', slowest(late), slowestMs],
+    ] as const;
+    for (const [name, lateMs, usualMs] of comparisons) {
+      if (lateMs <= slowerTimes * usualMs) continue;
+      const what = `after a minute of ${fault}, the ${name} change took ${seconds(lateMs)}`;
+      yield { atMs, what: `${what}, and ${seconds(usualMs)} without it` };
     }
   }
 }
