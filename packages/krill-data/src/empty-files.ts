@@ -6,7 +6,7 @@ import { madeAgain, replacedAtUpgrade } from './layout.ts';
 
 const notState = [...madeAgain, replacedAtUpgrade, 'tasks'];
 
-/** Krill reads only the commands after its daily snapshot, and does not get past an empty one. */
+/** Krill reads only the commands after its last snapshot, and does not get past an empty one. */
 const newestCommands = 100;
 
 /**
