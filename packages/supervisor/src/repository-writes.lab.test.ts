@@ -217,11 +217,13 @@ describe('between two compactions', () => {
     await killAt(krill.root, [1, `/${store}/snapshot.json`]);
     const routes = (await krill.read(`cas/${ca}/routes`)).length;
     let callCount = 0;
-    while (callCount < commandsPerSnapshot) {
+    let isAnswered = true;
+    while (isAnswered && callCount < commandsPerSnapshot) {
       callCount += 1;
       const { code } = await krill.krillc(`roas update --ca ${ca} --add 10.0.0.0/24=>${callCount}`);
-      if (code !== 0) break;
+      isAnswered = code === 0;
     }
+    expect(isAnswered).toBe(false);
     await krill.process.kill();
     expect((await snapshotIn(store)).version).toBe(commandsPerSnapshot);
     for (let command = 1; command < commandsPerSnapshot; command += 1)
