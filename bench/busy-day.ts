@@ -5,14 +5,15 @@
  *
  * Needs a cluster in the lab (scripts/quickstart).
  *
- * Usage: node bench/busy-day.ts [CHANGES]   (default: 1000; LAB_DIR, LAB_NET, LAB_NET6 as usual)
+ * Usage: node bench/busy-day.ts [CHANGES]   (default: 1090; LAB_DIR, LAB_NET, LAB_NET6 as usual)
  */
 import { loadavg } from 'node:os';
 import { Publisher } from '../packages/e2e/src/clients/publisher.ts';
 import { Lab, labPlaceFromEnvironment } from '../packages/testkit/src/lab.ts';
 import { formedCluster, krillsStart } from './formed-cluster.ts';
 
-const changeCount = Number(process.argv[2] ?? 1000);
+// A CA stores a snapshot after every 100 commands, so a round number would be the best case.
+const changeCount = Number(process.argv[2] ?? 1090);
 const lab = new Lab(labPlaceFromEnvironment(process.env));
 const publisher = new Publisher(await formedCluster());
 
