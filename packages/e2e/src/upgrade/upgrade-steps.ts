@@ -12,10 +12,10 @@ import { keyCrossesCable, ordinaryUserGetsKey } from '../security/outsiders.ts';
 import { type EarlierRelease, earlierRelease, releaseIn } from './earlier-releases.ts';
 
 // The two suites with these steps may run at the same time.
-const place = expect.getState().testPath?.endsWith('upgrade.lab.test.ts')
-  ? { dir: '/var/tmp/krillmanager-lab-upgrade', net: '10.77.0', net6: 'fd77::' }
-  : { dir: '/var/tmp/krillmanager-lab-upgrade-all', net: '10.88.0', net6: 'fd88::' };
-const cluster = new Cluster(place);
+const { suite, ...networks } = expect.getState().testPath?.endsWith('upgrade.lab.test.ts')
+  ? { suite: 'upgrade', net: '10.77.0', net6: 'fd77::' }
+  : { suite: 'upgrade-all', net: '10.88.0', net6: 'fd88::' };
+const cluster = new Cluster({ dir: `/var/tmp/krillmanager-lab-${suite}`, ...networks });
 const { lab } = cluster;
 const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
 
@@ -80,7 +80,7 @@ export function clusterOf(commit: EarlierRelease, steps: () => void, formedWith 
     test('then loses nothing in a power cut', async () => {
       // What the earlier Krill has written reaches the disks within half a minute.
       for (const host of hosts) await lab.sh(host, 'sync -f /srv');
-      const drill = await Drill.open(cluster, hosts, 1, new History('upgrade'));
+      const drill = await Drill.open(cluster, hosts, 1, new History(suite));
       await drill.round(faultsNamed('power-all')).finally(() => drill.close());
       expect(drill.violations).toEqual([]);
     });
