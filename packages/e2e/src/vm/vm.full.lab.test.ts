@@ -24,6 +24,19 @@ const countRoas = `rm -rf /tmp/rp; install -d -o _rpki-client /tmp/rp/cache /tmp
   SSL_CERT_FILE=$PWD/tls/authority.pem rpki-client -c -t ta/ta.tal -d /tmp/rp/cache /tmp/rp/out >&2
   grep -c '^AS[0-9]' /tmp/rp/out/csv`;
 
+// Each reads one TLS record every two seconds. With --limit-rate, curl reads in bursts, and can then
+// pause for longer than NGINX's send_timeout. The VM has Python for GlusterFS.
+const slowDownloads = `import http.client, ssl, threading, time
+context = ssl.create_default_context(cafile='/var/lib/krillmanager/serving/tls/authority.pem')
+def read_slowly(response):
+    while response.read(16384):
+        time.sleep(2)
+for _ in range(200):
+    connection = http.client.HTTPSConnection('rrdp.lab', context=context)
+    connection.request('GET', '${largeSnapshot}')
+    threading.Thread(target=read_slowly, args=[connection.getresponse()]).start()
+`;
+
 const roaOf = (asn: number) =>
   JSON.stringify({ added: [{ asn, prefix: '10.0.0.0/24' }], removed: [] });
 const token = '$(cat /var/lib/krillmanager/volume/krill/guard/admin-token)';
@@ -93,13 +106,13 @@ test('200 slow downloads fit into 128 MiB, though cgroup v2 charges their socket
   const cgroup = `/sys/fs/cgroup/system.slice/docker-${id.trim()}.scope`;
   const pids = await vm('exec', 'pgrep --exact nginx');
   const file = paths.publish + largeSnapshot;
-  const curl = `curl -skZ --parallel-immediate --parallel-max 200 --http1.1 --limit-rate 10k`;
+  await vm('exec', 'cat >/root/crowd.py', slowDownloads);
   await vm(
     'exec',
     // The total for all sockets is that of a server with 16 GB. The clients take little of it.
     `sysctl net.ipv4.tcp_mem='187000 249000 374000' net.ipv4.tcp_rmem='4096 131072 131072'
      mkdir -p "$(dirname ${file})"; truncate -s ${snapshotBytes} ${file}
-     systemd-run --unit=crowd -p StandardOutput=null ${curl} $(yes https://rrdp.lab${largeSnapshot} | head -200)`,
+     systemd-run --unit=crowd python3 /root/crowd.py`,
   );
   const sockets = "ss -Htn state established 'sport = :443'";
   // A queue is empty for a moment whenever its client reads.
