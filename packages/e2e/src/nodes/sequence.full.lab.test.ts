@@ -65,13 +65,13 @@ async function bricksAreRight(master: LabHost, hosts: readonly LabHost[]): Promi
 
 /**
  * The removed host must have no token, mount, container or membership, and the volume must refuse
- * it.
+ * it. Only the ids of its former bricks stay, so that it recognises those disks after a rejoin.
  */
 async function isRid(host: LabHost, master: LabHost): Promise<void> {
   const left = `docker ps -aq; docker info -f '{{.Swarm.LocalNodeState}}'
     grep -c krillmanager/volume /proc/mounts || true
-    find /var/lib/krillmanager/local /var/lib/krillmanager/volume /srv/krillmanager -type f | wc -l`;
-  const isEmpty = (text: string): boolean => text.trim().split('\n').join() === 'inactive,0,0';
+    find /var/lib/krillmanager/local /var/lib/krillmanager/volume /srv/krillmanager -type f ! -name brick-ids.json | head`;
+  const isEmpty = (text: string): boolean => text.trim().split('\n').join() === 'inactive,0';
   await eventually(() => lab.sh(host, left), isEmpty, 3 * minuteMs);
   const ip = cluster.ip(host);
   const [allowed, nodes] = [
