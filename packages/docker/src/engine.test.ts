@@ -1,4 +1,5 @@
 import { createServer, type RequestListener, type Server } from 'node:http';
+import { Server as NetServer } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
@@ -73,6 +74,16 @@ describe('a request to dockerd', () => {
       message: `listing: Docker does not answer on ${socketPath()}`,
       hint: 'look at "systemctl status docker"',
     });
+  });
+
+  test('does not reach a dockerd that is shutting down, and only serves its open connections', async () => {
+    const engine = await dockerdThat(json(200, []));
+    await engine.ask('listing', (docker) => docker.listContainers());
+    // The `close` of an HTTP server would also end its idle connections.
+    NetServer.prototype.close.call(server);
+    const starting = engine.ask('starting', (docker) => docker.getContainer('x').start());
+    await expect(starting).rejects.toThrow('starting: Docker does not answer');
+    expect(asked).not.toContain('/v1.44/containers/x/start');
   });
 
   test('that is never answered ends', async () => {

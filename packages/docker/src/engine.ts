@@ -1,3 +1,4 @@
+import { Agent } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf, UserError } from '@krillmanager/core';
 import Dockerode from 'dockerode';
@@ -11,9 +12,13 @@ export interface DockerSocket {
 const closeAfterMs = 1000;
 
 /**
- * Sends requests to one dockerd over kept-alive connections, in the newest API version that both
- * support.
+ * Each request gets a new connection. A dockerd that is shutting down accepts no more, but still
+ * serves the open ones. Through those, the node's agent would see its containers exit and start
+ * them again, and they would outlive dockerd with their ports and locks.
  */
+const httpAgent = new Agent({ keepAlive: false });
+
+/** Sends requests to one dockerd, in the newest API version that both support. */
 export class Engine {
   readonly socketPath: string;
   #agreed: string | null = null;
@@ -55,8 +60,7 @@ export class Engine {
 
   /** Like {@link ask}, but in the daemon's own API version. It hides newer fields in ours. */
   askUnversioned<T>(what: string, request: (docker: Dockerode) => Promise<T>): Promise<T> {
-    const options = { socketPath: this.socketPath, timeout: requestTimeoutMs + closeAfterMs };
-    return this.ask(what, () => request(new Dockerode(options)));
+    return this.ask(what, () => request(this.#client(requestTimeoutMs + closeAfterMs)));
   }
 
   /** Like {@link ask}, but returns null for "no such object" (404). */
@@ -80,9 +84,14 @@ export class Engine {
 
   /** @param timeout milliseconds without data after which a connection is closed; 0: never */
   async #inAgreedVersion<T>(request: (docker: Dockerode) => Promise<T>, timeout = 0): Promise<T> {
-    const { socketPath } = this;
-    this.#agreed ??= await agree(new Dockerode({ socketPath, timeout }));
-    return request(new Dockerode({ socketPath, timeout, version: this.#agreed }));
+    this.#agreed ??= await agree(this.#client(timeout));
+    return request(this.#client(timeout, this.#agreed));
+  }
+
+  #client(timeout: number, version?: string): Dockerode {
+    // Not inline, because dockerode's types lack its option `agent`.
+    const options = { socketPath: this.socketPath, agent: httpAgent, timeout, version };
+    return new Dockerode(options);
   }
 }
 
