@@ -114,6 +114,8 @@ test(
     await awaitState('error');
     await lab.sh(second.name, 'systemctl stop taken-port');
     await leader.setRole(`${nodeId}`, 'manager');
+    // It may be an active worker for a moment, before its manager starts.
+    await eventually(promoted.membership, ({ manager }) => manager, minuteMs);
     expect(await awaitState('active')).toMatchObject({ nodeId, manager: true });
     await Promise.all([promoted.leave(), leader.leave()]);
   },
