@@ -103,7 +103,7 @@ interrupted-krill:
     - docker/{krill,images.lock.json}
 krills-own-tests:
   needs: [root, clone]
-  minutes: 10
+  minutes: 7
   proves: Krill's unit and functional tests pass with our patches, and so do the tests in the patches
   paths:
     - "{docker/krill/patches,docker/krill/Cargo.lock,docker/images.lock.json,scripts/krill-tests}"
@@ -198,7 +198,7 @@ rollovers:
     - docker/{krill,images.lock.json}
 silent-servers:
   needs: [root, krill, unpatched]
-  minutes: 5
+  minutes: 7
   proves: The parent of 20 CAs, or a repository, takes requests and does not answer. All else is published, the server is reported, and a late answer counts. A long task stalls no TLS handshake. An unpatched Krill takes over the queue, and publishes after one timeout
   paths:
     - packages/{supervisor/src/exchanges,supervisor/src/watch/publication,krill-data/src/exchanges}
@@ -315,7 +315,7 @@ first-roa:
     - packages/{core/src/status/next-steps,supervisor/src/watch/watch-ca,supervisor/src/initialise,cli/src/krillc}
 crowd:
   needs: [hosts]
-  minutes: 10
+  minutes: 8
   proves: A node and a mirror hold 1,000 slow downloads within their memory, sockets included, and rpki-client validates meanwhile. More get 503. A busy NGINX is not restarted
   paths:
     - templates/nginx.conf
@@ -422,14 +422,14 @@ bad-servers:
     - packages/plan/src/checks/{preflight,check-addresses,check-node,check-membership}
 broken-release:
   needs: [hosts, routinator]
-  minutes: 12
+  minutes: 17
   proves: "`upgrade` rolls back a release with a broken agent or NGINX by itself, under load. `--full` adds `--rollback` after that"
   paths:
     - packages/{agent/src/tasks/server/release,cli/src/upgrade,plan/src/steps/release,docker/src/load-images,host/src/release}
     - scripts/release
 changed-servers:
   needs: [hosts]
-  minutes: 7
+  minutes: 11
   proves: "`status` reports a former resolver, a closed firewall, a taken port, autolock and a reset Docker. Damaged images stop `drain`, and are loaded again. `restore` outlasts its terminal, and `logs` a damaged line"
   paths:
     - packages/agent/src/{machine/resolvers,tasks/server/blocked-clients,tasks/server/images,tasks/server/server-checks,tasks/serving/serving-ports}
@@ -448,7 +448,7 @@ clients:
     - packages/{plan/src/plans/plan-serving,plan/src/steps/serving,krillsync/src/main}
 debian13:
   needs: [hosts, routinator]
-  minutes: 7
+  minutes: 5
   proves: A cluster of Debian 13 hosts. Every validator over both transports, a reboot and a power cut
   paths:
     - packages/storage/src/{pool,volume/volume-mount}
@@ -456,7 +456,7 @@ debian13:
     - "{templates/units,scripts/release,scripts/lab-base}"
 debian-testing:
   needs: [hosts, routinator]
-  minutes: 12
+  minutes: 14
   proves: Three nodes behind NAT, with ufw, Rust coreutils, Docker 28, containerd's image store and GlusterFS 11.2. Their own rpki-client validates. A split-brain, a failover, a power cut, and a restore
   paths:
     - packages/{audit/src/validate/rpki-client,storage/src/pool,storage/src/brick,host/src/firewall,docker}
@@ -480,7 +480,7 @@ drain:
     - packages/agent/src/{api/ready-route,status/serving-watch}
 drill:
   needs: [hosts, routinator]
-  minutes: 10
+  minutes: 12
   proves: Three minutes of the drill. Then an agent whose volume hangs, `drain`, and `recover` without two servers. With `--full` also a restore of damaged data
   paths:
     - packages/krillsync/src/objects/der
@@ -493,7 +493,7 @@ drill:
     - packages/{core/src/degraded,health/src/shut-out/decide,health/src/shut-out/thresholds,host/src/firewall/shut-out-rules}
 floods:
   needs: [hosts]
-  minutes: 8
+  minutes: 5
   proves: Strangers' uploads through all nodes stop neither Krill, NGINX nor other publishers. One largest message passes each node
   paths:
     - templates/nginx.conf
@@ -525,7 +525,7 @@ ipv6:
     - packages/health/src/shut-out
 killed-init:
   needs: [hosts, routinator]
-  minutes: 10
+  minutes: 7
   proves: "A first `init` that is killed converges to the same state when it runs again. No process, log or answer has a secret"
   paths:
     - packages/cli/src/{commands/init,init,run}
@@ -584,7 +584,7 @@ recipes:
     - docs/{ansible,host-a-customer,logins,tasks-in-krill}.md
 recover:
   needs: [hosts, routinator]
-  minutes: 9
+  minutes: 13
   proves: Two of four servers are lost for good, and the quorum with them. The others continue with every ROA, and clients notice nothing. The lost ones boot again and stop serving. New ones are added. With `--full`, a killed `recover` runs again
   paths:
     - packages/{cli/src/recover,cli/src/commands/recover,plan/src/scopes/plan-recovery}
@@ -592,7 +592,7 @@ recover:
     - packages/health/src/membership
 swarm-revert:
   needs: [hosts]
-  minutes: 7
+  minutes: 8
   proves: Two managers lose entries of Raft that the third has committed. That one is reported and rejoins, and Krill still fails over. If another manager is lost first, `recover` helps
   paths:
     - packages/agent/src/tasks/{swarm/swarm-replication,swarm/may-leave-swarm}
@@ -606,7 +606,7 @@ admission:
     - packages/host/src/firewall/storage-rules
 survivors:
   needs: [hosts, routinator]
-  minutes: 12
+  minutes: 10
   proves: One node stays dead. A survivor that was behind, or has lost a mkdir, an unlink, a rename and a write, is repaired, and Krill publishes again. The node returns, and an orphaned directory does not keep its heal open. The runbook puts back a saved key. Bricks that blame each other wait for the operator, whose choice bars the absent one
   paths:
     - packages/storage/src/{survivors,tasks/survivors,brick/brick-tree,brick/change-marks,brick/replace-entries}
@@ -641,7 +641,7 @@ replace:
     - packages/plan/src/{state/replaced-servers,plans/plan-members,state/observed,plans/plan-leaving,plans/plan-pool,plans/plan-storage,plans/bricks,state/layout,steps/volume}
 restore:
   needs: [hosts, routinator]
-  minutes: 10
+  minutes: 12
   proves: "A backup is restored on three servers while Krill publishes: no request fails, and validators follow in their next run. A `backup` or `restore` that is killed runs again"
   paths:
     - packages/backup/src/{archive/archive-file,back-up,source}
@@ -673,7 +673,7 @@ security:
     - packages/health/src/check-peers
 sequence:
   needs: [hosts, routinator]
-  minutes: 11
+  minutes: 17
   proves: "A cluster grows from one node to four, and shrinks again. Every validator works after each step"
   paths:
     - packages/plan/src/{plans/plan-members,state/observed,plans/plan-leaving,plans/plan-pool,plans/plan-storage,plans/plan-fast-heal,state/layout,steps/leave}
@@ -706,7 +706,7 @@ to-debian13:
 upgrade:
   needs: [hosts, routinator]
   releases: ["5705f6f5"]
-  minutes: 15
+  minutes: 14
   proves: A cluster of the last release is upgraded by hand, changes to TLS, is rolled back, and is upgraded by `upgrade FILE`. No request fails, no ROA is lost, the session stays
   paths:
     - packages/krillsync/src/objects/der
@@ -721,7 +721,7 @@ upgrade-all:
   needs: [hosts, routinator]
   releases: ["9a20383", "85a6ef85"]
   releasesIfFull: ["5c30b340", "9de533c8", "89c7cb31", "33609a9a", "d81d9430"]
-  minutes: 12
+  minutes: 14
   proves: The upgrade from the first two builds of 1.0.0, with the same checks. `--full` adds a downgrade, a rollback, and each other release before the last
   paths:
     - packages/krillsync/src/objects/der
@@ -729,7 +729,7 @@ upgrade-all:
     - "{scripts/release,scripts/earlier-release,docker/krill}"
 upgrade-command:
   needs: [hosts, routinator]
-  minutes: 13
+  minutes: 5
   proves: "`krillmanager upgrade` is killed under load, and runs again. No request fails, and no ROA is lost"
   paths:
     - packages/plan/src/{observe/observe,drain/observe,observe/peer-facts,observe/read-volume-contents,scopes/plan-release,steps/release}
@@ -746,7 +746,7 @@ upgrade-repository:
     - docker/krill
 writers:
   needs: [hosts, unpatched]
-  minutes: 15
+  minutes: 9
   proves: A plain Krill, as child and publisher, has no failed exchange during `restart`, `drain`, `init` and `upgrade`
   paths:
     - templates/nginx.conf
@@ -757,13 +757,13 @@ writers:
 
 vm:
   needs: [hosts, vm, optimised]
-  minutes: 21
+  minutes: 52
   proves: The package on a Debian 12 with its own kernel and AppArmor, under QEMU. It forms a cluster of one, holds slow downloads under cgroup v2, reboots, and loses its power. The lab's commands work there with one host. Its clock runs at a quarter of real time, so it proves nothing about deadlines
   paths:
     - "{scripts/vm,scripts/lab.d,scripts/package.d/krillmanager,templates/units,packages/core/src/services/container-spec,packages/core/src/base/canonical-json}"
 vm-clock:
   needs: [hosts, vm, optimised, routinator]
-  minutes: 35
+  minutes: 53
   proves: Krill, its supervisor and krillsync in that VM, without Docker and GlusterFS. Its clock is 2 hours and 100 days ahead, until systemd-timesyncd corrects it. rpki-client and Routinator follow with their caches
   paths:
     - packages/{supervisor/src/reissue/clock,host/src/system/clock,agent/src/tasks/server/clock,e2e/src/vm}
