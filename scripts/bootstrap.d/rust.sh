@@ -1,13 +1,13 @@
 # shellcheck shell=bash
-# Each machine compiles Krill once. Only the suites compile Routinator, so only they need its newer Rust.
+# Each machine compiles Krill once. An operator's Debian server does that with the Rust from apt,
+# so this is the newest one that Debian 12 and 13 offer.
 
-rust_needed=1.88.0
-rust_for_routinator=1.89.0
+rust_needed=1.96.0
 
 # KRILLMANAGER_KRILL may name Krill's programs.
 needs_rust() { is_for lab || { is_for compiler local hosts && [[ ! -e ${KRILLMANAGER_KRILL-} ]]; }; }
 
-# Puts a Rust that is new enough first in PATH. Ubuntu's rustc-1.91 has its plain names in a directory of its own.
+# Puts a Rust that is new enough first in PATH. Ubuntu's rustc-1.96 has its plain names in a directory of its own.
 use_rust() {
   local rustc
   for rustc in rustc /usr/lib/rust-*/bin/rustc; do
@@ -30,12 +30,11 @@ rust_packages() {
 }
 
 install_rust() {
-  local packages rust_needed=$rust_needed what=Krill
-  ! is_for lab || rust_needed=$rust_for_routinator what=Routinator
+  local packages
   ! use_rust || return 0
   apt_update
   mapfile -t packages < <(rust_packages)
-  [[ $EUID -eq 0 ]] || fail "$what needs Rust $rust_needed or newer" \
+  [[ $EUID -eq 0 ]] || fail "Krill needs Rust $rust_needed or newer" \
     "install it from https://rustup.rs${packages[0]:+, or as root: apt-get install ${packages[*]}}"
   if [[ ${#packages[@]} -eq 0 ]]; then
     say "! apt offers no Rust $rust_needed or newer: install it from https://rustup.rs, then run this again"

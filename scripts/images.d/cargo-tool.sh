@@ -98,8 +98,7 @@ show_progress() {
 
 # Prints the directory that holds the binaries of NAME, building them if need be.
 cargo_tool() {
-  local name=$1 version built building rust_needed=$rust_needed
-  [ "$name" != routinator ] || rust_needed=$rust_for_routinator
+  local name=$1 version built building
   [ "$name$krill_kind" != krillgiven ] || { echo "$krill_given" && return; }
   version=$(version_of "$name")
   built=$cache/$name-$(build_name "$name") building=$cache/.$name-$version.building

@@ -38,6 +38,8 @@ update_crates() {
   source=$(patched_source krill "$krill_version") ||
     fail "Krill $krill_version cannot be downloaded or patched" 'read the output above'
   local manifest=(--manifest-path "$source/Cargo.toml")
+  # Cargo chooses crates for the Rust that the manifest names, and Krill's own is older than ours.
+  sed -i "s/^rust-version = .*/rust-version = \"$rust_needed\"/" "$source/Cargo.toml"
   CARGO_RESOLVER_INCOMPATIBLE_RUST_VERSIONS=fallback cargo update "${manifest[@]}"
   # Cargo takes a crate even if all versions of its dependency need a newer Rust. Such a crate stays as it was.
   users_of_newer_rust "${manifest[@]}" >"$cache/users"

@@ -11,18 +11,18 @@ const bash = (text: string) =>
   execFileSync('bash', ['--norc', '-euo', 'pipefail', '-c', text], { encoding: 'utf8' }).trim();
 
 test.each([
-  ['Debian', { rustc: '1.63.0+dfsg1-2', 'rustc-web': '1.94.1+dfsg1-1' }, 'rustc-web\ncargo-web'],
+  ['Debian', { rustc: '1.63.0+dfsg1-2', 'rustc-web': '1.96.0+dfsg1-1' }, 'rustc-web\ncargo-web'],
   [
     'an older Ubuntu',
     {
       rustc: '1.75.0+dfsg0',
       'rustc-1.85': '1.85.1+dfsg0',
-      'rustc-1.89': '1.89.0+dfsg',
-      'rustc-1.91': '1.91.1+dfsg',
+      'rustc-1.96': '1.96.0+dfsg',
+      'rustc-1.97': '1.97.1+dfsg',
     },
-    'rustc-1.91\ncargo-1.91',
+    'rustc-1.97\ncargo-1.97',
   ],
-  ['a newer Ubuntu', { rustc: '1.93.1ubuntu1', 'rustc-1.93': '1.93.1+dfsg' }, 'rustc\ncargo'],
+  ['a newer Ubuntu', { rustc: '1.99.1ubuntu1', 'rustc-1.99': '1.99.1+dfsg' }, 'rustc\ncargo'],
   ['a system with only old ones', { rustc: '1.75.0', 'rustc-1.85': '1.85.1' }, ''],
 ])('the packages of Rust on %s', (_, offered, chosen) => {
   const list = `${temporaryDirectory()}/Packages`;
@@ -39,12 +39,12 @@ test.each([
 
 test("Ubuntu's versioned Rust is taken before an old one in PATH", () => {
   const dir = temporaryDirectory();
-  for (const version of ['1.75', '1.91']) {
+  for (const version of ['1.75', '1.97']) {
     mkdirSync(`${dir}/rust-${version}/bin`, { recursive: true });
     writeFileSync(`${dir}/rust-${version}/bin/rustc`, `#!/bin/sh\necho rustc ${version}.0`, {
       mode: 0o755,
     });
   }
   const calls = `PATH=${dir}/rust-1.75/bin:$PATH; use_rust; rustc`;
-  expect(bash(`${script.replace('/usr/lib', dir)}\n${calls}`)).toBe('rustc 1.91.0');
+  expect(bash(`${script.replace('/usr/lib', dir)}\n${calls}`)).toBe('rustc 1.97.0');
 });
