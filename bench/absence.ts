@@ -44,7 +44,7 @@ async function costOfSweep(hosts: readonly LabHost[]): Promise<number> {
   const before = await cpuSeconds(hosts, withBricks);
   // It fails because of the dead node, but starts the sweeps.
   await lab.tryExec('h1', ['gluster', 'volume', 'heal', 'krillmanager']);
-  for (let last = 0, now = 1; now - last > 0.1; ) {
+  for (let last = 0, now = 1; now - last > 0.1;) {
     last = await cpuSeconds(hosts, daemons);
     await sleep(4000);
     now = await cpuSeconds(hosts, daemons);

@@ -9,12 +9,13 @@ is_for() {
 
 # Without one of these, nothing of the purpose works.
 needed_packages() {
+  [[ ${purposes[*]} == compiler ]] || echo libatomic1
   ! is_for compiler checks local unit hosts lab || echo jq
   ! is_for checks || echo git shellcheck
   ! is_for local unit hosts lab || echo rsync rpki-client curl openssl procps util-linux ca-certificates
   ! is_for compiler local hosts lab || echo gcc libc6-dev make pkg-config libssl-dev patch ca-certificates
   ! is_for hosts lab || echo systemd dbus docker.io glusterfs-server glusterfs-client iptables iproute2 kmod attr \
-    nftables e2fsprogs xfsprogs mmdebstrap debian-archive-keyring binutils xz-utils
+    nftables e2fsprogs xfsprogs mmdebstrap debian-archive-keyring binutils patchelf xz-utils
   ! is_for lab || echo gpg gpg-agent sqv apt-utils
   # From Debian 13 on, the client is a package of its own.
   if is_for hosts lab && ! command -v docker >/dev/null && ! grep -qs '^12[.]' /etc/debian_version &&

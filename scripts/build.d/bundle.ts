@@ -45,7 +45,7 @@ async function one(entry: string, version: string) {
     metafile: true,
     platform: 'node',
     format: 'cjs',
-    target: 'node24',
+    target: 'node26',
     minifyWhitespace: true,
     define: { 'process.env.KRILLMANAGER_VERSION': JSON.stringify(version) },
     plugins: [withoutUnused],

@@ -1,44 +1,23 @@
 import { execFileSync } from 'node:child_process';
-import {
-  copyFileSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
-import { createRequire } from 'node:module';
-import { homedir, tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { homedir, machine, tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
 import type { Bundle } from './bundle.ts';
 
-// Node's constant: https://nodejs.org/docs/latest-v24.x/api/single-executable-applications.html
-const fuse = 'NODE_SEA_FUSE_fce680ab2cc467b6e072b8b5df1996b2';
+/**
+ * Node needs this library, which neither a plain Debian server nor our images have. A release has
+ * it beside the executable, so that an upgrade needs no new package.
+ */
+export const libatomic = `/usr/lib/${machine()}-linux-gnu/libatomic.so.1`;
 
 /** Writes one executable that contains the running Node and the bundle. */
-export function makeExecutable(bundle: Bundle, output: string): void {
+export function makeExecutable({ main, workers }: Bundle, output: string): void {
   const scratch = mkdtempSync(join(tmpdir(), 'krillmanager-build-'));
-  try {
-    const blob = makeBlob(bundle, scratch);
-    const unfinished = `${output}.part`;
-    copyFileSync(strippedNode(), unfinished);
-    const postject = createRequire(import.meta.url).resolve('postject/dist/cli.js');
-    const injection = [unfinished, 'NODE_SEA_BLOB', blob, '--sentinel-fuse', fuse];
-    execFileSync(process.execPath, [postject, ...injection], { stdio: 'pipe' });
-    renameSync(unfinished, output);
-  } finally {
-    rmSync(scratch, { recursive: true });
-  }
-}
-
-function makeBlob({ main, workers }: Bundle, scratch: string): string {
-  writeFileSync(join(scratch, 'main.cjs'), main);
-  for (const [name, text] of Object.entries(workers)) writeFileSync(join(scratch, name), text);
   const settings = {
     // A relative path, because the executable contains it and must not name paths of this machine.
     main: 'main.cjs',
-    output: 'blob',
+    executable: preparedNode(),
+    output: resolve(`${output}.part`),
     assets: Object.fromEntries(Object.keys(workers).map((name) => [name, name])),
     disableExperimentalSEAWarning: true,
     execArgvExtension: 'none',
@@ -47,20 +26,27 @@ function makeBlob({ main, workers }: Bundle, scratch: string): string {
     execArgv: ['--max-semi-space-size=2', '--single-threaded-gc'],
     useCodeCache: true,
   };
-  writeFileSync(join(scratch, 'sea.json'), JSON.stringify(settings));
-  // Without a fixed seed V8 would compile the same program to other bytes each time.
-  const command = ['--random-seed=1', '--experimental-sea-config', 'sea.json'];
-  execFileSync(process.execPath, command, { cwd: scratch, stdio: 'pipe' });
-  return join(scratch, 'blob');
+  try {
+    const files = { ...workers, [settings.main]: main, 'sea.json': JSON.stringify(settings) };
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(scratch, name), text);
+    // Without a fixed seed V8 would compile the same program to other bytes each time.
+    const command = ['--random-seed=1', '--build-sea', 'sea.json'];
+    execFileSync(process.execPath, command, { cwd: scratch, stdio: 'pipe' });
+    renameSync(settings.output, output);
+  } finally {
+    rmSync(scratch, { recursive: true });
+  }
 }
 
-function strippedNode(): string {
+/** A stripped copy of the running Node, which looks for libraries in its own directory first. */
+function preparedNode(): string {
   const cache = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'krillmanager');
-  const stripped = join(cache, `node-${process.version}-${process.arch}`);
-  if (existsSync(stripped)) return stripped;
+  const prepared = join(cache, `node-${process.version}-${process.arch}`);
+  if (existsSync(prepared)) return prepared;
   mkdirSync(cache, { recursive: true });
-  const unfinished = `${stripped}.${process.pid}`;
+  const unfinished = `${prepared}.${process.pid}`;
   execFileSync('/usr/bin/strip', ['--strip-unneeded', '-o', unfinished, process.execPath]);
-  renameSync(unfinished, stripped);
-  return stripped;
+  execFileSync('patchelf', ['--set-rpath', '$ORIGIN', unfinished]);
+  renameSync(unfinished, prepared);
+  return prepared;
 }

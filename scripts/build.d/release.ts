@@ -13,6 +13,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
+import { libatomic } from './executable.ts';
 import { fileSha256, sha256 } from './step.ts';
 
 const imagesLock = 'docker/images.lock.json';
@@ -52,7 +53,13 @@ export function krillSuffix(images: string): string {
  */
 export function releaseInputs(parts: Parts): string {
   const single = pages.filter((page) => page !== 'docs');
-  const files = [...filesIn('templates'), ...filesIn('docs'), ...single, 'scripts/release/install'];
+  const files = [
+    ...filesIn('templates'),
+    ...filesIn('docs'),
+    ...single,
+    'scripts/release/install',
+    libatomic,
+  ];
   const contents = files.map((file) => `${file} ${statSync(file).mode} ${fileSha256(file)}`);
   return sha256(releaseId(parts), parts.images, ...contents);
 }
@@ -104,6 +111,7 @@ function layOut(parts: Parts, top: string): void {
   // Links instead of copies, because each file has a hundred megabytes. tar follows the links.
   symlinkSync(resolve(parts.executable), join(top, 'krillmanager'));
   symlinkSync(resolve(parts.images), join(top, 'images.tar'));
+  cpSync(libatomic, join(top, basename(libatomic)), { dereference: true });
   cpSync(descriptionOf(parts.images), join(top, 'images.json'));
   cpSync('templates', join(top, 'templates'), { recursive: true });
   cpSync('templates/units', join(top, 'units'), { recursive: true });

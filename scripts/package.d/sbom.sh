@@ -18,6 +18,7 @@ record_executable() {
   # Syft knows Node.js by this name.
   ln "$release/krillmanager" "$1/node"
   xargs --delimiter='\n' cp --parents --target-directory "$1" <dist/.bundled-packages
+  dpkg-query --status libatomic1 | install -D /dev/stdin "$1/var/lib/dpkg/status"
 }
 
 record_krill() {

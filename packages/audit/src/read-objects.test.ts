@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { embeddedCertificate, readCertificate, readFileList } from './read-objects.ts';
 import { containsRange, prefixRange, readResources } from './resources.ts';
 import { configuredRoa, isRoaCovered, prefixCoverTest, publishedRoa } from './roa-text.ts';
@@ -26,7 +26,7 @@ const { tree } = fc.letrec<{ tree: Buffer }>((next) => ({
   ),
 }));
 
-test('no object of another repository makes a reader throw', () => {
+test('no object of another repository makes a reader throw', async () => {
   const input = fc.oneof(
     tree,
     fc.uint8Array().map((bytes) => Buffer.from(bytes)),
@@ -37,7 +37,7 @@ test('no object of another repository makes a reader throw', () => {
     const family = short(0x30, short(4, Buffer.from([0, 1])), der);
     readResources(short(0x30, family), short(0x30, short(0xa0, der)));
   };
-  expect(() => fc.assert(fc.property(input, read), { seed: 27, numRuns: 2000 })).not.toThrow();
+  await fc.assert(fc.property(input, read), { seed: 27, numRuns: 2000 });
 });
 
 test.each([

@@ -3,13 +3,7 @@ import { typedWord } from '@krillmanager/core/decode-text';
 import { type Command, InvalidArgumentError } from 'commander';
 
 type OfInit =
-  | 'slaveIps'
-  | 'slave'
-  | 'master'
-  | 'joinSecretFile'
-  | 'advertise'
-  | 'wait'
-  | 'waitSlaves';
+  'slaveIps' | 'slave' | 'master' | 'joinSecretFile' | 'advertise' | 'wait' | 'waitSlaves';
 type Text =
   | OfInit
   | 'config'

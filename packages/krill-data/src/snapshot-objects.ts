@@ -33,7 +33,7 @@ export async function openSnapshot(data: string, notification: string): Promise<
   if (path === null) throw new Error("Krill's notification names no snapshot");
   const file = await open(join(data, layout.rrdp, path));
   async function* read({ start, end }: Pick<SnapshotObject, 'start' | 'end'>) {
-    for (let at = start; at < end; ) {
+    for (let at = start; at < end;) {
       const buffer = Buffer.allocUnsafe(Math.min(mebibyte, end - at));
       const { bytesRead } = await file.read(buffer, 0, buffer.length, at);
       if (bytesRead === 0) throw new Error(`${path} ends at byte ${at}`);
@@ -115,7 +115,7 @@ export async function eachLine(
   const emptyAt = (start: number): Line => ({ head: Buffer.of(), tail: '', start, end: start });
   let line = emptyAt(0);
   for await (const chunk of chunks) {
-    for (let from = 0; from < chunk.length; ) {
+    for (let from = 0; from < chunk.length;) {
       const newlineAt = chunk.indexOf(newline, from);
       const to = newlineAt < 0 ? chunk.length : newlineAt;
       const piece = chunk.subarray(from, Math.min(to, from + headBytes - line.head.length));

@@ -17,7 +17,7 @@ export async function* linesBetween(
   to: number,
 ): AsyncGenerator<{ readonly lines: readonly string[]; readonly next: number }> {
   const block = Buffer.allocUnsafe(Math.min(blockBytes, to - from));
-  for (let at = from; at < to; ) {
+  for (let at = from; at < to;) {
     const { bytesRead } = await file.read(block, 0, Math.min(block.length, to - at), at);
     const read = block.subarray(0, bytesRead);
     const end = read.lastIndexOf(newline);
@@ -33,10 +33,10 @@ export async function startOfLast(file: FileHandle, end: number, count: number) 
   const block = Buffer.allocUnsafe(Math.min(blockBytes, end));
   // The line break at the end of the last line does not begin another one.
   let missing = count + 1;
-  for (let to = end; to > 0; ) {
+  for (let to = end; to > 0;) {
     const from = Math.max(0, to - blockBytes);
     const { bytesRead } = await file.read(block, 0, to - from, from);
-    for (let at = bytesRead; at > 0; ) {
+    for (let at = bytesRead; at > 0;) {
       at = block.lastIndexOf(newline, at - 1);
       if (at < 0) break;
       missing -= 1;

@@ -1,7 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import { expect, test } from '@jest/globals';
 import { UserError } from '@krillmanager/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Roa, roaText } from './roa.ts';
 import { formatCsv } from './roa-csv.ts';
 import { parseRoaList } from './roa-list.ts';
@@ -31,9 +31,9 @@ test.each(['=1+1', '+49 30', '-x', '@x', '007', '1/2', 'TRUE', 'Mar 1', "'x"])(
   (comment) => expect(formatCsv([{ ...roa, comment }])).toContain(`,24,'${comment}\n`),
 );
 
-test('any comment comes back unchanged', () => {
+test('any comment comes back unchanged', async () => {
   const unit = fc.constantFrom(...'a1 \t\r\n"\',;=#|\u00a0\u200d\u2028\ufeffé😀');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit }), (comment) => {
       const { rows, wrong } = read(formatCsv([{ ...roa, comment }]));
       expect([rows, wrong]).toEqual([[{ ...roa, comment, line: 2 }], []]);
@@ -186,8 +186,8 @@ test('comments, and rows that are commented out, are counted', () => {
   });
 });
 
-test('the JSON of export comes back unchanged', () => {
-  fc.assert(
+test('the JSON of export comes back unchanged', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: fc.constantFrom(...`'=1 #"\né`) }), (comment) => {
       const roas = [{ ...roa, comment }];
       expect(read(JSON.stringify({ roas }))).toMatchObject({ rows: roas, hasComments: true });
@@ -235,10 +235,10 @@ test.each<[string, string | Buffer]>([
   expect(() => read(content, 'a')).toThrow(name);
 });
 
-test('whatever is in the first cell, a row is read, refused or counted', () => {
+test('whatever is in the first cell, a row is read, refused or counted', async () => {
   const cell = fc.string({ unit: fc.constantFrom(...'#"1aN/ !\t'), maxLength: 5 });
   const first = fc.constantFrom('ca', 'comment', '#', 'Customer');
-  fc.assert(
+  await fc.assert(
     fc.property(first, fc.array(cell, { maxLength: 4 }), (name, cells) => {
       // Two quotes may make one field of several lines.
       fc.pre(cells.filter((each) => each.includes('"')).length < 2);
@@ -253,12 +253,12 @@ test('whatever is in the first cell, a row is read, refused or counted', () => {
   );
 });
 
-test('a damaged file gives valid ROAs or a message, and cut JSON is never read', () => {
+test('a damaged file gives valid ROAs or a message, and cut JSON is never read', async () => {
   const json = JSON.stringify({ roas: [roa, { ...roa, prefix: '2001:db8::/32', max_length: 48 }] });
   const csv = `# list\n${plain}#a,1,::/0,0,\na,1,2001:db8::/32-48,,"x,y"\n`;
   const piece = fc.constantFrom(...'#"\n,;:/-.[]{}09\0é', '', 'null', '%1', '::');
   const edits = fc.array(fc.tuple(fc.nat(200), fc.nat(3), piece), { maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(json, csv), edits, (whole, changes) => {
       const text = changes.reduce(
         (now, [at, cut, put]) => now.slice(0, at) + put + now.slice(at + cut),

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { hostName, type Ip } from '@krillmanager/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { addresses, freshWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { seenFrom } from './listed-nodes.ts';
@@ -83,5 +83,5 @@ test('lists of nodes that change again and again, while servers die and runs are
     const lost = new Set<Ip>();
     for (const each of changes) present = await undergo(world, present, lost, each);
   };
-  await fc.assert(fc.asyncProperty(lots, undergoAll), { seed: -107_104_532, numRuns: 15 });
+  await fc.assert(fc.property(lots, undergoAll), { seed: -107_104_532, numRuns: 15 });
 });

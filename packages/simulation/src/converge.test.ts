@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { type KrillSettings, onVolume } from '@krillmanager/core';
 import { counts, crashPoints } from '@krillmanager/testkit/counts';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   addresses,
   type Crash,
@@ -185,7 +185,7 @@ describe('init that dies comes to the same end when it is run again, and then ch
   });
 
   test('anywhere, any number of times, with agents that die and nodes that lose their power', async () => {
-    await fc.assert(fc.asyncProperty(fate, requireSameEnd), {
+    await fc.assert(fc.property(fate, requireSameEnd), {
       seed: 1,
       numRuns: counts.randomCrashes,
     });

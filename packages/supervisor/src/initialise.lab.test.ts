@@ -119,7 +119,7 @@ test('an initialisation that is killed again and again goes on where it died', a
 
 testIfFull('a kill at any write of the first start does no harm', async () => {
   let nth = 0;
-  for (let isReady = false; !isReady; ) {
+  for (let isReady = false; !isReady;) {
     nth += 1;
     await prepare();
     isReady = await start([nth, '/var/krill/']);

@@ -351,7 +351,7 @@ describe('a kill leaves it done, undone or repeatable:', () => {
     // Krill mostly waits for its next look at the tasks, so several copies run at once.
     const lanes = 4;
     const killFrom = async (first: number): Promise<void> => {
-      for (let nth = first; await killOnce(call, nth, states); ) nth += lanes;
+      for (let nth = first; await killOnce(call, nth, states);) nth += lanes;
     };
     try {
       // The second write of a command changes the objects.

@@ -6,7 +6,7 @@ import { actionsOf } from '@krillmanager/supervisor/actions';
 import { placesBelow } from '@krillmanager/supervisor/paths';
 import { FakeHostFiles } from '@krillmanager/testkit/fakes/fake-host-files';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { repairSwarmState } from '../tasks/swarm/swarm-state.ts';
 import { tryTasks } from '../tasks/testing/try-tasks.ts';
 import { type Automation, openAutomation } from './automation.ts';
@@ -151,58 +151,53 @@ test(
       fc.constantFrom('wait', 'restart', 'boot', 'pause', 'resume'),
       fc.integer({ min: 1, max: 25 }),
     );
-    const holds = fc.asyncProperty(
-      fc.array(step, { minLength: 15, maxLength: 25 }),
-      async (steps) => {
-        const { node, local, clock, start, order } = newNode();
-        const deletedAtMs: number[] = [];
-        const startAgent = async () => {
-          const actions = await start();
-          const { look } = tryTasks(repairSwarmState, {
-            actions,
-            clock,
-            raftState: {
-              hasCrashed: async () => true,
-              restart: async () => void deletedAtMs.push(node.nowMs),
-            },
-            link: { seen: () => ({ majority: true, nodes: { b: manager, c: manager } }) },
-          });
-          await look(view);
-          return { actions, look };
-        };
-        let agent = await startAgent();
-        let pause = order(null);
-        const restart = async () => {
-          agent = await startAgent();
-        };
-        const give = (ms: number | null) => {
-          pause = order(ms);
-          return agent.actions.offerPause(pause);
-        };
-        const effects = {
-          wait: () => undefined,
-          restart,
-          boot: () => local.remove(paths.run).then(restart),
-          pause: () => give(30 * minuteMs),
-          resume: () => give(null),
-        };
-        for (const [effect, minutes] of steps) {
-          await effects[effect]();
-          node.nowMs += minutes * minuteMs;
-          const isPaused = node.nowMs < (pause.untilMs ?? 0);
-          const isSpent = node.nowMs - (deletedAtMs.at(-3) ?? 0) < hourMs;
-          const faults = agent.actions.faults();
-          expect(agent.actions.permits('swarm-reset', { isDue: false })).toBe(
-            !isPaused && !isSpent,
-          );
-          expect(agent.actions.faults()).toEqual(faults);
-          await agent.look(view);
-          await agent.actions.save();
-          expect(deletedAtMs.includes(node.nowMs)).toBe(!isPaused && !isSpent);
-          if (!isPaused) expect(agent.actions.faults()).toHaveLength(Number(isSpent));
-        }
-      },
-    );
+    const holds = fc.property(fc.array(step, { minLength: 15, maxLength: 25 }), async (steps) => {
+      const { node, local, clock, start, order } = newNode();
+      const deletedAtMs: number[] = [];
+      const startAgent = async () => {
+        const actions = await start();
+        const { look } = tryTasks(repairSwarmState, {
+          actions,
+          clock,
+          raftState: {
+            hasCrashed: async () => true,
+            restart: async () => void deletedAtMs.push(node.nowMs),
+          },
+          link: { seen: () => ({ majority: true, nodes: { b: manager, c: manager } }) },
+        });
+        await look(view);
+        return { actions, look };
+      };
+      let agent = await startAgent();
+      let pause = order(null);
+      const restart = async () => {
+        agent = await startAgent();
+      };
+      const give = (ms: number | null) => {
+        pause = order(ms);
+        return agent.actions.offerPause(pause);
+      };
+      const effects = {
+        wait: () => undefined,
+        restart,
+        boot: () => local.remove(paths.run).then(restart),
+        pause: () => give(30 * minuteMs),
+        resume: () => give(null),
+      };
+      for (const [effect, minutes] of steps) {
+        await effects[effect]();
+        node.nowMs += minutes * minuteMs;
+        const isPaused = node.nowMs < (pause.untilMs ?? 0);
+        const isSpent = node.nowMs - (deletedAtMs.at(-3) ?? 0) < hourMs;
+        const faults = agent.actions.faults();
+        expect(agent.actions.permits('swarm-reset', { isDue: false })).toBe(!isPaused && !isSpent);
+        expect(agent.actions.faults()).toEqual(faults);
+        await agent.look(view);
+        await agent.actions.save();
+        expect(deletedAtMs.includes(node.nowMs)).toBe(!isPaused && !isSpent);
+        if (!isPaused) expect(agent.actions.faults()).toHaveLength(Number(isSpent));
+      }
+    });
     await fc.assert(holds, { seed: 1, numRuns: 200 });
   },
   10 * minuteMs,

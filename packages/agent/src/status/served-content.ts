@@ -126,7 +126,7 @@ export function greetRsyncd(port: number, waitMs: number = timeoutMs): Promise<v
     // Connections from this address are not logged (docker/rsyncd/serve-rsync).
     const options = { localAddress: '127.0.0.2', timeout: waitMs };
     const socket = createConnection({ host: '127.0.0.1', port, ...options });
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       socket.destroy();
       if (chunk.subarray(0, 8).toString('latin1') === '@RSYNCD:') resolve();
       else reject(new Error(`something else answers on port ${port}`));

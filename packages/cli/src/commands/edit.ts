@@ -19,7 +19,7 @@ export async function editCommand(context: Context): Promise<number> {
   const opened = await openText(name, before);
   let text = before;
   try {
-    for (let code: number | null = null; ; ) {
+    for (let code: number | null = null; ;) {
       text = await opened.edit();
       if (text === before) {
         const result = { event: 'finished', ok: true, steps: 0 };

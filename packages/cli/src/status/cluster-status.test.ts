@@ -11,7 +11,7 @@ import {
   servingNames,
   summarise,
 } from '@krillmanager/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { statusText } from './print-status.ts';
 
 const ips = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp);
@@ -366,7 +366,7 @@ describe('the faults of a cluster', () => {
     expect(text).toContain('✗ 10.0.0.3: old words\n    [other] ');
   });
 
-  test('are empty only if no node has a problem and all services run', () => {
+  test('are empty only if no node has a problem and all services run', async () => {
     const codes: readonly FaultCode[] = [
       'volume-copies-missing',
       'copy-down',
@@ -381,7 +381,7 @@ describe('the faults of a cluster', () => {
         .subarray([...codes])
         .map((some) => having(...some.map((code) => fault(code, code, 'act')))),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.tuple(change, change, change), fc.subarray(ips), (changes, drainedNodes) => {
         const status = summarise({ ...own, drainedNodes }, all({ ...changes }));
         const isWell =

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { bracketed, hostName, ipOfHost, isIp, isNodeAddress, parseIp } from './ip.ts';
 
 describe('an address', () => {
@@ -37,8 +37,8 @@ describe('an address', () => {
     expect(() => parseIp(text)).toThrow('is not an IP address');
   });
 
-  test('has one spelling only', () => {
-    fc.assert(
+  test('has one spelling only', async () => {
+    await fc.assert(
       fc.property(anyAddress, (text) => {
         const once = parseIp(text);
         expect(parseIp(once)).toBe(once);
@@ -98,8 +98,8 @@ describe('the name of a node', () => {
     expect(hostName(parseIp(text))).toBe(name);
   });
 
-  test('contains its address', () => {
-    fc.assert(
+  test('contains its address', async () => {
+    await fc.assert(
       fc.property(anyAddress, (text) => {
         const ip = parseIp(text);
         expect(hostName(ip)).toMatch(/^[a-z0-9-]+$/);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { canonicalJson, contentHash } from '../base/canonical-json.ts';
 
 /** The same value with its keys in reverse order at every depth. */
@@ -25,8 +25,8 @@ describe('canonical JSON', () => {
     expect(canonicalJson(value)).toBe(text);
   });
 
-  test('is JSON of the same value', () => {
-    fc.assert(
+  test('is JSON of the same value', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         const plain = JSON.parse(JSON.stringify(value)) as unknown;
         expect(JSON.parse(canonicalJson(value))).toEqual(plain);
@@ -37,8 +37,8 @@ describe('canonical JSON', () => {
 });
 
 describe('the hash of a content', () => {
-  test('does not depend on the order of keys', () => {
-    fc.assert(
+  test('does not depend on the order of keys', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         expect(contentHash(reversed(value))).toBe(contentHash(value));
       }),
@@ -46,8 +46,8 @@ describe('the hash of a content', () => {
     );
   });
 
-  test('is the same after writing and reading', () => {
-    fc.assert(
+  test('is the same after writing and reading', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         expect(contentHash(JSON.parse(JSON.stringify(value)))).toBe(contentHash(value));
       }),

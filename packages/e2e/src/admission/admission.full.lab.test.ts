@@ -50,7 +50,7 @@ const countBricks = async (host: LabHost): Promise<number> =>
 
 /** Clients try a brick every 3 s. */
 async function expectSubjectUnused(hosts: readonly LabHost[]): Promise<void> {
-  for (const endMs = Date.now() + 10_000; Date.now() < endMs; ) {
+  for (const endMs = Date.now() + 10_000; Date.now() < endMs;) {
     await addRoa();
     for (const host of hosts) expect([host, await countBricks(host)]).toEqual([host, 2]);
   }

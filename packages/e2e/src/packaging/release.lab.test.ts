@@ -78,7 +78,7 @@ describe('the install script', () => {
     const units = await h1('ls /etc/systemd/system');
     await h1(`${alone} ${install} --krillsync-only`);
     expect(await h1('ls /opt/krillmanager/current/')).toBe(
-      'krillmanager\nkrillsync.1\nrelease.json\n',
+      'krillmanager\nkrillsync.1\nlibatomic.so.1\nrelease.json\n',
     );
     expect(await h1('krillsync --help')).toMatch(/^Usage: krillsync /);
     expect(await h1('ls /usr/local/sbin')).not.toContain('krillmanager');
@@ -193,6 +193,17 @@ describe('an image', () => {
     expect(await inside('rsyncd', 'rsync --version')).toMatch(/^rsync +version 3\./);
     expect(await inside('krillsync', 'rpki-client -V')).toMatch(/^rpki-client-portable \d/);
   });
+
+  test.each(['krill', 'krillsync'] as const)(
+    "%s runs the executable with the release's libatomic, as a server without that library does",
+    async (name) => {
+      const run = `docker run --rm --network none --volume ${unpacked}:/release:ro --entrypoint /bin/sh ${images[name]}`;
+      expect(await h1(`${run} -c 'ldd /release/krillmanager'`)).toContain(
+        '/release/libatomic.so.1',
+      );
+      expect(await h1(`${run} -c '/release/krillmanager --version'`)).toContain(version);
+    },
+  );
 
   test.each(serviceNames)('%s has the OpenSSL that the release names', async (name) => {
     const { packages } = JSON.parse(await h1(`cat ${unpacked}/images.json`));

@@ -121,7 +121,7 @@ async function nameServer(
   const server = createServer((socket) => {
     socket.on('error', () => undefined);
     let received = Buffer.alloc(0);
-    socket.on('data', (part) => {
+    socket.on('data', (part: Buffer) => {
       received = Buffer.concat([received, part]);
       // The length comes first, often by itself.
       if (received.length < 2 || received.length < 2 + received.readUInt16BE(0)) return;

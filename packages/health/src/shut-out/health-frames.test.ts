@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type HealthQuestion, lineOf, questionSchema, readLines } from './health-frames.ts';
 
-test('a question fills a packet, and is read after any junk and in any pieces', () => {
+test('a question fills a packet, and is read after any junk and in any pieces', async () => {
   const question = { askedAt: 12.5, lacks: [] };
   const line = lineOf(question, 1500);
   expect(line.length).toBeGreaterThan(1500);
@@ -15,5 +15,5 @@ test('a question fills a packet, and is read after any junk and in any pieces', 
     expect(taken).toEqual([question]);
   };
   const junk = fc.oneof(fc.json(), fc.string({ unit: 'binary' }));
-  fc.assert(fc.property(junk, fc.nat(1600), isRead), { seed: 56 });
+  await fc.assert(fc.property(junk, fc.nat(1600), isRead), { seed: 56 });
 });

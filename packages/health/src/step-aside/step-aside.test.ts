@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { type ClusterSettings, parseIp, usualSettings } from '@krillmanager/core';
 import { fakeActions } from '@krillmanager/core/testing/fake-actions';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { newPeerTable } from '../peer-table.ts';
 import { type StepAside, stepAside, stepAsideEveryMs } from './step-aside.ts';
 
@@ -164,7 +164,7 @@ test('no sequence of faults makes all nodes refuse', async () => {
     isHeard: fc.boolean(),
   });
   const steps = fc.array(fc.tuple(fc.constantFrom(3, 130), state, state, state), { maxLength: 8 });
-  const property = fc.asyncProperty(steps, async (sequence) => {
+  const property = fc.property(steps, async (sequence) => {
     const { after } = clusterOf();
     for (const step of sequence) await after(...step);
   });

@@ -14,7 +14,7 @@ export async function readSmallFile(file: string): Promise<Uint8Array> {
 /** A pipe or a device has no size, so it is read to find that out. */
 async function readToLimit(opened: FileHandle): Promise<Uint8Array> {
   const bytes = Buffer.alloc(largestBytes + 1);
-  for (let length = 0; length < bytes.length; ) {
+  for (let length = 0; length < bytes.length;) {
     const { bytesRead } = await opened.read(bytes, length, bytes.length - length, null);
     if (bytesRead === 0) return bytes.subarray(0, length);
     length += bytesRead;

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { barrierScene, session, timeoutMs } from '../testing/barrier-scene.ts';
 
 /** When each node has a version in place, and when nodes die or hang. */
@@ -11,7 +11,7 @@ const story = fc.record({
 
 test('no node waits longer than the deadline, or publishes earlier a version that a running node lacks', async () => {
   await fc.assert(
-    fc.asyncProperty(story, async ({ lagMs, readyMs, deaths }) => {
+    fc.property(story, async ({ lagMs, readyMs, deaths }) => {
       const { time, node } = barrierScene(lagMs);
       const nodes = readyMs.map((_, i) => node(`n${i}`));
       await time.pass(3000);

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { RrdpRepository } from '@krillmanager/testkit';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { uri } from '../testing/first-publication.ts';
 import { roa } from '../testing/payload-objects.ts';
 import { Scene } from '../testing/scene.ts';
@@ -126,7 +126,7 @@ test('the shortcuts decide as the exact count does', async () => {
     fc.tuple(fc.option(ca), fc.option(ca, { freq: 2 })),
   );
   const outcomes = new Set<boolean>();
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(change),
     fc.boolean(),
     fc.boolean(),

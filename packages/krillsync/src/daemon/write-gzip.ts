@@ -88,7 +88,7 @@ async function readAt(file: FileHandle, buffer: Buffer, at: number): Promise<Buf
 /** A segment is valid until the next one is requested. */
 async function* segmentsOf(file: FileHandle): AsyncGenerator<Buffer> {
   const buffer = Buffer.allocUnsafe(maxSegmentBytes);
-  for (let position = 0; ; ) {
+  for (let position = 0; ;) {
     const window = await readAt(file, buffer, position);
     if (window.length === 0) return;
     let start = 0;

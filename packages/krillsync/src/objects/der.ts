@@ -58,7 +58,7 @@ function indefiniteEnd(
   depth: number,
 ): number | undefined {
   if (depth === indefiniteMaxDepth) return undefined;
-  for (let at = start; ; ) {
+  for (let at = start; ;) {
     if (at + 2 <= limit && der[at] === 0 && der[at + 1] === 0) return at + 2;
     const child = readElement(der, at, limit, depth + 1);
     if (!child) return undefined;
@@ -69,7 +69,7 @@ function indefiniteEnd(
 /** The first `most` direct children of an element, up to the first one that is not well-formed. */
 export function children(der: Buffer, parent: Element, most = childrenMaxCount): Element[] {
   const found: Element[] = [];
-  for (let at = parent.start; at < parent.end && found.length < most; ) {
+  for (let at = parent.start; at < parent.end && found.length < most;) {
     const child = readElement(der, at, parent.end);
     if (!child) break;
     found.push(child);

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { element } from '../testing/manifest.ts';
 import {
   aspa,
@@ -83,7 +83,7 @@ describe('readPayloads', () => {
     expect(readPayloads('a.cer', inherited)).toBeUndefined();
   });
 
-  test('never throws, for any bytes', () => {
+  test('never throws, for any bytes', async () => {
     const whole = [of(1, '10.0.0.0/8', '11.0.0.0/9-20'), aspa(1, [2, 3]), caCertificate('r', 'k')];
     const mutated = fc
       .tuple(
@@ -103,6 +103,6 @@ describe('readPayloads', () => {
       const found = readPayloads(name, object);
       if (found) expect(found.keys.length).toBeGreaterThan(0);
     });
-    fc.assert(reads, { numRuns: 20_000, seed: 9582 });
+    await fc.assert(reads, { numRuns: 20_000, seed: 9582 });
   });
 });

@@ -57,7 +57,7 @@ export class PieceReader {
     const within = from === 0 ? undefined : { root: kind, before: from };
     const scanner = new RrdpScanner(what, handler, within);
     withFile(file, 'r', (fd) => {
-      for (let at = from; at < to; ) {
+      for (let at = from; at < to;) {
         const space = this.#space(to - at);
         const size = readSync(fd, space, 0, space.length, at);
         if (size === 0) break;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { counts, isFull } from '@krillmanager/testkit';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { KrillsyncError } from '../krillsync-error.ts';
 import { anything, type Kind, promised, sound } from '../testing/random-rrdp.ts';
 import { Cutter, PieceReader } from './piece.ts';
@@ -12,9 +12,14 @@ import { RrdpScanner } from './rrdp-scanner.ts';
 import { type ObjectSink, objectHandler } from './scan-objects.ts';
 
 const kinds: readonly Kind[] = ['snapshot', 'delta'];
+const countDocuments: fc.UniversalPlugin = () => ({
+  onAllRunsComplete: ({ numRuns, seed }) => {
+    process.stdout.write(`${numRuns} documents, seed ${seed}\n`);
+  },
+});
 /** A usual run checks the same documents each time, a long one new documents for an hour. */
-const extent: fc.Parameters<unknown> = isFull
-  ? { numRuns: 1_000_000_000, interruptAfterTimeLimit: counts.fuzzMs }
+const extent = isFull
+  ? { numRuns: 1_000_000_000, plugins: [fc.interruptAfterTimeLimit(counts.fuzzMs), countDocuments] }
   : { numRuns: 1000, seed: 8182 };
 const maxMs = counts.fuzzMs + 60_000;
 
@@ -78,29 +83,23 @@ function inPieces(file: string, text: string, pieceBytes: number): Outcome {
 const climbs = /^(\S*\/)?\.\.(\/| )/;
 const chunks = fc.array(fc.integer({ min: 1, max: 120 }), { minLength: 1, maxLength: 5 });
 
-function holds<T extends [unknown, ...unknown[]]>(property: fc.IProperty<T>): void {
-  const details = fc.check(property, { ...extent, markInterruptAsFailure: false });
-  if (isFull) process.stdout.write(`${details.numRuns} documents, seed ${details.seed}\n`);
-  if (details.failed) throw new Error(fc.defaultReportMessage(details));
-}
-
 describe('the scanner', () => {
   const dir = temporaryDirectory();
 
   test.each(kinds)(
     'reads all of a valid %s, in any chunks',
-    (kind) => {
+    async (kind) => {
       const says = fc.property(sound(kind), chunks, ({ text, says }, sizes) => {
         expect(scan(kind, text, sizes)).toEqual({ seen: says, fault: undefined });
       });
-      holds(says);
+      await fc.assert(says, extent);
     },
     maxMs,
   );
 
   test.each(kinds)(
     'accepts or refuses any bytes as a %s, with the same result for any chunks',
-    (kind) => {
+    async (kind) => {
       const agrees = fc.property(anything(kind), chunks, (text, sizes) => {
         const whole = inOneGo(kind, text);
         const parts = scan(kind, text, sizes);
@@ -109,21 +108,21 @@ describe('the scanner', () => {
         expect(parts).toEqual(scan(kind, text, sizes, false));
         for (const line of [...whole.seen, ...parts.seen]) expect(line).not.toMatch(climbs);
       });
-      holds(agrees);
+      await fc.assert(agrees, extent);
     },
     maxMs,
   );
 
   test(
     'accepts no snapshot in parts that it refuses as a whole',
-    () => {
+    async () => {
       const file = join(dir, 'snapshot.xml');
       const size = fc.integer({ min: 1, max: 400 });
       const agrees = fc.property(anything('snapshot'), size, (text, pieceBytes) => {
         const pieces = inPieces(file, text, pieceBytes);
         if (pieces.fault === undefined) expect(pieces).toEqual(inOneGo('snapshot', text));
       });
-      holds(agrees);
+      await fc.assert(agrees, extent);
     },
     maxMs,
   );

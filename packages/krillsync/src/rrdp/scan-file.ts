@@ -14,7 +14,7 @@ export async function* chunksOf(file: PathOrFd, stop: AbortSignal): AsyncGenerat
   const buffer = Buffer.allocUnsafe(chunkBytes);
   const fd = typeof file === 'number' ? file : openSync(file, 'r');
   try {
-    for (let position = 0; ; ) {
+    for (let position = 0; ;) {
       const size = readSync(fd, buffer, 0, chunkBytes, position);
       if (size === 0) return;
       position += size;
@@ -90,7 +90,7 @@ function readRoot(head: Buffer, handler: RrdpHandler, what: string): void {
   };
   const scanner = new RrdpScanner(what, { root, element() {} });
   // Stops after the root element, because the last element in the buffer may be incomplete.
-  for (let at = 0; at < head.length && !isSeen; ) {
+  for (let at = 0; at < head.length && !isSeen;) {
     const end = head.indexOf('>', at) + 1 || head.length;
     scanner.write(head.subarray(at, end));
     at = end;

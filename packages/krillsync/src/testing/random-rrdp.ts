@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 export type Kind = 'snapshot' | 'delta';
 export const promised = { session: '9df4b597-af9e-4dca-bdda-719cce2c4e28', serial: 1 };

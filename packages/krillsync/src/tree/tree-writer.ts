@@ -25,7 +25,7 @@ export function treeWriter(root: string, includesHost: boolean) {
         makeParents(path);
         const time = objectTime(path, content);
         withFile(`${root}/${path}`, 'wx', (fd) => {
-          for (let at = 0; at < content.length; ) at += writeSync(fd, content, at);
+          for (let at = 0; at < content.length;) at += writeSync(fd, content, at);
           futimesSync(fd, time, time);
         });
       } catch (error) {

@@ -2,7 +2,7 @@ import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { counts, RrdpRepository } from '@krillmanager/testkit';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { NodeOnDisk } from '../testing/node-on-disk.ts';
 import { byPath, byUri, Scene } from '../testing/scene.ts';
 import type { NextTree } from '../tree/prepare-copy.ts';
@@ -125,7 +125,7 @@ class History {
 describe('whatever happens at the source', () => {
   test('what is served is complete, consistent, and what was published', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { minLength: 10, maxLength: 60 }), async (steps) => {
+      fc.property(fc.array(step, { minLength: 10, maxLength: 60 }), async (steps) => {
         const history = new History();
         try {
           for (const one of steps) await history.apply(one);

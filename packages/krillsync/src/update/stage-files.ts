@@ -227,7 +227,7 @@ async function copy(
 }
 
 async function writeAll(handle: FileHandle, chunk: Buffer): Promise<void> {
-  for (let at = 0; at < chunk.length; ) {
+  for (let at = 0; at < chunk.length;) {
     at += (await handle.write(chunk, at, chunk.length - at, null)).bytesWritten;
   }
 }

@@ -69,7 +69,7 @@ export async function uploadLogs(settings: Settings, setup = usual): Promise<voi
     await removeUnrecorded(ready, state);
     // What an earlier run could not upload.
     await move();
-    for (let bytes = batchBytes; bytes >= batchBytes; ) {
+    for (let bytes = batchBytes; bytes >= batchBytes;) {
       const { format } = settings;
       bytes = await packLogs({ from, to: ready, host, format, now, state, save }, batchBytes);
       await move();

@@ -18,13 +18,7 @@ import type { Restriction } from './restrict-publishers.ts';
 
 /** Why refused objects are still in the repository. */
 export type Obstacle =
-  | 'off'
-  | 'own'
-  | 'shared'
-  | 'pending'
-  | 'paused'
-  | 'budget'
-  | { readonly failure: string };
+  'off' | 'own' | 'shared' | 'pending' | 'paused' | 'budget' | { readonly failure: string };
 
 export interface PublisherProblems {
   readonly refused: readonly (RefusedObjects & { readonly obstacle: Obstacle })[];

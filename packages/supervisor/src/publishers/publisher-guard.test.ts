@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { dayMs, defaultsVersion, minuteMs, usualSettings } from '@krillmanager/core';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { placesBelow } from '../paths.ts';
 import { apiWith } from '../testing/answers-of-krill.ts';
 import { type GuardContext, PublisherGuard } from './publisher-guard.ts';
@@ -187,31 +187,28 @@ test(
       'pause',
       'resume',
     );
-    const holds = fc.asyncProperty(
-      fc.array(step, { minLength: 20, maxLength: 40 }),
-      async (steps) => {
-        const { krill, publish, look, pauseFor, restart } = guardedKrill();
-        const effects = {
-          publish: () => publish(true),
-          look: () => look(1, minuteMs),
-          restart,
-          slow: () => Object.assign(krill, { isSlow: !krill.isSlow }),
-          pause: () => pauseFor(minuteMs),
-          resume: () => pauseFor(0),
-        };
-        for (const each of steps) {
-          await effects[each]();
-          await look();
-        }
-        await look(12, minuteMs);
-        const { hasRefusedDelta, resetsAtMs, deletions } = krill;
-        expect(hasRefusedDelta).toBe(false);
-        expect(resetsAtMs.length).toBeLessThanOrEqual(deletions);
-        expect(
-          resetsAtMs.filter((atMs, at) => atMs - (resetsAtMs[at - 3] ?? 0) < 10 * minuteMs),
-        ).toEqual([]);
-      },
-    );
+    const holds = fc.property(fc.array(step, { minLength: 20, maxLength: 40 }), async (steps) => {
+      const { krill, publish, look, pauseFor, restart } = guardedKrill();
+      const effects = {
+        publish: () => publish(true),
+        look: () => look(1, minuteMs),
+        restart,
+        slow: () => Object.assign(krill, { isSlow: !krill.isSlow }),
+        pause: () => pauseFor(minuteMs),
+        resume: () => pauseFor(0),
+      };
+      for (const each of steps) {
+        await effects[each]();
+        await look();
+      }
+      await look(12, minuteMs);
+      const { hasRefusedDelta, resetsAtMs, deletions } = krill;
+      expect(hasRefusedDelta).toBe(false);
+      expect(resetsAtMs.length).toBeLessThanOrEqual(deletions);
+      expect(
+        resetsAtMs.filter((atMs, at) => atMs - (resetsAtMs[at - 3] ?? 0) < 10 * minuteMs),
+      ).toEqual([]);
+    });
     await fc.assert(holds, { seed: 1, numRuns: 15 });
   },
   10 * minuteMs,

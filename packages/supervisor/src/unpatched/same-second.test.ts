@@ -1,7 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { followManifests } from './same-second.ts';
 
 const session = '88044fa0-fc5a-4c80-838e-e6edc89a3be9';
@@ -59,5 +59,5 @@ test("no content of a stranger's manifest makes a look fail", async () => {
     fc.constant(Buffer.from('20261231020000Z')),
   );
   const holds = async (parts: Uint8Array[]) => void (await publish(Buffer.concat(parts)));
-  await fc.assert(fc.asyncProperty(fc.array(part), holds), { seed: 58, numRuns: 100 });
+  await fc.assert(fc.property(fc.array(part), holds), { seed: 58, numRuns: 100 });
 });

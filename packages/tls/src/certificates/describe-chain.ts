@@ -22,7 +22,7 @@ export function issuersOf(
   others: readonly X509Certificate[],
 ): readonly X509Certificate[] {
   const path = [leaf];
-  for (let last: X509Certificate | undefined = leaf; last !== undefined; ) {
+  for (let last: X509Certificate | undefined = leaf; last !== undefined;) {
     const signed: X509Certificate = last;
     last = others.find((each) => !path.includes(each) && hasIssued(each, signed));
     if (last !== undefined) path.push(last);

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { degradedFaults } from '../decide/degraded-faults.ts';
 import { type Shape, simulate, type Weather } from './simulate-nodes.ts';
 
@@ -114,7 +114,7 @@ export const checkSequences = (runs: {
   readonly numRuns: number;
 }): Promise<void> =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.noBias(fc.constantFrom(...clusters)),
       fc.nat(2),
       episode,
@@ -132,5 +132,10 @@ export const checkSequences = (runs: {
         assert.deepEqual(faults(), []);
       },
     ),
-    { ...runs, endOnFailure: true, includeErrorInReport: true },
+    {
+      ...runs,
+      endOnFailure: true,
+      noDefaultPlugins: true,
+      plugins: [fc.defaultReporter({ includeErrorInReport: true })],
+    },
   );

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { parseIp } from '@krillmanager/core';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { clientAccess } from './client-access.ts';
 import { iptablesChains } from './iptables-rules.ts';
 
@@ -36,7 +36,7 @@ const rulesOf = (conditions: fc.Arbitrary<string>) =>
   );
 const policy = fc.constantFrom('ACCEPT', 'DROP');
 
-test('an unknown option never closes a port that is open with or without its rule', () => {
+test('an unknown option never closes a port that is open with or without its rule', async () => {
   const property = fc.property(policy, rulesOf(condition), fc.nat(), (policy, rules, number) => {
     const at = number % rules.length;
     fc.pre(rules.length > 0);
@@ -47,14 +47,14 @@ test('an unknown option never closes a port that is open with or without its rul
     if (stateOf(policy, unknown) !== 'closed') return;
     expect([stateOf(policy, rules), stateOf(policy, rules.toSpliced(at, 1))]).not.toContain('open');
   });
-  fc.assert(property, runs);
+  await fc.assert(property, runs);
 });
 
-test('any text as the value of an option gives a verdict', () => {
+test('any text as the value of an option gives a verdict', async () => {
   const word = fc.stringMatching(/^[\da-f.:/,+"\\!-]{0,20}$/);
   const damaged = fc.tuple(condition, word).map(([text, value]) => text.replace(/\S+$/, value));
   const property = fc.property(policy, rulesOf(damaged), (policy, rules) => {
     expect(['open', 'unclear', 'closed']).toContain(stateOf(policy, rules));
   });
-  fc.assert(property, runs);
+  await fc.assert(property, runs);
 });
