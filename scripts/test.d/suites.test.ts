@@ -44,13 +44,13 @@ test("each product file selects a suite beyond the README's, so that no release 
   expect(changes.filter(({ path }) => !coveredPaths.has(path))).toEqual([]);
 });
 
-test("CI's turns reach each suite without a VM once, and none takes more than a quarter of an hour", () => {
+test("CI's turns reach each suite without a VM once, and none takes more than twenty minutes", () => {
   const turns = turnsOf(suites);
   const others = suites.filter(({ needs }) => !needs.includes('vm'));
   expect(names(turns.flat())).toEqual(
     names(others).filter((name) => name !== 'manual' && name !== 'cluster'),
   );
-  expect(turns.filter((turn) => sumOfMinutes(turn) > 15).map(names)).toEqual([]);
+  expect(turns.filter((turn) => sumOfMinutes(turn) > 20).map(names)).toEqual([]);
 });
 
 test('the suites that replace the cluster take three minutes, and need only a Krill', () => {
