@@ -1,10 +1,10 @@
 import { createWriteStream } from 'node:fs';
-import { type FileHandle, mkdir, readdir, rename, rm } from 'node:fs/promises';
+import { type FileHandle, mkdir, rename, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import { accessLogs, hourMs, type LogSettings } from '@krillmanager/core';
-import { orWhenMissing } from '@krillmanager/host';
+import { filesBelow, orWhenMissing } from '@krillmanager/host';
 import { lineTime } from '../log-entry.ts';
 import {
   closeAll,
@@ -78,7 +78,7 @@ export async function packLogs(packing: Packing, most: number): Promise<number> 
 
 /** Removes a file that a killed run has packed and not recorded. Its lines would come twice. */
 export async function removeUnrecorded(directory: string, { next }: PackState): Promise<void> {
-  for (const name of await orWhenMissing([], readdir(directory, { recursive: true }))) {
+  for (const name of await orWhenMissing([], filesBelow(directory))) {
     if (name.endsWith(`.${next}.gz`)) await rm(join(directory, name));
   }
 }
