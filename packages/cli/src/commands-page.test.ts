@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { PassThrough } from 'node:stream';
+import { text as textOf } from 'node:stream/consumers';
 import { expect, test } from '@jest/globals';
 import { runProgram } from './program.ts';
 import { openCommandMachine } from './run/machine.ts';
@@ -17,7 +18,7 @@ async function helpOf(words: readonly string[]): Promise<string> {
   const stdout = new PassThrough();
   const loadRrdp = () => Promise.reject(new Error('help does not need it'));
   await runProgram(['help', ...words], { ...openCommandMachine(), stdout }, loadRrdp);
-  return String(stdout.read());
+  return textOf(stdout.end());
 }
 
 /** Many commands have these options. Only the first section explains them. */

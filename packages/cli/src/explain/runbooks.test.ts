@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { PassThrough } from 'node:stream';
+import { text as textOf } from 'node:stream/consumers';
 import { describe, expect, test } from '@jest/globals';
 import { faultCodes } from '@krillmanager/core';
 import { runProgram } from '../program.ts';
@@ -79,7 +80,7 @@ describe('explain', () => {
     const release = async () => ({ directory: '.' });
     const machine = { role: 'member', readRunbooks: async () => runbooks, release, stdout };
     expect(await runProgram(['explain', ...words], machine as unknown as CommandMachine)).toBe(0);
-    return String(stdout.read());
+    return textOf(stdout.end());
   }
 
   test('finds the runbook of each code, alert and link', async () => {
