@@ -1,4 +1,3 @@
-import { Agent } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf, UserError } from '@krillmanager/core';
 import Dockerode from 'dockerode';
@@ -14,9 +13,10 @@ const closeAfterMs = 1000;
 /**
  * Each request gets a new connection. A dockerd that is shutting down accepts no more, but still
  * serves the open ones. Through those, the node's agent would see its containers exit and start
- * them again, and they would outlive dockerd with their ports and locks.
+ * them again, and they would outlive dockerd with their ports and locks. An HTTP agent of
+ * our own would do too, but docker-modem formats it with all its sockets at each request.
  */
-const httpAgent = new Agent({ keepAlive: false });
+const headers = { Connection: 'close' };
 
 /** Sends requests to one dockerd, in the newest API version that both support. */
 export class Engine {
@@ -89,9 +89,7 @@ export class Engine {
   }
 
   #client(timeout: number, version?: string): Dockerode {
-    // Not inline, because dockerode's types lack its option `agent`.
-    const options = { socketPath: this.socketPath, agent: httpAgent, timeout, version };
-    return new Dockerode(options);
+    return new Dockerode({ socketPath: this.socketPath, headers, timeout, version });
   }
 }
 
