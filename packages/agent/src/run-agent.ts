@@ -140,7 +140,8 @@ export async function runAgent(
       // No task runs on an old view. The history still learns of the failure.
       if (result.view === null) return void status().catch(() => undefined);
       link.announce(result.view);
-      void tasks.look(result.view);
+      // The view is from before the action. With it, tasks would write the deleted records again.
+      if (result.action.do !== 'leave') void tasks.look(result.view);
     },
   });
 }

@@ -5,15 +5,19 @@ import { addToHistory, keepHistory, recallHistory } from './history.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 
 /** An agent that starts with this disk. */
-async function start(disk: { text: string | null; writes?: number }) {
+async function start(disk: { text: string | null; writes?: number }, node = { hasLeft: false }) {
   const local = {
     read: async () => disk.text,
     write: async (_path: string, text: string) =>
       void Object.assign(disk, { text, writes: (disk.writes ?? 0) + 1 }),
+    remove: async () => void Object.assign(disk, { text: null }),
   };
   const status = async (): Promise<void> => {
     const problems = [`behind for ${(agent.time.nowMs - nowMs) / 1000} s`];
-    addToHistory(statusOf(first, { problems }), agent.ports);
+    addToHistory(
+      statusOf(first, { problems, ...(node.hasLeft && { cluster: null }) }),
+      agent.ports,
+    );
   };
   const link = { seen: () => ({ majority: true, nodes: {} }) };
   const agent = tryTasks(keepHistory, { local, link, status });
@@ -42,6 +46,16 @@ test("a node's host name is kept while it is silent, also after a restart of the
   const restarted = await start(disk);
   await restarted.after(1000);
   expect(restarted.ports.history()?.hostnames).toEqual({ [second]: 'rpki-b' });
+});
+
+test('a history that was saved while the node left its cluster does not stay', async () => {
+  const [disk, node] = [{ text: null }, { hasLeft: false }];
+  const agent = await start(disk, node);
+  await agent.after(1000);
+  expect(disk.text).not.toBeNull();
+  node.hasLeft = true;
+  await agent.after(60_000);
+  expect(disk.text).toBeNull();
 });
 
 test.each(['{', '{}', 'null', '{"cluster":"c","events":[null]}'])(

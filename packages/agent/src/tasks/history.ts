@@ -66,17 +66,19 @@ export function keepHistory({
       // Each status adds to the history, and nobody else may ask for one.
       await status();
       const currentHistory = history();
-      if (currentHistory === null || !isWorthSaving(savedHistory, currentHistory)) return;
-      await local.write(file, JSON.stringify(currentHistory), rootOnly);
+      if (!isWorthSaving(savedHistory, currentHistory)) return;
+      // The node has left its cluster. The last run may have saved after the files were deleted.
+      if (currentHistory === null) await local.remove(file);
+      else await local.write(file, JSON.stringify(currentHistory), rootOnly);
       savedHistory = currentHistory;
     },
   };
 }
 
 /** The disk is not written for a problem whose numbers change. */
-const isWorthSaving = (before: History | null, after: History): boolean =>
-  before?.serials.at(-1)?.[0] !== after.serials.at(-1)?.[0] ||
-  JSON.stringify(before?.hostnames) !== JSON.stringify(after.hostnames) ||
-  JSON.stringify(before?.events.map(timesOf)) !== JSON.stringify(after.events.map(timesOf));
+const isWorthSaving = (before: History | null, after: History | null): boolean =>
+  before?.serials.at(-1)?.[0] !== after?.serials.at(-1)?.[0] ||
+  JSON.stringify(before?.hostnames) !== JSON.stringify(after?.hostnames) ||
+  JSON.stringify(before?.events.map(timesOf)) !== JSON.stringify(after?.events.map(timesOf));
 
 const timesOf = ({ fromMs, toMs }: HistoryEvent) => [fromMs, toMs];
