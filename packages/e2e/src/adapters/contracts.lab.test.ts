@@ -117,7 +117,9 @@ test(
     // It may be an active worker for a moment, before its manager starts.
     await eventually(promoted.membership, ({ manager }) => manager, minuteMs);
     expect(await awaitState('active')).toMatchObject({ nodeId, manager: true });
-    await Promise.all([promoted.leave(), leader.leave()]);
+    // A new manager stops answering if its leader leaves at the same time.
+    await promoted.leave();
+    await leader.leave();
   },
   3 * minuteMs,
 );
