@@ -283,7 +283,9 @@ describe("the agent's unit", () => {
        printf '[Service]\nWatchdogSec=3\n' > /run/systemd/system/${agent}.d/soon.conf
        systemctl daemon-reload`,
     );
-    await inHost(`await host.systemdUnits().enable('${agent}')`);
+    await inHost(`await host.systemdUnits().enable('${agent}')`).catch(async (cause: unknown) => {
+      throw new Error(await lab.sh('h1', `journalctl --unit=${agent} --lines=60`), { cause });
+    });
     expect(await inHost('return mount.state()')).toMatchObject({ answering: true });
     const restarts = ['systemctl', 'show', '--value', '--property=NRestarts', agent];
     const deadline = Date.now() + 20_000;
