@@ -5,7 +5,7 @@ import { addToHistory, keepHistory, recallHistory } from './history.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 
 /** An agent that starts with this disk. */
-async function start(disk: { text: string | null; writes?: number }, node = { hasLeft: false }) {
+async function start(disk: { text: string | null; writes?: number }, node = {}) {
   const local = {
     read: async () => disk.text,
     write: async (_path: string, text: string) =>
@@ -14,10 +14,7 @@ async function start(disk: { text: string | null; writes?: number }, node = { ha
   };
   const status = async (): Promise<void> => {
     const problems = [`behind for ${(agent.time.nowMs - nowMs) / 1000} s`];
-    addToHistory(
-      statusOf(first, { problems, ...(node.hasLeft && { cluster: null }) }),
-      agent.ports,
-    );
+    addToHistory(statusOf(first, { problems, ...node }), agent.ports);
   };
   const link = { seen: () => ({ majority: true, nodes: {} }) };
   const agent = tryTasks(keepHistory, { local, link, status });
@@ -49,13 +46,22 @@ test("a node's host name is kept while it is silent, also after a restart of the
 });
 
 test('a history that was saved while the node left its cluster does not stay', async () => {
-  const [disk, node] = [{ text: null }, { hasLeft: false }];
+  const [disk, node] = [{ text: null }, {}];
   const agent = await start(disk, node);
   await agent.after(1000);
   expect(disk.text).not.toBeNull();
-  node.hasLeft = true;
-  await agent.after(60_000);
+  Object.assign(node, { cluster: null });
+  await agent.after(60_000, { memory: { cluster: null, settings: null } });
   expect(disk.text).toBeNull();
+});
+
+test('a member keeps its saved history while its address is missing', async () => {
+  const [disk, node] = [{ text: null }, {}];
+  const agent = await start(disk, node);
+  await agent.after(1000);
+  Object.assign(node, { ip: null });
+  await agent.after(60_000, { addresses: [] });
+  expect((await start(disk)).ports.history()?.events).toMatchObject([{ text: 'behind for 1 s' }]);
 });
 
 test.each(['{', '{}', 'null', '{"cluster":"c","events":[null]}'])(

@@ -7,7 +7,7 @@ import {
   rootOnly,
 } from '@krillmanager/core';
 import { reportedNames } from '@krillmanager/health/peer-table';
-import type { Task } from '@krillmanager/tasks';
+import { hasSettings, type Task } from '@krillmanager/tasks';
 import {
   type History,
   type HistoryEvent,
@@ -62,10 +62,12 @@ export function keepHistory({
     roles: allRoles,
     everyMs: minuteMs,
     timeoutMs: 5 * minuteMs,
-    run: async () => {
+    run: async (view) => {
       // Each status adds to the history, and nobody else may ask for one.
       await status();
       const currentHistory = history();
+      // A member whose address is missing has no history either, and keeps its file.
+      if (currentHistory === null && hasSettings(view)) return;
       if (!isWorthSaving(savedHistory, currentHistory)) return;
       // The node has left its cluster. The last run may have saved after the files were deleted.
       if (currentHistory === null) await local.remove(file);
