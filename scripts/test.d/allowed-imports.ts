@@ -63,7 +63,10 @@ export const programStarters: Readonly<Record<string, string>> = {
   'testkit/': 'it is no part of the product, and imports only core',
 };
 
-/** In these packages, a folder imports none that comes after it. That includes types. */
+/**
+ * In these packages, a folder imports none that comes after it. That includes types.
+ * A file in `src` itself comes after all folders, unless it is listed.
+ */
 export const folderLayers: Readonly<Record<string, readonly string[]>> = {
   core: [
     'base',
@@ -77,5 +80,20 @@ export const folderLayers: Readonly<Record<string, readonly string[]>> = {
     'records',
   ],
   plan: ['state', 'observe', 'drain', 'steps', 'plans', 'checks', 'scopes', 'execute'],
+  storage: [
+    'pool',
+    'volume',
+    'glusterd',
+    'brick',
+    'admission',
+    'compare',
+    'survivors',
+    'reverts',
+    'seed',
+    'restore',
+    'jobs.ts',
+    'routes',
+    'tasks',
+  ],
   agent: ['machine', 'events', 'reconcile', 'cluster', 'status', 'tasks', 'api'],
 };

@@ -1,5 +1,5 @@
 // Applies the rules of allowed-imports.ts to one source file.
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import {
   allowedImports,
   entryPoint,
@@ -44,10 +44,9 @@ function checkRelative(file: string, target: string): string | null {
     return `import another package by its name, as ${scope}PACKAGE/FILE`;
   const layers = folderLayers[importer];
   if (layers === undefined || isTestCode(file)) return null;
-  // The files in `src` itself, such as the index, are above all folders.
   const layerOf = (path: string): number => {
-    const folder = folderOf(path);
-    return folder === undefined ? layers.length : layers.indexOf(folder);
+    const layer = layers.indexOf(folderOf(path) ?? basename(path));
+    return layer === -1 ? layers.length : layer;
   };
   return layerOf(target) > layerOf(file) ? `that is a higher layer of ${importer}` : null;
 }

@@ -24,7 +24,7 @@ unit:
     - packages/{host/src/firewall/foreign/client-access,e2e/src/web/public-certificate}
     - packages/simulation/src/{absent-node,migration}
     - packages/e2e/src/{monitoring/alerts,web/caching}
-    - packages/{cli/src/wizard/wizard,krillsync/src/update/crash,storage/src/brick/repairs}
+    - packages/{cli/src/wizard/wizard,krillsync/src/update/crash,storage/src/brick/rewrite/repairs}
     - packages/krillsync/src/{source/hostile-source,source/hostile-https,checks/removal.property}
     - packages/e2e/src/{web/download-limits,web/probe-self,web/own-lines.effects,workspace/pins}
     - packages/{simulation/src/changing-lists,host/src/firewall/real-firewalls}
@@ -486,7 +486,7 @@ drill:
     - packages/krillsync/src/objects/der
     - packages/agent/src/{cluster,reconcile,run-agent,wire-parts,api/agent-parts,api/all-routes,tasks/all-tasks,tasks/task-ports,tasks/krill/docker,tasks/swarm/swarm-state}
     - packages/health/src/{failover,heartbeats,lag,membership,peer-table,pulse,shut-out,watch-peers}
-    - packages/storage/src/{brick,compare,glusterd/storage-tls,jobs,reverts,tasks,volume}
+    - packages/storage/src/{brick,compare,routes,glusterd/storage-tls,jobs,reverts,tasks,volume}
     - packages/{core/src/config/policy,host/src/files/confined-files,supervisor,tasks}
     - "{docker/krill,scripts/lab.d/power}"
     - packages/cli/src/commands/compare-copies
@@ -609,7 +609,7 @@ survivors:
   minutes: 10
   proves: One node stays dead. A survivor that was behind, or has lost a mkdir, an unlink, a rename and a write, is repaired, and Krill publishes again. The node returns, and an orphaned directory does not keep its heal open. The runbook puts back a saved key. Bricks that blame each other wait for the operator, whose choice bars the absent one
   paths:
-    - packages/storage/src/{survivors,tasks/survivors,brick/brick-tree,brick/change-marks,brick/replace-entries}
+    - packages/storage/src/{survivors,tasks/survivors,brick/brick-tree,brick/change-marks,brick/rewrite,brick/name-kinds,routes/survivor-routes}
     - packages/cli/src/commands/continue-from-brick
 survivors-arbiter:
   needs: [hosts, routinator]

@@ -69,5 +69,5 @@ export const linkRestoredJob: Job<undefined, readonly string[], unknown> = {
 export const unlinkRestoredJob: Job<undefined, void, unknown> = {
   name: 'unlink-restored',
   timeoutMs: hourMs,
-  run: async () => (await import('./restore/link-in-brick.ts')).unlinkInBrick(),
+  run: async () => (await import('./brick/rewrite/unlink-restored.ts')).unlinkInBrick(),
 };

@@ -2,8 +2,8 @@ import { exportPath, exportRoute } from '@krillmanager/backup/source/fetch-expor
 import type { Release } from '@krillmanager/core';
 import { logsRoute } from '@krillmanager/logs/read/remote-log';
 import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
-import { brickRoutes } from '@krillmanager/storage/compare/brick-routes';
-import { survivorRoutes } from '@krillmanager/storage/survivors/survivor-routes';
+import { brickRoutes } from '@krillmanager/storage/routes/brick-routes';
+import { survivorRoutes } from '@krillmanager/storage/routes/survivor-routes';
 import { trialPath, trialRoute } from '@krillmanager/trial/trial-route';
 import { stopKrillHere } from '../cluster/stop-krill.ts';
 import type { Machine } from '../machine/machine.ts';

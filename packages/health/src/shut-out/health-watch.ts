@@ -15,9 +15,9 @@ import {
   unacknowledgedPeers,
 } from '@krillmanager/host';
 import { managerCountFor } from '@krillmanager/plan';
+import { readBrickWaits } from '@krillmanager/storage/brick/brick-waits';
 import type { OwnBrick } from '@krillmanager/storage/brick/own-brick';
 import { brickPinger, connectToBrick } from '@krillmanager/storage/brick/ping-brick';
-import { readBrickWaits } from '@krillmanager/storage/volume/brick-waits';
 import type { NodeView } from '@krillmanager/tasks';
 import { pulse } from '../pulse.ts';
 import type { Decision } from './decide/decide-shut-out.ts';

@@ -2,7 +2,6 @@
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { paths, type RecordSchema } from '@krillmanager/core';
-import { type StampsByNode, stampsSchema } from '../reverts/judge-stamps.ts';
 import { parseLine } from '../volume/volume-child.ts';
 import { stampsFileOf, uuidOf } from './brick-layout.ts';
 import {
@@ -19,6 +18,7 @@ import {
   repairRecordSchema,
 } from './repair-record.ts';
 import { runListing } from './run-listing.ts';
+import { type StampsByNode, stampsSchema } from './stamps.ts';
 
 export interface Entry {
   readonly gfid: string;

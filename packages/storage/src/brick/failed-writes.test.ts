@@ -2,7 +2,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
-import { refusedFiles, removeWithoutGfid } from './failed-writes.ts';
+import { refusedFiles } from './failed-writes.ts';
+import { removeWithoutGfid } from './rewrite/remove-without-gfid.ts';
 
 const module = join(import.meta.dirname, '../volume/run-volume-child.ts');
 const files = ['good', "it's split", 'gone'];

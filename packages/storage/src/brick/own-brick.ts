@@ -12,8 +12,9 @@ import {
 } from '@krillmanager/core';
 import { brickState, hostFiles, orWhenMissing, readText, runCommand } from '@krillmanager/host';
 import { gfidLinkOf, indexOf, metaDirOf } from './brick-layout.ts';
-import { listDirtyDirectories, refusedFiles, removeWithoutGfid } from './failed-writes.ts';
+import { listDirtyDirectories, refusedFiles } from './failed-writes.ts';
 import { renewFullHeals } from './renew-full-heals.ts';
+import { removeWithoutGfid } from './rewrite/remove-without-gfid.ts';
 
 const brickDefinitions = `/var/lib/glusterd/vols/${volumeName}/bricks`;
 

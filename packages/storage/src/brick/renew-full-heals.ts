@@ -7,9 +7,9 @@ import { readdir, realpath } from 'node:fs/promises';
 import { basename, relative } from 'node:path';
 import { paths } from '@krillmanager/core';
 import { runCommand, withoutLinks } from '@krillmanager/host';
-import { isKey } from '../survivors/name-kinds.ts';
 import { gfidLinkOf, indexOf } from './brick-layout.ts';
 import { changeMarks, type MarkChange } from './change-marks.ts';
+import { isKey } from './name-kinds.ts';
 import { parseGetfattr } from './parse-getfattr.ts';
 
 /** While more entries wait, GlusterFS is still at work. */

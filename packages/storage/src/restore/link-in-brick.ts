@@ -1,9 +1,8 @@
-import { linkSync, lstatSync, rmSync } from 'node:fs';
+import { linkSync, lstatSync } from 'node:fs';
 import { join, normalize } from 'node:path';
 import { krillUid, onVolume, paths } from '@krillmanager/core';
 import { confinedFiles, syncFileSystem, withoutLinks } from '@krillmanager/host';
 import { gfidLinkOf, uuidOf } from '../brick/brick-layout.ts';
-import { readGfids } from '../brick/read-gfids.ts';
 
 interface Places {
   readonly brick: string;
@@ -40,19 +39,4 @@ async function linkListed(brick: string, list: string, uid: number): Promise<rea
   }
   await syncFileSystem(brick);
   return skippedPaths;
-}
-
-/** Removes all files of the restored data from this brick. After a failure, the bricks may have different ones. */
-export const unlinkInBrick = ({ brick }: Pick<Places, 'brick'> = paths): Promise<void> =>
-  withoutLinks(brick, unlinkRestored);
-
-async function unlinkRestored(brick: string): Promise<void> {
-  if (!lstatSync(join(brick, onVolume.krillRestored), { throwIfNoEntry: false })) return;
-  for (const [path, id] of await readGfids(brick, onVolume.krillRestored)) {
-    const stats = lstatSync(join(brick, path));
-    if (!stats.isFile()) continue;
-    rmSync(join(brick, path));
-    // The other name is that of its id.
-    if (stats.nlink === 2) rmSync(gfidLinkOf(brick, id), { force: true });
-  }
 }

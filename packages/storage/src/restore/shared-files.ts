@@ -1,14 +1,19 @@
 import type { Agents, HostFiles, Ip, Listing, SharedFiles, VolumeFiles } from '@krillmanager/core';
 import { allEnded, onVolume, rootOnly } from '@krillmanager/core';
 import { recallSettings } from '@krillmanager/host';
-import type { ClusterBricks } from '../compare/brick-routes.ts';
+import type { ListingScope } from '../brick/brick-files.ts';
 import { findHolders } from '../compare/find-holders.ts';
 
 interface Ports {
   readonly local: HostFiles;
   readonly files: VolumeFiles;
   readonly agents: Agents;
-  readonly bricks: Pick<ClusterBricks, 'list' | 'link' | 'unlink'>;
+  readonly bricks: {
+    readonly list: (node: Ip, scope: ListingScope) => Promise<Listing>;
+    /** @returns the paths that it has left out */
+    readonly link: (node: Ip) => Promise<readonly string[]>;
+    readonly unlink: (node: Ip) => Promise<void>;
+  };
 }
 
 /** Lets restored data share files with Krill's present data, in all bricks. */

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { Ip } from '@krillmanager/core';
 import { parseIp } from '@krillmanager/core';
 import { seeded } from '@krillmanager/testkit/random';
-import type { Stamps } from './judge-stamps.ts';
+import type { Stamps } from '../brick/stamps.ts';
 import { judgeStamps, noStamps } from './judge-stamps.ts';
 
 const [a, b, c] = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map((ip) => parseIp(ip)) as [Ip, Ip, Ip];

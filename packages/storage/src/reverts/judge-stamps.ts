@@ -17,14 +17,8 @@
  * A brick yields by looking reverted, so that it is overwritten. It first waits for the answers of
  * all peers, because a silent one may be an ally.
  */
-import { field, type Ip, schemaOf } from '@krillmanager/core';
-
-export type Stamps = Readonly<Record<'own' | 'seen', number>>;
-
-export type StampsByNode = Readonly<Record<string, Stamps>>;
-
-export const stampFields = { own: field.number, seen: field.number };
-export const stampsSchema = schemaOf(() => field.map(field.object(stampFields)));
+import type { Ip } from '@krillmanager/core';
+import type { Stamps } from '../brick/stamps.ts';
 
 /** Of a brick that has not met the peer yet. */
 export const noStamps: Stamps = { own: 0, seen: 0 };

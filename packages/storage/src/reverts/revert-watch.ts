@@ -28,9 +28,9 @@ import { stampsFileOf } from '../brick/brick-layout.ts';
 import { markForHeal } from '../brick/mark-for-heal.ts';
 import type { OwnBrick } from '../brick/own-brick.ts';
 import { readBrickIds } from '../brick/own-brick.ts';
+import { type Stamps, type StampsByNode, stampFields, stampsSchema } from '../brick/stamps.ts';
 import { recordComparison } from '../compare/comparison-record.ts';
-import type { Peer, StampAnswer, Stamps, StampsByNode } from './judge-stamps.ts';
-import { judgeStamps, noStamps, showsRevert, stampFields, stampsSchema } from './judge-stamps.ts';
+import { judgeStamps, noStamps, type Peer, type StampAnswer, showsRevert } from './judge-stamps.ts';
 import { keySaver } from './save-keys.ts';
 
 const stampsPath = '/brick-stamps';

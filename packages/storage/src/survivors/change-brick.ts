@@ -4,7 +4,7 @@ import { requireOnVolume } from '../brick/brick-files.ts';
 import { changeMarks } from '../brick/change-marks.ts';
 import { generationFileOf, generationSchema } from '../brick/generation.ts';
 import { repairRecordFileOf, repairRecordSchema } from '../brick/repair-record.ts';
-import { replaceEntries } from '../brick/replace-entries.ts';
+import { replaceEntries } from '../brick/rewrite/replace-entries.ts';
 import type { SurvivorPorts } from './running-bricks.ts';
 
 const gfid = field.text.regex(/^[\da-f-]{36}$/);

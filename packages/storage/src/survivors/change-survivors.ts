@@ -10,10 +10,10 @@ import { dirname } from 'node:path';
 import type { Ip } from '@krillmanager/core';
 import type { MarkChange } from '../brick/change-marks.ts';
 import type { Generation } from '../brick/generation.ts';
+import { isKey } from '../brick/name-kinds.ts';
 import type { RepairRecord } from '../brick/repair-record.ts';
-import type { Replacement } from '../brick/replace-entries.ts';
+import type { Replacement } from '../brick/rewrite/replace-entries.ts';
 import type { Bricks, Difference, Survivor } from './find-differences.ts';
-import { isKey } from './name-kinds.ts';
 import { type AreaRepair, marksAmong } from './plan-repair.ts';
 import type { StaleMarks } from './stale-marks.ts';
 

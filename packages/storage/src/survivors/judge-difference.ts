@@ -10,12 +10,18 @@
 import { dirname } from 'node:path';
 import type { Entry } from '../brick/brick-tree.ts';
 import {
+  isExpendable,
+  isKey,
+  namesOfSameCa,
+  neighboursOf,
+  snapshotFor,
+} from '../brick/name-kinds.ts';
+import {
   type Difference,
   differsInContent,
   isBlamedFor,
   type Survivor,
 } from './find-differences.ts';
-import { isExpendable, isKey, namesOfSameCa, neighboursOf, snapshotFor } from './name-kinds.ts';
 
 /**
  * - `follow`: the sink takes the source's state.

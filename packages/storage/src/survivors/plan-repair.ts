@@ -12,6 +12,7 @@
  * damaged, so `judge-difference.ts` rules on each name.
  */
 import { type Ip, onVolume } from '@krillmanager/core';
+import { areaOf, isExpendable, isScratch } from '../brick/name-kinds.ts';
 import {
   type Difference,
   findDifferences,
@@ -19,7 +20,6 @@ import {
   type Survivor,
 } from './find-differences.ts';
 import { type Comparison, judgeDifference, type Ruling } from './judge-difference.ts';
-import { areaOf, isExpendable, isScratch } from './name-kinds.ts';
 
 export interface AreaRepair {
   readonly area: string;

@@ -5,10 +5,10 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { type Ip, onVolume } from '@krillmanager/core';
+import { areaOf, isExpendable, isScratch } from '../brick/name-kinds.ts';
 import type { RepairRecord } from '../brick/repair-record.ts';
 import type { ChangeBrick } from './change-survivors.ts';
 import type { Bricks } from './find-differences.ts';
-import { areaOf, isExpendable, isScratch } from './name-kinds.ts';
 import type { AreaRepair, RepairPlan } from './plan-repair.ts';
 import { agreementOf } from './stale-marks.ts';
 

@@ -10,8 +10,8 @@ import { type Agents, type Clock, type Ip, onVolume, ownAddress } from '@krillma
 import type { JobContext } from '@krillmanager/tasks';
 import type { Entries, Entry } from '../brick/brick-tree.ts';
 import type { MarkChange } from '../brick/change-marks.ts';
+import { isExpendable, isKey } from '../brick/name-kinds.ts';
 import { settleMs } from '../brick/run-listing.ts';
-import { isExpendable, isKey } from './name-kinds.ts';
 import type { SurvivorPorts } from './running-bricks.ts';
 
 export type OrphanContext = JobContext<{

@@ -8,7 +8,7 @@ import { testWithViews } from '@krillmanager/host/testing/planted-links';
 import { seeded } from '@krillmanager/testkit/random';
 import { damagedDirOf, gfidLinkOf, indexOf } from '../brick/brick-layout.ts';
 import { type Entries, listTree, parseTree } from '../brick/brick-tree.ts';
-import { packEntries } from '../brick/replace-entries.ts';
+import { packEntries } from '../brick/rewrite/replace-entries.ts';
 import { synchronousDirectories } from '../brick/synchronous-directories.ts';
 import { brickOnDisk, gfidOf, type Tree } from '../testing/brick-on-disk.ts';
 import { changeBrick } from './change-brick.ts';

@@ -5,9 +5,10 @@
  * Invariant: those marks are stale if it has taken no change since. That needs a majority, and so a
  * brick that ran at the repair. Two signs have to rule it out: an agent can be dead, and a clock can jump.
  */
+
+import { isExpendable, isScratch } from '../brick/name-kinds.ts';
 import type { Agreement } from '../brick/repair-record.ts';
 import type { Bricks, Survivor } from './find-differences.ts';
-import { isExpendable, isScratch } from './name-kinds.ts';
 
 export interface StaleMarks {
   readonly holder: Survivor;

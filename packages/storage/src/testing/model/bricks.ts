@@ -10,7 +10,7 @@ import type { Ip } from '@krillmanager/core';
 import type { Entry } from '../../brick/brick-tree.ts';
 import { firstGeneration, type Generation } from '../../brick/generation.ts';
 import { noRepairRecord, type RepairRecord } from '../../brick/repair-record.ts';
-import type { StampsByNode } from '../../reverts/judge-stamps.ts';
+import type { StampsByNode } from '../../brick/stamps.ts';
 
 export interface Brick {
   readonly node: Ip;

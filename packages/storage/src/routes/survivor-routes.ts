@@ -5,7 +5,7 @@ import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
 import type { Jobs } from '@krillmanager/tasks';
 import { requireOnVolume } from '../brick/brick-files.ts';
 import { listTree } from '../brick/brick-tree.ts';
-import { packEntries } from '../brick/replace-entries.ts';
+import { packEntries } from '../brick/rewrite/replace-entries.ts';
 import { changeBrickJob } from '../jobs.ts';
 
 const pathsSchema = schemaOf(() => field.texts);

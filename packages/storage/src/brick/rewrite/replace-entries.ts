@@ -35,9 +35,9 @@ import {
   gfidLinkOf,
   metaDirOf,
   tarAttributes,
-} from './brick-layout.ts';
-import { listGfids } from './read-gfids.ts';
-import { synchronousDirectories } from './synchronous-directories.ts';
+} from '../brick-layout.ts';
+import { listGfids } from '../read-gfids.ts';
+import { synchronousDirectories } from '../synchronous-directories.ts';
 
 export interface Replacement {
   readonly path: string;

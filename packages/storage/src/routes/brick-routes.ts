@@ -70,5 +70,3 @@ export function clusterBricks(machine: AskingMachine & { readonly jobs: Jobs }) 
     },
   };
 }
-
-export type ClusterBricks = ReturnType<typeof clusterBricks>;

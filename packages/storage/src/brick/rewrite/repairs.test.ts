@@ -14,9 +14,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { beforeEach, expect } from '@jest/globals';
 import { testWithViews } from '@krillmanager/host/testing/planted-links';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
-import { replaceFromOthers } from './brick-files.ts';
-import { damagedDirOf, gfidLinkOf } from './brick-layout.ts';
-import { removeWithoutGfid } from './failed-writes.ts';
+import { replaceFromOthers } from '../brick-files.ts';
+import { damagedDirOf, gfidLinkOf } from '../brick-layout.ts';
+import { removeWithoutGfid } from './remove-without-gfid.ts';
 
 /** Trusted attributes need the same capability as a mount. */
 const testOnBrick = testWithViews;

@@ -1,6 +1,6 @@
 import { dayMs, type Ip, paths } from '@krillmanager/core';
 import { runCommand } from '@krillmanager/host';
-import { readBrickIds } from '../brick/own-brick.ts';
+import { readBrickIds } from './own-brick.ts';
 
 /** For each brick, how many milliseconds this node's oldest call to it has been waiting. */
 export async function readBrickWaits(): Promise<ReadonlyMap<Ip, number>> {
