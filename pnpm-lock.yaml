@@ -118,6 +118,9 @@ importers:
         specifier: 10.4.0
         version: 10.4.0
     devDependencies:
+      '@krillmanager/krill-data':
+        specifier: workspace:*
+        version: link:../krill-data
       '@krillmanager/testkit':
         specifier: workspace:*
         version: link:../testkit
@@ -639,6 +642,9 @@ importers:
       '@krillmanager/host':
         specifier: workspace:*
         version: link:../host
+      '@krillmanager/krill-data':
+        specifier: workspace:*
+        version: link:../krill-data
       '@krillmanager/peers':
         specifier: workspace:*
         version: link:../peers

@@ -17,7 +17,7 @@ export const allowedImports: Readonly<Record<string, string>> = {
   supervisor: 'core host krill-api krill-data',
   tls: 'core plan host tasks',
   peers: 'core host tls',
-  storage: 'core plan host tasks peers',
+  storage: 'core plan host krill-data tasks peers',
   health: 'core plan host tasks supervisor/locks/majority peers storage',
   logs: 'core docker host tasks peers',
   trial: 'core host supervisor peers',
@@ -88,6 +88,7 @@ export const folderLayers: Readonly<Record<string, readonly string[]>> = {
     'admission',
     'compare',
     'survivors',
+    'keys',
     'reverts',
     'seed',
     'restore',
@@ -96,4 +97,19 @@ export const folderLayers: Readonly<Record<string, readonly string[]>> = {
     'tasks',
   ],
   agent: ['machine', 'events', 'reconcile', 'cluster', 'status', 'tasks', 'api'],
+};
+
+/**
+ * The files and folders that may remove, rename or overwrite files although they know a brick: they are
+ * in `storage`, or name `paths.brick`. So no repair bypasses the first one, which checks the content.
+ */
+export const brickWriters: Readonly<Record<string, string>> = {
+  'storage/src/brick/rewrite/': 'it lets no damaged file replace an intact one',
+  'storage/src/brick/change-marks.ts': "it writes GlusterFS's index",
+  'storage/src/brick/mark-for-heal.ts': "it writes GlusterFS's index",
+  'storage/src/brick/full-heals.ts': "it empties GlusterFS's index",
+  'storage/src/reverts/save-outvoted.ts': 'it renames a copy outside the brick',
+  'storage/src/seed/': 'it fills a brick that is no part of the volume yet',
+  'storage/src/volume/volume-server.ts': 'it works on the mounted volume',
+  'agent/src/reconcile/action.ts': 'it deletes the whole brick of a removed node',
 };

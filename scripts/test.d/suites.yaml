@@ -24,7 +24,7 @@ unit:
     - packages/{host/src/firewall/foreign/client-access,e2e/src/web/public-certificate}
     - packages/simulation/src/{absent-node,migration}
     - packages/e2e/src/{monitoring/alerts,web/caching}
-    - packages/{cli/src/wizard/wizard,krillsync/src/update/crash,storage/src/brick/rewrite/repairs}
+    - packages/{cli/src/wizard/wizard,krillsync/src/update/crash,storage/src/brick/rewrite/remove-without-gfid}
     - packages/krillsync/src/{source/hostile-source,source/hostile-https,checks/removal.property}
     - packages/e2e/src/{web/download-limits,web/probe-self,web/own-lines.effects,workspace/pins}
     - packages/{simulation/src/changing-lists,host/src/firewall/real-firewalls}
@@ -551,7 +551,7 @@ nodes:
     - packages/plan/src/{observe/observe,drain/observe,observe/peer-facts,observe/read-volume-contents}
     - packages/plan/src/{plans/plan-members,state/observed,plans/plan-leaving,plans/plan-pool,plans/plan-storage,checks/check-removal,plans/bricks,state/layout,steps/join,observe/enrolment-facts,steps/leave}
     - packages/agent/src/reconcile/{decide/next-membership,decide/next-swarm-join}
-    - packages/health/src/membership
+    - packages/{health/src/membership,storage/src/keys/take-over-keys}
 own-settings:
   needs: [hosts, optimised, routinator, pebble]
   releases: ["85a6ef85"]
@@ -600,14 +600,14 @@ swarm-revert:
 admission:
   needs: [hosts]
   minutes: 8
-  proves: No change fails beside a stranger at a dead node's address, and `init` removes such a node. The node returns with a dead agent. A barred brick and a replaced disk are not used, also after reboots, until `init` fills a new one. A reverted brick heals, and keeps its keys
+  proves: No change fails beside a stranger at a dead node's address, and `init` removes such a node. The node returns with a dead agent. A barred brick and a replaced disk are not used, also after reboots, until `init` fills a new one. A reverted brick heals
   paths:
     - packages/storage/src/{admission,reverts,glusterd/read-pool-peers,brick/generation,tasks/admission}
     - packages/host/src/firewall/storage-rules
 survivors:
   needs: [hosts, routinator]
   minutes: 10
-  proves: One node stays dead. A survivor that was behind, or has lost a mkdir, an unlink, a rename and a write, is repaired, and Krill publishes again. The node returns, and an orphaned directory does not keep its heal open. The runbook puts back a saved key. Bricks that blame each other wait for the operator, whose choice bars the absent one
+  proves: One node stays dead. A survivor that was behind, or has lost a mkdir, an unlink, a rename and a write, is repaired, and Krill publishes again. The node returns, and an orphaned directory does not keep its heal open. Bricks that blame each other wait for the operator, whose choice bars the absent one
   paths:
     - packages/storage/src/{survivors,tasks/survivors,brick/brick-tree,brick/change-marks,brick/rewrite,brick/name-kinds,routes/survivor-routes}
     - packages/cli/src/commands/continue-from-brick
@@ -628,7 +628,15 @@ histories:
   minutes: 14
   proves: Five histories of the model of bricks have the same marks, files and repairs on real hosts. Among them are a lost key and stale marks
   paths:
-    - packages/storage/src/{survivors,brick/repair-record,brick/saved-keys}
+    - packages/storage/src/{survivors,brick/repair-record}
+keys:
+  needs: [hosts, routinator]
+  minutes: 14
+  proves: Beside an arbiter, damaged and lost keys come back from the key stores, and Krill signs again. Without any copy, `status`, `audit` and `backup` name the key, and the runbook takes it from a backup
+  paths:
+    - packages/storage/src/{keys,tasks/keys,routes/key-routes,brick/check-content,compare/choose-repairs}
+    - packages/{krill-data/src/keys,krill-data/src/start/merge-signers,restore/src/complete-keys,core/src/status/krill-key}
+    - docs/runbooks/key-lost.md
 replace:
   needs: [hosts, routinator]
   minutes: 9

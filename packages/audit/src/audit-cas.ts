@@ -15,9 +15,9 @@ import type { CaAudit } from '@krillmanager/core';
 import { hourMs, lostDirectory, minuteMs } from '@krillmanager/core';
 import {
   type CertifiedKey,
+  checkKeys,
   findLostCas,
   listCas,
-  listKeys,
   readCaConfiguration,
   readCertifiedKeys,
 } from '@krillmanager/krill-data';
@@ -41,7 +41,7 @@ export interface AuditInput {
   /** A shell that can run rpki-client. */
   readonly validator: Shell;
   readonly cache?: FetchCache;
-  /** With an HSM, a key that is missing from the data directory is not lost. */
+  /** With an HSM, its keys need no file. */
   readonly hasHsm: boolean;
   /** Krill should have renewed a manifest that has less than this time left. */
   readonly lateMs: number;
@@ -57,7 +57,7 @@ export interface AuditInput {
 const maxPublicationDelayMs = { own: 2 * minuteMs, other: hourMs };
 
 /**
- * @returns the result for each CA, the IDs of all keys, and rpki-client's CPU time
+ * @returns the result for each CA, the IDs of their keys, all keys without an intact file, and rpki-client's CPU time
  * @throws UnknownData if Krill's files have an unknown format
  */
 export async function auditCas({ data, own, shell, progress, ...input }: AuditInput) {
@@ -72,7 +72,7 @@ export async function auditCas({ data, own, shell, progress, ...input }: AuditIn
     cas.push({ handle, keys, ...(await readCaConfiguration(data, handle, changesSinceMs)) });
     progress?.(cas.length, handles.length);
   }
-  const storedKeyIds = await listKeys(data);
+  const { missingKeys } = await checkKeys(data, input.hasHsm, cas);
   const keys = cas.flatMap((ca) => ca.keys);
   const validator = openValidator(input.validator);
   const submitted = await withCache(input.cache, input.now(), (cachedFiles) =>
@@ -102,7 +102,8 @@ export async function auditCas({ data, own, shell, progress, ...input }: AuditIn
     keyChangedAtMs: (key) => Math.max(changeTimeByKey.get(key) ?? 0, input.restoredAtMs ?? 0),
     isRecent: (atMs, uri) => Math.abs(nowMs - atMs) < maxDelayMsAt(uri),
   });
-  const canSign = (id: string): boolean => input.hasHsm || storedKeyIds.has(id);
+  const missingKeyIds = new Set(missingKeys.map(({ id }) => id));
+  const canSign = (id: string): boolean => !missingKeyIds.has(id);
   const context = { submitted, resultOf, isPending, canSign, lateBeforeMs: nowMs + input.lateMs };
   return {
     cas: [
@@ -110,6 +111,7 @@ export async function auditCas({ data, own, shell, progress, ...input }: AuditIn
       ...(await findLostCas(data, nowMs)).map(auditOfLostCa),
     ],
     keys: cas.flatMap((ca) => [ca.identityKey, ...ca.keys.map(({ id }) => id)]),
+    missingKeys,
     validatorMs,
   };
 }

@@ -99,14 +99,14 @@ export async function runAudit({ machine, say }: AuditContext, isScheduled = fal
       if (hasCompleted) cacheCutoffMs = clock.now();
       return runPass();
     };
-    const { cas, keys: keyIds } = await auditAtMostTwice();
+    const { cas, keys: keyIds, missingKeys } = await auditAtMostTwice();
     // The record notes when this hash changes, because new CA keys need a new backup.
     const keysHash = createHash('sha256').update(keyIds.toSorted().join()).digest('hex');
     const findings = auditFindings(cas, keysHash, previousRecord, triedAtMs);
     const hasNoCa = settings.krill.mode === 'repository' && cas.length === 0;
     const summary = { ...findings.summary, ...(hasNoCa && { hasNoCa }) };
     await saveRecord({ ...findings, summary });
-    return { cas, summary };
+    return { cas, summary, missingKeys };
   } catch (error) {
     await saveRecord({
       failure: { sinceMs: previousRecord.failure?.sinceMs ?? triedAtMs, why: messageOf(error) },

@@ -93,6 +93,7 @@ export * from './status/copy-state.ts';
 export * from './status/distance.ts';
 export * from './status/held-together.ts';
 export * from './status/held-update.ts';
+export * from './status/krill-key.ts';
 export * from './status/next-steps.ts';
 export * from './status/node-facts.ts';
 export * from './status/node-status.ts';

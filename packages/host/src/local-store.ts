@@ -64,7 +64,7 @@ export function localStore(files: HostFiles) {
     }
     for (const name of ['audit-cache', 'backup-history', 'docker-root'])
       await files.remove(at(name));
-    await files.remove(paths.identity);
+    for (const path of [paths.restartDue, paths.identity]) await files.remove(path);
   };
   return {
     recall: async (): Promise<Memory> => {

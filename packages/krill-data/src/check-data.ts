@@ -1,60 +1,40 @@
+import { isUtf8 } from 'node:buffer';
 import { readFileSync } from 'node:fs';
+import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { UserError } from '@krillmanager/core';
-import { filesBelow, orWhenMissing, readText } from '@krillmanager/host';
+import { mebibyte } from '@krillmanager/core';
+import { filesBelow } from '@krillmanager/host';
 import { z } from 'zod';
-import { listCas } from './cas.ts';
+import { checkKeys } from './keys/keys-in-use.ts';
 import { isState, layout } from './layout.ts';
-import { readCaConfiguration, readCertifiedKeys } from './read-ca.ts';
-import { readRepositoryKey } from './repository.ts';
+import { readWithoutObjects } from './repository.ts';
 import { parseStored } from './stored-json.ts';
 
 /**
- * Reads data of this release's Krill: every file parses, and each CA has its keys. Without a CA, the
- * repository has its key.
+ * Reads data of this release's Krill. Every file has to parse. `checkKeys` explains the result.
  * @param data a copy on a local disk. Its many small files are read without the thread pool
- * @param hasHsm keys may be in an HSM, where nothing sees them
- * @returns the CAs whose keys are not among the files, if they may be in an HSM
- * @throws UserError that names the file or the key
+ * @throws UserError that names the file
  */
-export async function checkData(data: string, hasHsm: boolean): Promise<readonly string[]> {
+export async function checkData(data: string, hasHsm: boolean) {
   for (const file of await filesBelow(data)) {
     // `readRepository` parses the repository, which may be too large for one string.
     const isRead = isState(file) && file.endsWith('.json') && !file.startsWith(layout.repository);
     if (isRead) parseStored(readFileSync(join(data, file), 'utf8'), z.unknown(), file);
   }
-  const untried: string[] = [];
-  const cas = await listCas(data);
-  if (cas.length === 0 && !hasHsm) {
-    const lost = await findLostKey(data, [(await readRepositoryKey(data)) ?? '']);
-    if (lost !== undefined) throw noKeys('the publication server', lost);
-  }
-  for (const ca of cas) {
-    const lost = await findLostKey(data, await keysOfCa(data, ca));
-    if (lost === undefined) continue;
-    if (!hasHsm) throw noKeys(`CA ${ca}`, lost);
-    untried.push(ca);
-  }
-  return untried;
+  return checkKeys(data, hasHsm);
 }
 
-async function keysOfCa(data: string, ca: string): Promise<readonly string[]> {
-  const { identityKey } = await readCaConfiguration(data, ca);
-  return [...(await readCertifiedKeys(data, ca)).map(({ id }) => id), identityKey];
-}
+/** Only the objects of a repository make a file larger. */
+const largeFileBytes = 64 * mebibyte;
 
-async function findLostKey(data: string, ids: readonly string[]): Promise<string | undefined> {
-  for (const id of ids) {
-    if (id === '') continue;
-    const file = join(layout.keys, id);
-    const text = await orWhenMissing('', readText(join(data, file)));
-    if (text === '') return file;
-    parseStored(text, z.unknown(), file);
+/** Whether Krill can parse this file. @throws Error if it cannot be read */
+export async function isIntactJson(file: string): Promise<boolean> {
+  const isLarge = (await stat(file)).size > largeFileBytes;
+  const content = isLarge ? await readWithoutObjects(file) : await readFile(file);
+  try {
+    JSON.parse(content.toString());
+    return typeof content === 'string' || isUtf8(content);
+  } catch {
+    return false;
   }
-  return undefined;
 }
-
-const noKeys = (owner: string, file: string): UserError =>
-  new UserError(`the keys of ${owner} are missing, such as ${file}`, {
-    hint: 'nothing was changed; take data that has its keys. Keys in an HSM need its signer in krill.settings, or in the krill.conf that you migrate',
-  });

@@ -7,7 +7,7 @@ export {
   isTestBed,
   listCas,
 } from './cas.ts';
-export { checkData } from './check-data.ts';
+export { checkData, isIntactJson } from './check-data.ts';
 export { ChildCertificates, type StaleSuspension } from './child-certificates.ts';
 export { findDamage, findEmptyFiles } from './empty-files.ts';
 export { type Exchange, postponeTasks, readExchange, readRunningTasks } from './exchanges.ts';
@@ -19,6 +19,7 @@ export {
   type StandStill,
   writeExport,
 } from './export/write-export.ts';
+export { checkKeys } from './keys/keys-in-use.ts';
 export { isState, layout } from './layout.ts';
 export { type ManifestStamp, readManifestStamps } from './manifest-stamps.ts';
 export { listOldHistory } from './old-history.ts';
@@ -26,7 +27,6 @@ export { krillsRsyncTree, readNotification, snapshotBytes } from './published-fi
 export {
   type CaConfiguration,
   type CertifiedKey,
-  listKeys,
   readCaConfiguration,
   readCertifiedKeys,
 } from './read-ca.ts';

@@ -1,10 +1,9 @@
-import { createHash, createPublicKey } from 'node:crypto';
-import { readdir } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { orWhenMissing, readText } from '@krillmanager/host';
+import { orWhenMissing } from '@krillmanager/host';
 import { z } from 'zod';
+import { keyId } from './keys/key-file.ts';
 import { layout } from './layout.ts';
-import { parseStored } from './stored-json.ts';
+import { listCommands, readStoredFile } from './stored-json.ts';
 
 /** A key of a CA for which a parent has issued a certificate. */
 export interface CertifiedKey {
@@ -25,6 +24,8 @@ export interface CertifiedKey {
 export interface CaConfiguration {
   /** The key that signs its messages to parents and repository. */
   readonly identityKey: string;
+  /** By resource class, the key that waits for its first certificate. */
+  readonly pendingKeys: ReadonlyMap<string, string>;
   readonly children: ReadonlySet<string>;
   readonly suspended: ReadonlySet<string>;
   /** The child for each id of a key that it has certified. */
@@ -67,9 +68,16 @@ const names = z.record(z.string(), z.unknown());
 const aspa = z.object({ customer: z.int(), providers: z.array(z.int()) });
 const child = z.object({ state: z.string().optional(), used_keys: names.optional() });
 
+const pendingKey = z.object({ key_id: z.string() });
+const keyState = z.object({
+  pending: pendingKey.optional(),
+  roll_pending: z.tuple([pendingKey, z.unknown()]).optional(),
+});
+
 const snapshotFile = z.object({
   version: z.int(),
   id: identity,
+  resources: z.record(z.string(), z.object({ key_state: keyState })).optional(),
   children: z.record(z.string(), child),
   aspas: z.object({ attestations: z.record(z.string(), aspa) }).optional(),
   bgpsec_defs: names.optional(),
@@ -83,6 +91,9 @@ const event = z.object({
   child: z.string().optional(),
   id: identity.optional(),
   ki: z.string().optional(),
+  resource_class_name: z.string().optional(),
+  pending_key: z.string().optional(),
+  pending_key_id: z.string().optional(),
   key: z.string().optional(),
   aspa_config: aspa.optional(),
   customer: z.int().optional(),
@@ -98,9 +109,6 @@ const commandFile = z.object({
   }),
 });
 
-const readFile = async <T>(data: string, file: string, schema: z.ZodType<T>): Promise<T> =>
-  parseStored(await readText(join(data, file)), schema, file);
-
 /** @throws UnknownData */
 export async function readCertifiedKeys(
   data: string,
@@ -109,7 +117,7 @@ export async function readCertifiedKeys(
   const file = join(layout.caObjects, `${ca}.json`);
   // Krill without our patches accepts a CA for whose objects no file name is long enough.
   if (basename(file).length > 255) return [];
-  const { classes } = await orWhenMissing({ classes: {} }, readFile(data, file, objectsFile));
+  const { classes } = await orWhenMissing({ classes: {} }, readStoredFile(data, file, objectsFile));
   return Object.values<{ keys: z.infer<typeof keySets> }>(classes).flatMap(({ keys }) =>
     [keys.current_set, keys.staging_set, keys.old_set]
       .filter((set) => set !== undefined)
@@ -141,7 +149,7 @@ export async function readCaConfiguration(
   const directory = join(layout.cas, ca);
   const stored = await orWhenMissing(
     null,
-    readFile(data, join(directory, 'snapshot.json'), snapshotFile),
+    readStoredFile(data, join(directory, 'snapshot.json'), snapshotFile),
   );
   const found = storedState(stored);
   // A command that the stored state has already changes nothing if it is applied again, in its order.
@@ -149,6 +157,7 @@ export async function readCaConfiguration(
   for (const { atMs, events } of commands) {
     for (const each of events) {
       applyToIdentities(found, each);
+      applyToPendingKeys(found, each);
       applyToComments(found, each);
       const changed = applyToPayloads(found, each);
       if (atMs < sinceMs) continue;
@@ -166,6 +175,12 @@ function storedState(stored: z.infer<typeof snapshotFile> | null) {
   const aspas = Object.values(stored?.aspas?.attestations ?? {});
   return {
     identityKey: stored === null ? '' : keyId(stored.id.cert.public_key),
+    pendingKeys: new Map(
+      Object.entries(stored?.resources ?? {}).flatMap(([name, { key_state }]) => {
+        const key = key_state.pending ?? key_state.roll_pending?.[0];
+        return key ? [[name, key.key_id]] : [];
+      }),
+    ),
     children: new Set(children.map(([name]) => name)),
     suspended: new Set(
       children.flatMap(([name, { state }]) => (state === 'suspended' ? [name] : [])),
@@ -197,6 +212,14 @@ function applyToIdentities(found: State, { type, id, child = '', ki = '' }: Even
   if (type === 'child_unsuspended' || type === 'child_removed') found.suspended.delete(child);
 }
 
+function applyToPendingKeys({ pendingKeys }: State, given: Event): void {
+  const { type, resource_class_name: name = '' } = given;
+  const id = given.pending_key ?? given.pending_key_id;
+  if (id !== undefined) pendingKeys.set(name, id);
+  if (type.startsWith('key_pending_to_') || type === 'resource_class_removed')
+    pendingKeys.delete(name);
+}
+
 function applyToComments({ comments }: State, { type, auth = '', comment }: Event): void {
   if (!type.startsWith('route_authorization_')) return;
   if (comment) comments.set(auth, comment);
@@ -223,14 +246,9 @@ function applyToPayloads({ roas, aspas, routerKeys }: State, given: Event): stri
 
 /** The commands from a version or a time on, whichever is earlier. Their objects are not kept. */
 async function readCommands(data: string, directory: string, version: number, sinceMs: number) {
-  const numbers = (await readdir(join(data, directory)))
-    .flatMap((name) => /^command-(\d+)\.json$/.exec(name)?.[1] ?? [])
-    .map(Number)
-    .toSorted((a, b) => b - a);
   const commands: { atMs: number; events: Event[] }[] = [];
-  for (const number of numbers) {
-    const file = join(directory, `command-${number}.json`);
-    const { time, effect } = await readFile(data, file, commandFile);
+  for (const { number, file } of (await listCommands(data, directory)).toReversed()) {
+    const { time, effect } = await readStoredFile(data, file, commandFile);
     const atMs = Date.parse(time);
     if (number < version && atMs < sinceMs) break;
     const events = effect.init ? [{ type: 'id_updated', ...effect.init }] : (effect.events ?? []);
@@ -238,18 +256,3 @@ async function readCommands(data: string, directory: string, version: number, si
   }
   return commands.reverse();
 }
-
-/** RFC 6487, 4.8.2: the SHA-1 of the key's bits. */
-export function keyId(publicKey: string): string {
-  const key = createPublicKey({
-    key: Buffer.from(publicKey, 'base64'),
-    format: 'der',
-    type: 'spki',
-  });
-  const bits = key.export({ type: 'pkcs1', format: 'der' });
-  return createHash('sha1').update(bits).digest('hex').toUpperCase();
-}
-
-/** The keys that Krill's own signer has. An HSM has others. */
-export const listKeys = async (data: string): Promise<ReadonlySet<string>> =>
-  new Set(await orWhenMissing([], readdir(join(data, layout.keys))));

@@ -5,7 +5,6 @@ import { mebibyte, type RepositoryUris } from '@krillmanager/core';
 import { orWhenMissing, readText } from '@krillmanager/host';
 import { z } from 'zod';
 import { layout } from './layout.ts';
-import { keyId } from './read-ca.ts';
 import { parseStored } from './stored-json.ts';
 
 /** What Krill's publication server has for each publisher, by URI. */
@@ -107,19 +106,6 @@ export async function hasRepository(data: string): Promise<boolean> {
     orWhenMissing([], readdir(join(data, store))),
   );
   return (await Promise.all(stores)).every((names) => names.length > 0);
-}
-
-const firstCommand = z.object({
-  effect: z.object({ init: z.object({ id_cert: z.object({ public_key: z.string() }) }) }),
-});
-
-/** The id of the key that signs the answers to publishers. It never changes. Null without a repository. */
-export async function readRepositoryKey(data: string): Promise<string | null> {
-  const file = join(layout.publishers, 'command-0.json');
-  const text = await orWhenMissing(null, readText(join(data, file)));
-  return text === null
-    ? null
-    : keyId(parseStored(text, firstCommand, file).effect.init.id_cert.public_key);
 }
 
 /** No publisher has a longer name. */

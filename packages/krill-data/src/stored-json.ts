@@ -1,4 +1,7 @@
+import { readdir } from 'node:fs/promises';
+import { join } from 'node:path';
 import { UserError } from '@krillmanager/core';
+import { readText } from '@krillmanager/host';
 import type { ZodType } from 'zod';
 
 /** The data has a form that this release does not know, or it is damaged. */
@@ -26,7 +29,21 @@ function keepLargeNumber(_key: string, value: unknown, found?: { source?: string
 export const parseStored = <T>(text: string, schema: ZodType<T>, file: string): T =>
   parse(text, schema, file, /\d{16}/.test(text) ? keepLargeNumber : undefined).whole;
 
-/** The same for a file that is only read: quicker, and with only the fields of the schema. */
+/** Reads and parses a file below Krill's data directory. @throws UnknownData */
+export const readStoredFile = async <T>(
+  data: string,
+  file: string,
+  schema: ZodType<T>,
+): Promise<T> => parseStored(await readText(join(data, file)), schema, file);
+
+/** The commands of a CA or another entity, in their order. */
+export const listCommands = async (data: string, directory: string) =>
+  (await readdir(join(data, directory)))
+    .flatMap((name) => /^command-(\d+)\.json$/.exec(name)?.[1] ?? [])
+    .map((number) => ({ number: Number(number), file: join(directory, `command-${number}.json`) }))
+    .toSorted((a, b) => a.number - b.number);
+
+/** As `parseStored`, for a file that is only read: quicker, and with only the fields of the schema. */
 export const readStored = <T>(text: string, schema: ZodType<T>, file: string): T =>
   parse(text, schema, file).named;
 

@@ -1,5 +1,13 @@
 import { once } from 'node:events';
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
@@ -13,6 +21,7 @@ import {
 } from '@krillmanager/supervisor/testing/local-krill';
 import { rehearseKrill } from '@krillmanager/supervisor/trial/rehearse-krill';
 import { eventually } from '@krillmanager/testkit/until';
+import { completeKeys } from './complete-keys.ts';
 import { rejoinParents } from './rejoin-parents.ts';
 
 jest.setTimeout(5 * minuteMs);
@@ -99,14 +108,22 @@ test('a restore knows who is outside', async () => {
 test('data without its keys, or with half a file, is refused by name', async () => {
   const data = await copyOf(child);
   writeFileSync(join(data, 'cas/pending-child'), '{}');
-  expect(await checkData(data, false)).toEqual([]);
-  rmSync(join(data, 'keys'), { recursive: true });
-  await expect(checkData(data, false)).rejects.toThrow(
-    /^the keys of CA child are missing, such as keys\//,
+  const stored = new Map(
+    readdirSync(join(data, 'keys')).map((id) => [id, readFileSync(join(data, 'keys', id), 'utf8')]),
   );
-  expect(await checkData(data, true)).toEqual(['child']);
+  const complete = (cluster: string | null, copies = new Map<string, string>()) =>
+    completeKeys({ data, cluster }, false, { findCopies: async () => copies });
+  expect(await complete(null)).toEqual([]);
+  rmSync(join(data, 'keys'), { recursive: true });
+  await expect(complete(null)).rejects.toThrow(
+    /^this data has no intact file for the key \w+ of CA child/,
+  );
+  // A cluster's own backup may be the best one that is left.
+  expect(await complete('own')).toEqual([expect.stringContaining('this data is incomplete')]);
+  expect(await complete(null, stored)).toEqual([]);
+  expect((await checkData(data, false)).missingKeys).toEqual([]);
   writeFileSync(join(data, 'cas/child/command-1.json'), '{"acto');
-  await expect(checkData(data, true)).rejects.toThrow('cas/child/command-1.json');
+  await expect(complete('own')).rejects.toThrow('cas/child/command-1.json');
 });
 
 test('a rehearsal gives the trust anchor, and refuses what Krill cannot load', async () => {

@@ -23,7 +23,6 @@ import {
   runContainer,
 } from '@krillmanager/host';
 import {
-  checkData,
   checkManifests,
   convertData,
   copyForTrial,
@@ -33,6 +32,7 @@ import {
 } from '@krillmanager/krill-data';
 import { type Rehearsal, rehearsalPlaces } from '@krillmanager/supervisor/trial/rehearse-krill';
 import { tryKrillOffline } from '@krillmanager/trial/try-krill-offline';
+import { completeKeys } from './complete-keys.ts';
 import type { RestorePorts } from './ports.ts';
 
 type Ports = Pick<RestorePorts, 'containers' | 'local' | 'clock'>;
@@ -57,7 +57,7 @@ export const tryKrillHere = (ports: Ports) => async (settings: ClusterSettings, 
  * @throws UserError that names the file, the key or the CA
  */
 export const rehearseHere =
-  (ports: Ports & Pick<RestorePorts, 'presentData'>) =>
+  (ports: Ports & Pick<RestorePorts, 'presentData' | 'keys'>) =>
   async (backup: OpenedBackup, work: string, settings: ClusterSettings) => {
     const release = await loadedRelease(ports);
     const { containers } = ports;
@@ -65,7 +65,11 @@ export const rehearseHere =
     const { domains, uris } = settings;
     await convertData(backup, work, { containers, release, settings });
     await checkManifests(data);
-    const casWithUntriedKeys = await checkData(data, hardwareSigners(settings).length > 0);
+    const keyWarnings = await completeKeys(
+      backup,
+      hardwareSigners(settings).length > 0,
+      ports.keys,
+    );
     const formerAddress = await moveService(data, domains, uris.rsyncModule);
     const copy = join(work, 'rehearsal');
     await copyForTrial(data, copy);
@@ -83,9 +87,6 @@ export const rehearseHere =
       });
     }
     const others = await findOtherParties(data, `https://${domains.krill}/`);
-    const keyWarnings = casWithUntriedKeys.map(
-      (ca) => `the keys of CA ${ca} are not tried: they are in an HSM, or lost`,
-    );
     return {
       formerAddress,
       warnings: [...keyWarnings, ...warnings.map(printable)],

@@ -7,7 +7,7 @@ import { krillmanager } from './run-command.ts';
 import { simulatedMachine } from './simulated-machine.ts';
 
 const [ip] = addresses(1) as unknown as [Ip];
-const result = (...cas: CaAudit[]) => ({ cas, keys: [], validatorMs: 0 });
+const result = (...cas: CaAudit[]) => ({ cas, keys: [], missingKeys: [], validatorMs: 0 });
 const { aspas } = auditedCa('');
 const reasons = [{ reason: 'object', why: 'expired', payloads: ['AS1 => AS2'] }] as const;
 

@@ -25,7 +25,7 @@ async function compare(world: FakeWorld, path = 'krill/data/a.json', refusals = 
       return new Map([[path, ip === h2 && !isReplaced ? 'other wrong' : 'id right']]);
     },
     refused: async (files: readonly string[]) => (lookups++ < refusals ? files : []),
-    replaceFile: async (ip: Ip) => {
+    replaceFile: async ({ node: ip }: { node: Ip }) => {
       isReplaced = true;
       note(`replace on ${ip}`);
     },

@@ -111,6 +111,7 @@ export class FakeWorld {
     | 'isAcmeDue'
     | 'orderAcme'
     | 'bricks'
+    | 'keys'
     | 'local'
     | 'krillData'
     | 'holdKrill'

@@ -228,7 +228,7 @@ test('Krill cannot have a directory of root taken for its former data', async ()
 
 const auditWith =
   (...cas: CaAudit[]) =>
-  () => ({ auditCas: async () => ({ cas, keys: [], validatorMs: 0 }) });
+  () => ({ auditCas: async () => ({ cas, keys: [], missingKeys: [], validatorMs: 0 }) });
 
 test('a ROA of returned addresses does not fail it, and still fails the audit', async () => {
   const replace = auditWith(lackingCa('ca', 'leftover', '192.0.2.0/24 => 64496'));

@@ -20,6 +20,7 @@ import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { across, type Crossing } from './crossing.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { backupSourceOf, krillDataOn } from './krill-data-on-disk.ts';
+import { withoutKeys } from './simulated-tasks.ts';
 
 /** What happens to a command. */
 export interface Conditions {
@@ -143,21 +144,30 @@ export function simulatedMachine(
     },
 
     makeBackup,
+    keys: withoutKeys(ports),
     bricks: {
       list: async (other) => world.at(other).ownBrick.list(),
       refused: async () => [],
       link: refuse,
       unlink: refuse,
-      replaceFile: async (other, path) => void world.at(other).ownBrick.corruptFiles.delete(path),
+      findDamaged: async () => [],
+      replaceFile: async ({ node: other, path }) =>
+        void world.at(other).ownBrick.corruptFiles.delete(path),
     },
     survivors: {
       find: async () => ({ running: new Map(), absent: new Map() }),
       list: refuse,
+      findDamaged: refuse,
       pack: refuse,
       change: refuse,
       stopKrill: refuse,
     },
-    auditCas: async () => ({ cas: [...world.krill.audited], keys: [], validatorMs: 0 }),
+    auditCas: async () => ({
+      cas: [...world.krill.audited],
+      keys: [],
+      missingKeys: [],
+      validatorMs: 0,
+    }),
     reviewHeld: async () => world.krill.removal?.review ?? refuse(),
     probeSelf: async () => ({ problem: null }),
     isAcmeDue: async () => false,
@@ -165,7 +175,7 @@ export function simulatedMachine(
     rejoinParents: async () => undefined,
     otherParties: async () => ({ withParents: [], children: [], publishers: [] }),
     manifests: async () => new Map(),
-    checkData: async () => [],
+    checkData: async () => ({ missingKeys: [], hsmKeys: [] }),
     rehearseData: async ({ data }) => {
       await checkManifests(data);
       return {

@@ -1,5 +1,6 @@
 import type { Probes, Readings, TaskPorts } from '@krillmanager/agent/logic';
 import { capabilitiesOf, dataPatches, unsentBytes } from '@krillmanager/core';
+import { keyStore } from '@krillmanager/storage/keys/key-store';
 import { isFakePair } from './fake-certificates.ts';
 
 /** The part of a simulated server that its tasks see. */
@@ -45,6 +46,22 @@ export interface TaskHost {
 const refuse = (): never => {
   throw new Error('the simulated cluster does not have this: test it in the lab');
 };
+
+/** The simulated Krill has no private keys. The model of bricks has them. */
+export const withoutKeys = ({ local }: Pick<TaskPorts, 'local'>): TaskPorts['keys'] => ({
+  openStore: async () => keyStore(local, 'simulated'),
+  brickFiles: { list: async () => [], read: async () => null },
+  hasDataBrick: async () => null,
+  findCopies: async () => new Map(),
+  handOver: async () => undefined,
+  ...{
+    fingerprint: refuse,
+    findMissing: refuse,
+    listOn: refuse,
+    fetchFrom: refuse,
+    dropOn: refuse,
+  },
+});
 
 /** The ports of the agent's tasks. */
 export function simulatedTaskPorts({
@@ -94,6 +111,7 @@ export function simulatedTaskPorts({
   return {
     ...machine,
     ...probes,
+    keys: withoutKeys(machine),
     monotonicMs: () => clock.now(),
     isDegraded: () => false,
     hasShutOut: () => false,

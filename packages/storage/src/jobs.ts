@@ -1,7 +1,8 @@
-import { hourMs } from '@krillmanager/core';
+import { hourMs, type Ip } from '@krillmanager/core';
 import type { Job, JobContext } from '@krillmanager/tasks';
 import type { ComparisonResult } from './compare/compare-bricks.ts';
 import type { ComparisonContext } from './compare/repair-bricks.ts';
+import type { KeyContext, KeyReport } from './keys/repair-keys.ts';
 import type { BrickSeed } from './seed/brick-seed.ts';
 import type { OrphanContext } from './survivors/remove-orphans.ts';
 import type { SurvivorContext, SurvivorResult } from './survivors/repair-survivors.ts';
@@ -39,6 +40,25 @@ export const changeBrickJob: Job<unknown, void, SurvivorContext> = {
   timeoutMs: hourMs,
   run: async (change, { machine }) =>
     (await import('./survivors/change-brick.ts')).changeBrick(change, machine.survivors),
+};
+
+export const findDamagedFilesJob: Job<readonly string[], readonly string[], unknown> = {
+  name: 'find-damaged-files',
+  timeoutMs: hourMs,
+  run: async (paths) => (await import('./brick/check-content.ts')).findDamagedFiles(paths),
+};
+
+export const repairKeysJob: Job<{ readonly mayRestart: boolean }, KeyReport | null, KeyContext> = {
+  name: 'repair-keys',
+  timeoutMs: hourMs,
+  run: async (input, context) => (await import('./keys/repair-keys.ts')).repairKeys(context, input),
+};
+
+export const takeOverKeysJob: Job<Ip, void, KeyContext> = {
+  name: 'take-over-keys',
+  timeoutMs: hourMs,
+  run: async (node, { machine }) =>
+    (await import('./keys/take-over-keys.ts')).takeOverKeys(machine.keys, node),
 };
 
 export const removeOrphansJob: Job<undefined, readonly string[], OrphanContext> = {

@@ -196,11 +196,10 @@ describe('a repository alone', () => {
   });
 
   test('needs its key for a backup or a restore', async () => {
-    expect(await checkData(places.data, false)).toEqual([]);
+    expect((await checkData(places.data, false)).missingKeys).toEqual([]);
     const { data } = await copyWithout('keys');
-    await expect(checkData(data, false)).rejects.toThrow(
-      'the keys of the publication server are missing',
-    );
+    const { missingKeys } = await checkData(data, false);
+    expect(missingKeys.map(({ owner }) => owner)).toEqual(['signer', 'repository']);
   });
 
   test('passes the trial of an upgrade or a restore, unless its publishers are lost', async () => {

@@ -267,7 +267,7 @@ describe('names', () => {
     await krill.restart();
     await succeeds('bulk sync');
     await expectNextChange();
-    expect(await checkData(krill.data, false)).toEqual([]);
+    expect((await checkData(krill.data, false)).missingKeys).toEqual([]);
     await succeeds(`delete --ca ${longCa}`);
   });
 

@@ -3,6 +3,7 @@ import type { Release } from '@krillmanager/core';
 import { logsRoute } from '@krillmanager/logs/read/remote-log';
 import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
 import { brickRoutes } from '@krillmanager/storage/routes/brick-routes';
+import { keyRoutes } from '@krillmanager/storage/routes/key-routes';
 import { survivorRoutes } from '@krillmanager/storage/routes/survivor-routes';
 import { trialPath, trialRoute } from '@krillmanager/trial/trial-route';
 import { stopKrillHere } from '../cluster/stop-krill.ts';
@@ -28,5 +29,6 @@ export const clusterRoutes = (
   [exportPath]: exportRoute(),
   [trialPath]: trialRoute(machine, release),
   ...brickRoutes(machine.jobs),
+  ...keyRoutes(machine.keys, machine.jobs),
   ...survivorRoutes(machine.jobs, () => stopKrillHere(machine.containers)),
 });

@@ -23,6 +23,7 @@ import { agentsClient } from '@krillmanager/peers/agents-client';
 import { ownBrick } from '@krillmanager/storage/brick/own-brick';
 import { glusterd } from '@krillmanager/storage/glusterd/glusterd-options';
 import { storageTls } from '@krillmanager/storage/glusterd/storage-tls';
+import { keyPorts } from '@krillmanager/storage/keys/key-ports';
 import { glusterPool } from '@krillmanager/storage/pool/gluster-pool';
 import { brickSeed } from '@krillmanager/storage/seed/brick-seed';
 import { ownVolume } from '@krillmanager/storage/volume/volume-child';
@@ -53,6 +54,7 @@ export const openMachine = (role: Role = presentRole(), timeout: VolumeTimeout =
     agents: client as Agents,
     peers: client as PeerQueries,
     storageTls: tls,
+    keys: keyPorts(adapters),
     becomeMirror: () => becomeMirror(tls),
     isAcmeDue: () => isAcmeDue(adapters),
     obtainCertificate: (options: ObtainOptions) => obtainCertificate(adapters, options),

@@ -14,6 +14,7 @@ import { reportAdmission } from '@krillmanager/storage/tasks/admission';
 import { comparisonTasks } from '@krillmanager/storage/tasks/comparison';
 import { restartGlusterd } from '@krillmanager/storage/tasks/glusterd';
 import { keepHealing } from '@krillmanager/storage/tasks/healing';
+import { keyTasks } from '@krillmanager/storage/tasks/keys';
 import { syncKrillWrites } from '@krillmanager/storage/tasks/krill-writes';
 import { prepareGluster, prepareStorage } from '@krillmanager/storage/tasks/prepare-storage';
 import { revertTasks } from '@krillmanager/storage/tasks/reverts';
@@ -103,6 +104,7 @@ const allTasks: readonly ((ports: TaskPorts) => Task<View> | readonly Task<View>
   removeOrphans,
   revertTasks,
   comparisonTasks,
+  keyTasks,
   auditTasks,
   routeTasks,
   watchHold,

@@ -1,5 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { hourMs, paths, rootOnly } from '@krillmanager/core';
+import { newKey } from '@krillmanager/krill-data/testing/sample-keys';
+import { keyStore } from '@krillmanager/storage/keys/key-store';
 import { FakeHostFiles } from '@krillmanager/testkit/fakes/fake-host-files';
 import { pruneRecords } from './prune.ts';
 import { tryTasks } from './testing/try-tasks.ts';
@@ -26,23 +28,24 @@ test('an upgraded cluster prunes its logs, and keeps replaced files', async () =
 });
 
 test.each([
-  ['has', async () => 'key', false],
-  ['lacks', async () => null, true],
-  ['has emptied', async () => '', true],
-  ['does not answer for', () => Promise.reject(new Error('no quorum')), true],
-])('a saved key that the volume %s', async (_name, readKey, isKept) => {
-  const local = new FakeHostFiles();
-  const copies = [
-    'repair.20200101-000000/krill/data/keys/AB12',
-    'repair.20200102-000000/krill/data-20191201T000000Z/keys/AB12.~1~',
-    'krill_data_keys_AB12.20200101-000000',
-    'repair.20200103-000000/krill/data/cas/ca/command-1.json',
-  ].map((name) => `${paths.brick}/.glusterfs/krillmanager-damaged/${name}`);
-  for (const path of copies) await local.write(path, 'key', rootOnly);
+  ['is in the key store before it is pruned', true],
+  ['stays if the key store cannot take it', false],
+])('a saved key %s', async (_name, canStore) => {
+  const [local, storeDisk, { id, text }] = [new FakeHostFiles(), new FakeHostFiles(), newKey()];
+  const copy = `${paths.brick}/.glusterfs/krillmanager-damaged/repair.20200101-000000/krill/data/keys/${id}`;
+  await local.write(copy, text, rootOnly);
+  if (!canStore) storeDisk.write = () => Promise.reject(new Error('ENOSPC'));
+  const store = keyStore(storeDisk, 'cluster');
   let nowMs = Date.parse('2026-12-01');
   const { look } = tryTasks(pruneRecords, {
     local,
-    files: { read: async (path) => (path === 'krill/data/keys/AB12' ? readKey() : null) },
+    keys: {
+      openStore: async () => store,
+      brickFiles: {
+        list: (path) => local.list(`${paths.brick}/${path}`),
+        read: (path) => local.read(`${paths.brick}/${path}`),
+      },
+    },
     clock: { now: () => nowMs },
     link: { sharesTime: () => true },
     actions: { removeExpired: async () => undefined },
@@ -51,5 +54,7 @@ test.each([
   await look(view);
   nowMs += hourMs;
   await look(view);
-  expect(copies.map((path) => local.exists(path))).toEqual([isKept, isKept, isKept, false]);
+  expect([await store.read(id), await local.read(copy)]).toEqual(
+    canStore ? [text, null] : [null, text],
+  );
 });

@@ -2,7 +2,7 @@ import { allRoles, dayMs, defaultOf, hourMs, paths } from '@krillmanager/core';
 import { timeInName } from '@krillmanager/host';
 import { keepEventsMs } from '@krillmanager/logs/events/event-log';
 import { damagedDirOf } from '@krillmanager/storage/brick/brick-layout';
-import { holdsMissingKey } from '@krillmanager/storage/brick/saved-keys';
+import { storeKeptKeys } from '@krillmanager/storage/keys/collect-keys';
 import type { Task } from '@krillmanager/tasks';
 import type { TaskPorts } from './task-ports.ts';
 
@@ -13,11 +13,11 @@ const corruptFiles = [damagedDirOf(paths.brick), /\.(\d{8}-\d{6})$/] as const;
 /** Removes old events, and with them the logs of plans and the corrupt files that they name. */
 export const pruneRecords = ({
   local,
-  files,
+  keys,
   clock,
   link,
   actions,
-}: Pick<TaskPorts, 'local' | 'files' | 'clock' | 'link' | 'actions'>): Task => ({
+}: Pick<TaskPorts, 'local' | 'keys' | 'clock' | 'link' | 'actions'>): Task => ({
   name: 'prune',
   roles: allRoles,
   everyMs: dayMs,
@@ -28,14 +28,15 @@ export const pruneRecords = ({
     if (!link.sharesTime(view)) return;
     await actions.removeExpired();
     const oldestTime = timeInName(new Date(clock.now() - keepEventsMs));
-    const kinds = defaultOf('pruneCopies', view.memory.settings ?? {})
-      ? [logs, corruptFiles]
-      : [logs];
+    const { settings } = view.memory;
+    const prunesCopies = settings !== null && defaultOf('pruneCopies', settings);
+    // One of them may be the last copy of a key.
+    if (prunesCopies) await storeKeptKeys(await keys.openStore(), keys.brickFiles);
+    const kinds = prunesCopies ? [logs, corruptFiles] : [logs];
     for (const [directory, pattern] of kinds) {
       for (const name of await local.list(directory)) {
-        const path = `${directory}/${name}`;
-        const isExpired = (pattern.exec(name)?.[1] ?? oldestTime) < oldestTime;
-        if (isExpired && !(await holdsMissingKey(path, { local, files }))) await local.remove(path);
+        const time = pattern.exec(name)?.[1];
+        if (time !== undefined && time < oldestTime) await local.remove(`${directory}/${name}`);
       }
     }
   },

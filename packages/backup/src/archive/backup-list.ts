@@ -15,7 +15,7 @@ export const backupList = 'backup.json';
 export const volumePart = 'volume';
 export const configurationPart = 'krillmanager.yaml';
 
-/** Every release has written all of these. */
+/** Every release has written all that are not optional. */
 export type BackupList = RecordOf<typeof backupListSchema>;
 const backupListSchema = recordOf(() => ({
   format: field.number,
@@ -26,6 +26,8 @@ const backupListSchema = recordOf(() => ({
   cluster: field.text,
   /** Objects in Krill's own repository. */
   objects: field.number,
+  /** The ids of keys that Krill used, and had no intact file of. Only an incomplete backup has this. */
+  missingKeys: field.texts.optional(),
   /** SHA-256 in hex, by path. */
   files: field.map(field.text),
 }));

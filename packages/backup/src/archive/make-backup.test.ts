@@ -3,6 +3,7 @@ import { mkdir, readdir, readFile, stat, symlink, writeFile } from 'node:fs/prom
 import { dirname, join } from 'node:path';
 import { PassThrough, type Readable } from 'node:stream';
 import { beforeEach, expect, test } from '@jest/globals';
+import type { KrillKey } from '@krillmanager/core';
 import { readRepository } from '@krillmanager/krill-data';
 import { session } from '@krillmanager/krill-data/testing/sample-data';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
@@ -44,11 +45,16 @@ const volume = {
   'tls/acme/account.json': {},
 };
 
-async function make(krill: Readable, progress: (line: string) => void = () => undefined) {
+async function make(
+  krill: Readable,
+  progress: (line: string) => void = () => undefined,
+  missingKeys: KrillKey[] = [],
+) {
   await put('volume', volume);
   return makeBackup(join(root, 'b.tgz'), {
     krill,
     progress,
+    check: async () => ({ missingKeys }),
     volume: join(root, 'volume'),
     configuration: 'domains: a.test',
     release: '1',
@@ -90,6 +96,16 @@ test('a copy that ends early leaves nothing', async () => {
   const whole = await copyOf({}, ['cas/a/command-0.json']);
   await expect(make(whole)).rejects.toThrow('lacks cas/a/command-0.json');
   expect(await readdir(root)).toEqual(['copy', 'volume']);
+});
+
+test('a backup without a key is written, is marked, and replaces no complete one', async () => {
+  const complete = await make(await copyOf({}, []));
+  const before = await readFile(complete.file);
+  const missingKeys: KrillKey[] = [{ id: 'AB12', owner: 'repository' }];
+  const made = await make(await copyOf({}, []), undefined, missingKeys);
+  expect(made).toMatchObject({ file: join(root, 'b.incomplete.tgz'), missingKeys });
+  const list = JSON.parse(execFileSync('tar', ['-xzOf', made.file, backupList]).toString('utf8'));
+  expect([list.missingKeys, await readFile(complete.file)]).toEqual([['AB12'], before]);
 });
 
 test('the name has the time in UTC', () => {

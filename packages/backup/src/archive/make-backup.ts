@@ -1,7 +1,7 @@
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { kilobytes, onVolume, rethrowAs, UserError } from '@krillmanager/core';
+import { type KrillKey, kilobytes, onVolume, rethrowAs, UserError } from '@krillmanager/core';
 import {
   type Archive,
   filesBelow,
@@ -13,6 +13,7 @@ import {
   writeArchive,
 } from '@krillmanager/host';
 import { type ExportList, exportList, findDamage, readRepository } from '@krillmanager/krill-data';
+import { incompleteName } from '../retention/list-backups.ts';
 import {
   type BackupList,
   backupList,
@@ -25,6 +26,8 @@ import type { PackedHistory } from './packed-history.ts';
 export interface Backup extends Archive {
   /** Objects in Krill's own repository. */
   readonly objects: number;
+  /** Only of an incomplete backup, whose `file` then has another name. */
+  readonly missingKeys?: readonly KrillKey[];
 }
 
 export interface BackupSource {
@@ -41,7 +44,7 @@ export interface BackupSource {
   readonly now: Date;
   readonly progress: (line: string) => void;
   /** Reads the copy of Krill's data again. If it throws, no backup is made. */
-  readonly check?: (data: string) => Promise<unknown>;
+  readonly check?: (data: string) => Promise<{ readonly missingKeys: readonly KrillKey[] }>;
 }
 
 /** What a backup contains of the volume beside Krill's data: settings, certificates and accounts. */
@@ -54,7 +57,7 @@ const settingsPaths = [
 ];
 
 export const makeBackup = (file: string, source: BackupSource): Promise<Backup> =>
-  writeArchive(file, async (workDir) => {
+  writeArchive<Omit<Backup, keyof Archive>>(file, async (workDir) => {
     const content = join(workDir, 'content');
     const data = join(content, volumePart, onVolume.krillData);
     await mkdir(data, { recursive: true });
@@ -63,15 +66,21 @@ export const makeBackup = (file: string, source: BackupSource): Promise<Backup> 
     for (const path of [onVolume.krillGuard, onVolume.trustAnchor])
       await removeLinks(join(content, volumePart, path));
     await refuseLostData(join(content, volumePart));
-    await source
-      .check?.(data)
-      .catch(rethrowAs('no backup was made', 'the earlier backups stay; see "krillmanager audit"'));
+    const { missingKeys = [] } =
+      (await source
+        .check?.(data)
+        .catch(
+          rethrowAs('no backup was made', 'the earlier backups stay; see "krillmanager audit"'),
+        )) ?? {};
     const objects = (await readRepository(data))?.objects.size ?? 0;
     source.progress(`packing ${objects} objects`);
     const { parts = [], hashes = {} } = (await source.history?.complete(content)) ?? {};
-    await writeList(content, { ...source, objects }, hashes);
+    await writeList(content, { ...source, objects }, missingKeys, hashes);
     const others = (await readdir(content)).filter((name) => name !== backupList);
-    return { directory: content, names: [backupList, ...others], parts, about: { objects } };
+    const collected = { directory: content, names: [backupList, ...others], parts };
+    return missingKeys.length === 0
+      ? { ...collected, about: { objects } }
+      : { ...collected, about: { objects, missingKeys }, file: incompleteName(file) };
   });
 
 async function* withProgress({ krill, progress }: BackupSource): AsyncIterable<Buffer> {
@@ -138,10 +147,15 @@ async function copySettings(
 async function writeList(
   content: string,
   { release, cluster, now, objects }: BackupSource & Pick<BackupList, 'objects'>,
+  missingKeys: readonly KrillKey[],
   packedHashes: BackupList['files'],
 ): Promise<void> {
   const about = { format: 1, release, madeAt: now.toISOString(), cluster, objects } as const;
-  const list: BackupList = { ...about, files: { ...(await hashesOf(content)), ...packedHashes } };
+  const list: BackupList = {
+    ...about,
+    ...(missingKeys.length > 0 && { missingKeys: missingKeys.map(({ id }) => id) }),
+    files: { ...(await hashesOf(content)), ...packedHashes },
+  };
   await writeFile(join(content, backupList), JSON.stringify(list, null, 1), { mode: 0o600 });
 }
 

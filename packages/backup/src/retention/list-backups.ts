@@ -8,7 +8,22 @@ export interface MadeBackup {
   readonly at: string;
 }
 
-export const backupNames = /^backup-(\d{4})(\d\d)(\d\d)-(\d\d)(\d\d)(\d\d)\.tgz$/;
+export const backupNames = /^backup-(\d{4})(\d\d)(\d\d)-(\d\d)(\d\d)(\d\d)(?:\.incomplete)?\.tgz$/;
+
+/** A backup that lacks a key gets another name, so it replaces no complete one. */
+export const incompleteName = (file: string): string =>
+  file.replace(/(?:\.tgz|\.tar\.gz)?$/, '.incomplete$&');
+
+export const isComplete = (name: string): boolean => !name.endsWith('.incomplete.tgz');
+
+/**
+ * The backups beyond the newest `keep`. Only complete ones push out a complete one.
+ * @param names the oldest first
+ */
+export function surplusBackups(names: readonly string[], keep: number): readonly string[] {
+  const keptNames = new Set([...names.slice(-keep), ...names.filter(isComplete).slice(-keep)]);
+  return names.filter((name) => !keptNames.has(name));
+}
 
 /** The time in a backup's name, ISO 8601. */
 export const timeOfBackup = (name: string): string =>

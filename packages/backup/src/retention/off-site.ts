@@ -11,6 +11,7 @@ import {
 } from '@krillmanager/host';
 import { clusterOfArchive } from './archive-origin.ts';
 import { type RecordDisk, recallCopies, recordCopies } from './copies-record.ts';
+import { surplusBackups } from './list-backups.ts';
 import { type Copy, placeOfCopies, type RemoteCopies, remoteCopies } from './remote-copies.ts';
 
 export interface CopyTarget {
@@ -146,11 +147,9 @@ async function ownNames(
 const surplusOf = (names: readonly string[], newest: string, { keepRemote, kept }: CopyTarget) =>
   keepRemote === 0
     ? []
-    : names
-        .filter((name) => name <= newest)
-        .toSorted()
-        .slice(0, -keepRemote)
-        .filter((name) => !kept.includes(name));
+    : surplusBackups(names.filter((name) => name <= newest).toSorted(), keepRemote).filter(
+        (name) => !kept.includes(name),
+      );
 
 const inClear = (remote: string): string =>
   `backups go to ${remote} without encryption, and they have the CAs' keys: use a remote of type crypt`;

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import type { ClusterSettings } from '@krillmanager/core';
 import type { clusterOfArchive } from './archive-origin.ts';
 import { keptBackups } from './kept-backup.ts';
-import { backupsIn } from './list-backups.ts';
+import { backupsIn, surplusBackups } from './list-backups.ts';
 
 /**
  * Leaves the newest `backup.keep` in this node's directory, and those that are protected. Another
@@ -20,7 +20,7 @@ export async function deleteOldBackups(
     const origin = await ports.clusterOfArchive(join(directory, name));
     if (origin === null || origin === cluster) ownNames.push(name);
   }
-  for (const name of ownNames.slice(0, -keep)) {
+  for (const name of surplusBackups(ownNames, keep)) {
     if (!kept.includes(name)) await ports.local.remove(join(directory, name));
   }
 }

@@ -5,7 +5,7 @@ import { backOff, settingsOf, staggeredStartMs } from '@krillmanager/tasks';
 import { backupJob } from '../jobs.ts';
 import { keepBackup } from '../retention/kept-backup.ts';
 import type { MadeBackup } from '../retention/list-backups.ts';
-import { backupsIn, isOlder } from '../retention/list-backups.ts';
+import { backupsIn, isComplete, isOlder } from '../retention/list-backups.ts';
 import { deleteOldBackups } from '../retention/rotate.ts';
 import { postponedMessage } from '../source/source-options.ts';
 import { copyOffSite } from './off-site.ts';
@@ -60,6 +60,7 @@ export function backupTasks(ports: BackupPorts): readonly Task[] {
   ): Promise<readonly string[]> => {
     if (backup === undefined || ['awaited', 'unsynchronised'].includes(clockReport().state))
       return [];
+    if (!isComplete(backup.name)) return [`the last backup, ${backup.name}, lacks a key`];
     return keepBackup(backup.name, settingsOf(view), ports).catch(() => []);
   };
 

@@ -3,10 +3,13 @@ import {
   type AuditDifference,
   type CaAudit,
   describeAudit,
+  describeKeys,
   differencesIn,
   exitCodes,
   isSound,
+  type KrillKey,
   knownRemedy,
+  missingKeyRemedy,
 } from '@krillmanager/core';
 import { recallSettings } from '@krillmanager/host';
 import { noteOwnAddresses } from '@krillmanager/roas/own-addresses';
@@ -16,13 +19,17 @@ import type { Context } from '../run/context.ts';
 export async function auditCommand(context: Context): Promise<number> {
   const { machine, print } = context;
   machine.requireRoot('krillmanager audit');
-  const { cas, summary } = await runAudit(context);
-  const ok = cas.every(isSound);
-  const lines = [...differencesIn(cas).flatMap(differenceLines), ...cas.flatMap(caLines)];
+  const { cas, summary, missingKeys } = await runAudit(context);
+  const ok = cas.every(isSound) && missingKeys.length === 0;
+  const lines = [
+    ...differencesIn(cas).flatMap(differenceLines),
+    ...cas.flatMap(caLines),
+    ...keyLines(missingKeys),
+  ];
   const mark = ok ? (lines.length === 0 ? '✓' : '!') : '✗';
   const notes = await noteOwnAddresses(machine, await recallSettings(machine.local));
   print(
-    { ok, ...summary, cas, notes },
+    { ok, ...summary, cas, missingKeys, notes },
     [
       ...lines,
       ...notes.map((note) => `! ${note}`),
@@ -31,6 +38,11 @@ export async function auditCommand(context: Context): Promise<number> {
   );
   return ok ? exitCodes.ok : exitCodes.failed;
 }
+
+const keyLines = (missingKeys: readonly KrillKey[]): string[] => [
+  ...missingKeys.map((key) => `✗ Krill has no intact file for ${describeKeys([key])}`),
+  ...(missingKeys.length > 0 ? [`  ${missingKeyRemedy}`] : []),
+];
 
 function differenceLines(difference: AuditDifference): string[] {
   const { ca, why, missing, extra } = difference;

@@ -2,6 +2,7 @@ import { archiveFile } from '@krillmanager/backup/archive/archive-file';
 import { backupName } from '@krillmanager/backup/archive/make-backup';
 import { backUp } from '@krillmanager/backup/back-up';
 import { keptBackups } from '@krillmanager/backup/retention/kept-backup';
+import { incompleteName } from '@krillmanager/backup/retention/list-backups';
 import { uploadBackups } from '@krillmanager/backup/retention/off-site';
 import { placeOfCopies } from '@krillmanager/backup/retention/remote-copies';
 import { findKrill } from '@krillmanager/backup/source/find-krill';
@@ -9,10 +10,12 @@ import { describeSource } from '@krillmanager/backup/source/read-krill';
 import {
   type ClusterSettings,
   count,
+  describeKeys,
   exitCodes,
   hardwareSigners,
   kilobytes,
   messageOf,
+  missingKeyRemedy,
   UserError,
 } from '@krillmanager/core';
 import { allAddressesOf, recallMembership, remoteAdvice } from '@krillmanager/host';
@@ -39,8 +42,11 @@ export async function backupCommand(context: Context, given?: string): Promise<n
   await confirmReplacing(file, context);
   const backup = await backUp(file, now, context);
   const size = `${kilobytes(backup.bytes)}, ${count(backup.objects, 'object')}`;
+  const { missingKeys } = backup;
+  if (missingKeys) say(`✗ The backup is incomplete: it lacks ${describeKeys(missingKeys)}`);
+  const archive = { file: backup.file, name: missingKeys ? incompleteName(name) : name };
   if (copies) say(`Copying it to ${remote} …`);
-  const copied = copies ? await copyTo(remote, { file, name }, settings, context) : null;
+  const copied = copies ? await copyTo(remote, archive, settings, context) : null;
   const without = missingInBackup(settings);
   for (const each of without) say(`! The backup cannot contain ${each}`);
   const where =
@@ -49,9 +55,11 @@ export async function backupCommand(context: Context, given?: string): Promise<n
       : `Copied to ${copied.copy}${copied.offSite ? '' : ', which is not off site'}.\n`;
   print(
     { ...backup, ...copied, ...(without.length > 0 && { without }) },
-    `${file}: ${size}. It contains private keys: keep it safe.\n${where}`,
+    `${backup.file}: ${size}. It contains private keys: keep it safe.\n${where}`,
   );
-  return exitCodes.ok;
+  if (!missingKeys) return exitCodes.ok;
+  say(`  ${missingKeyRemedy}`);
+  return exitCodes.failed;
 }
 
 /** Right after `edit`, only the volume has a new remote. But a backup must work without the volume. */
@@ -86,7 +94,7 @@ async function copyTo(
     for (const note of notes) say(`! ${note}`);
     return { copy: `${placeOfCopies(remote)}/${archive.name}`, offSite: isOffSite };
   } catch (cause) {
-    throw new UserError(`${archive.file} is complete, but it was not copied: ${messageOf(cause)}`, {
+    throw new UserError(`${archive.file} is written, but it was not copied: ${messageOf(cause)}`, {
       hint: `${remoteAdvice(cause, remote)}; --local makes a backup without a copy`,
       cause,
     });

@@ -32,7 +32,7 @@ export async function continueFromBrick(context: Context, address: string): Prom
     const result = await repairSurvivors(withSteps(context), how);
     if (result !== null) return result;
     throw new UserError(
-      'a running node has a barred brick or a release before 1.5.0, or reaches the absent brick',
+      'a running node has a barred brick or an earlier release, or reaches the absent brick',
       {
         hint: 'see "krillmanager status"',
       },

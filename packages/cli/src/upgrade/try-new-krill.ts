@@ -7,6 +7,7 @@ import { readKrill } from '@krillmanager/backup/source/read-krill';
 import {
   type CaAudit,
   type ClusterSettings,
+  describeKeys,
   hardwareSigners,
   messageOf,
   printable,
@@ -63,7 +64,14 @@ async function tryOnCopy(context: Context, work: string): Promise<void> {
     const volume = dirname(dirname(data));
     const after = await backUp('after', { krill: exportAtQuietMoment(data), volume });
     await checkManifests(after.data);
-    await machine.checkData(after.data, hardwareSigners(settings).length > 0);
+    const { missingKeys } = await machine.checkData(
+      after.data,
+      hardwareSigners(settings).length > 0,
+    );
+    const lostKeys = missingKeys.filter(
+      ({ id }) => !before.missingKeys.some((key) => key.id === id),
+    );
+    if (lostKeys.length > 0) throw new Error(`it lacks ${describeKeys(lostKeys)}`);
   });
   await step('auditing it', async () => {
     const after = await machine.auditCas(settings, { ...asked, copy: data });

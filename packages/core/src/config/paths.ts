@@ -17,6 +17,10 @@ export const paths = {
   told: '/var/lib/krillmanager/told',
   /** This server's key for GlusterFS, and the certificates that it trusts. */
   storageTls: '/var/lib/krillmanager/storage-tls',
+  /** Copies of Krill's private keys outside GlusterFS, in a directory for each cluster. */
+  keyStore: '/var/lib/krillmanager/keys',
+  /** Exists from the return of the signer's key until Krill's restart. */
+  restartDue: '/var/lib/krillmanager/local/restart-due',
   /** Exists only on a mirror, which keeps here what a cluster keeps on its volume. */
   mirror: '/var/lib/krillmanager/mirror',
   /** A `recover` that has begun. */

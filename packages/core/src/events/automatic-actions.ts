@@ -61,7 +61,8 @@ const table = {
   },
   'krill-repair': {
     does: "Repairs Krill's files before its start",
-    trigger: 'an interrupted Krill has left tasks or empty files',
+    trigger:
+      'an interrupted Krill has left tasks or empty files, or Krill has registered a second signer',
     limit: 'once for each start',
   },
   'object-remove': {
@@ -172,6 +173,18 @@ const table = {
     does: 'Repairs the running bricks from one of them, gives that one back what its disk has lost, and keeps what it replaces. Stops Krill meanwhile, if its files differ',
     trigger: 'a brick is absent, the others differ, and one of them has all accepted changes',
     budget: { count: 20, perMs: hourMs },
+    isPausable: true,
+  },
+  'key-restore': {
+    does: 'Puts a private key back on the volume, from a key store',
+    trigger: 'a brick with all changes lacks a key that Krill uses, or has a damaged one',
+    limit: 'every 2 min',
+  },
+  'key-restart': {
+    does: 'Restarts Krill',
+    trigger: "its signer's own key was put back",
+    limit: 'not while Krill is stopped, or a command changes the cluster',
+    budget: { count: 3, perMs: hourMs },
     isPausable: true,
   },
   'orphan-remove': {

@@ -588,6 +588,11 @@ const table = {
     explains: ['krill-ends', 'krill-not-running', ...ofAudit],
     ofCluster: true,
   },
+  'key-lost': {
+    means: 'Krill uses a private key of which no running node has an intact copy',
+    manual: 'runbooks/key-lost.md',
+    ofCluster: true,
+  },
   'data-empty': {
     means: 'Krill was initialised, but its data directory is empty',
     manual: 'runbooks/data-damaged.md',

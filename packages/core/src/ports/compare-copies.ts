@@ -33,3 +33,14 @@ export function findDifferences(
     return [{ path, odd: nodes[has.findIndex((each) => each !== right)] ?? null, right }];
   });
 }
+
+/** One brick takes another one's version of a file. Versions are as in a listing. */
+export interface FileRepair {
+  readonly node: Ip;
+  readonly path: string;
+  readonly right: string;
+  /** A brick that has the right version. */
+  readonly source: Ip;
+  /** Null if the brick lacks the file. */
+  readonly wrong: string | null;
+}

@@ -6,6 +6,7 @@ import type { ClusterSettings } from '../config/settings.ts';
 import type { ServingSpec } from '../services/serving-spec.ts';
 import type { Agents } from './agents.ts';
 import type { Certificates } from './certificates.ts';
+import type { FileRepair } from './compare-copies.ts';
 import type { HostFiles, HostNames, Units, VolumeFiles, VolumeMount } from './files.ts';
 import type { KrillData, KrillLocks } from './krill-data.ts';
 import type { StoragePool, StorageTls } from './storage-pool.ts';
@@ -53,8 +54,12 @@ export interface Ports {
   /** The agents go on trying, so a failure is no error. @returns why there is none, or null */
   readonly orderAcme: (say: (line: string) => void) => Promise<string | null>;
   readonly bricks: {
-    /** Takes a file out of a node's brick and keeps it. The other bricks then replace it. */
-    readonly replaceFile: (node: Ip, path: string, right: string) => Promise<void>;
+    /** The node keeps a copy of its former file. */
+    readonly replaceFile: (repair: FileRepair) => Promise<void>;
+  };
+  readonly keys: {
+    /** Lets a node with a data brick take over the key store of one without. @throws Error if it stays */
+    readonly handOver: (node: Ip) => Promise<void>;
   };
   /** From now on, a local directory stands in for the volume. */
   readonly becomeMirror: () => Promise<void>;

@@ -211,9 +211,7 @@ test('a reverted brick heals by itself, and keeps a copy of its keys', async () 
 
   await cluster.awaitWhole();
   await lab.sh('h3', `grep -rl ${asn} ${brick}/krill/data/cas/benchmark-0`);
-  // With a second copy, diff would refuse its operands.
-  const savedKeys = `${brick}/.glusterfs/krillmanager-damaged/repair.*/krill/data/keys`;
-  await lab.sh('h3', `diff -r ${savedKeys} ${brick}/krill/data/keys`);
+  await lab.sh('h3', `diff -r ${paths.keyStore}/* ${brick}/krill/data/keys`);
 });
 
 test('a node with a stranger at its address is removed, and stays closed until it has left the pool', async () => {

@@ -46,7 +46,7 @@ test.each([
   expect(problems).toHaveLength(count);
 });
 
-test('an arbiter rules out only damage to content', () => {
+test('an arbiter rules out only a lost file', () => {
   const omissions = allFaults.filter((fault) => !suitsShape(fault, { nodes: 3, arbiter: true }));
-  expect(omissions).toEqual(faultsNamed('other-bytes', 'lost-file'));
+  expect(omissions).toEqual(faultsNamed('lost-file'));
 });

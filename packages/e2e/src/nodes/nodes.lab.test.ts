@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { minuteMs } from '@krillmanager/core';
+import { minuteMs, paths } from '@krillmanager/core';
+import { newKey } from '@krillmanager/krill-data/testing/sample-keys';
 import type { LabHost } from '@krillmanager/testkit/lab';
 import { eventually } from '@krillmanager/testkit/until';
 import { Cluster } from '../harness/cluster.ts';
@@ -60,8 +61,13 @@ describe('another list of nodes', () => {
     'moves the copy of a node that goes, and leaves no data on it',
     async () => {
       const before = await krillTask();
+      // As a key from before a restore, which only this node's store has.
+      const { id, text } = newKey();
+      await lab.sh('h2', `cd ${paths.keyStore}/* && cat >${id}`, { stdin: text });
       await cluster.initWith(['h3', 'h4', 'h5'], '--yes');
       await cluster.awaitHealthy();
+      expect(await lab.sh('h1', `cat ${paths.keyStore}/*/${id}`)).toBe(text);
+      expect(await lab.sh('h2', `ls ${paths.keyStore}`)).toBe('');
       // Krill does not restart unless its own node is removed.
       const after = await krillTask();
       expect(after).toBe(before.endsWith(' h2') ? after : before);

@@ -23,18 +23,24 @@ import { confinedFiles, hostFiles } from '@krillmanager/host';
 import { plantLink, testWithViews, withProgram } from '@krillmanager/host/testing/planted-links';
 import { openKrillData } from '@krillmanager/krill-data';
 import { data } from '@krillmanager/krill-data/testing/sample-data';
+import { newKey } from '@krillmanager/krill-data/testing/sample-keys';
 import { put, root } from '@krillmanager/krill-data/testing/test-directory';
 import { openLogFiles } from '@krillmanager/logs/log-file';
 import { uploadLogs } from '@krillmanager/logs/upload/upload-logs';
-import { listBrick, replaceFromOthers } from '@krillmanager/storage/brick/brick-files';
+import { listBrick } from '@krillmanager/storage/brick/brick-files';
 import { gfidLinkOf, uuidOf } from '@krillmanager/storage/brick/brick-layout';
 import { markForHeal } from '@krillmanager/storage/brick/mark-for-heal';
 import { unlinkInBrick } from '@krillmanager/storage/brick/rewrite/unlink-restored';
 import { synchronousDirectories } from '@krillmanager/storage/brick/synchronous-directories';
+import { storeKeys } from '@krillmanager/storage/keys/collect-keys';
+import { keyPorts } from '@krillmanager/storage/keys/key-ports';
+import { keyStore } from '@krillmanager/storage/keys/key-store';
 import { linkInBrick } from '@krillmanager/storage/restore/link-in-brick';
 import { brickSeed } from '@krillmanager/storage/seed/brick-seed';
+import { changeBrick } from '@krillmanager/storage/survivors/change-brick';
 import { exportAtRest } from '@krillmanager/supervisor/export/export-at-rest';
 import { holdKrill } from '@krillmanager/supervisor/locks/hold-krill';
+import { FakeHostFiles } from '@krillmanager/testkit/fakes/fake-host-files';
 
 /** It is the brick, too. */
 let volume: string;
@@ -105,11 +111,6 @@ testWithViews.each<[string, string, () => Promise<unknown>]>([
     onVolume.krillData,
     async () => text((await backupAdapters(Object(), places()).localBackupSource()).krill),
   ],
-  [
-    'the repair of a brick',
-    'krill/a',
-    () => replaceFromOthers('krill/a/secret', `${id} 0`, places()),
-  ],
 ])('%s refuses a link as %s', async (_work, path, run) => {
   plant(path);
   await expect(run()).rejects.toThrow(refusal);
@@ -147,6 +148,25 @@ testWithViews('a brick removes the restored files, and none behind a link', asyn
 testWithViews('a listing of a brick has no file behind a link', async () => {
   plant('krill/a');
   expect(await text(listBrick({ only: ['krill/a/secret'] }, volume))).toBe('end\n');
+});
+
+testWithViews('the repair of a brick removes no file behind a link', async () => {
+  plant('krill/a');
+  mkdirSync(join(volume, '.glusterfs'));
+  execFileSync('setfattr', ['-n', 'trusted.gfid', '-v', `0x${id}`, join(outside, 'secret')]);
+  const before = listOutside();
+  const replacements = [{ path: 'krill/a/secret', found: uuidOf(id), wanted: null }];
+  await changeBrick({ replacements, source: '10.0.0.1', isForArbiter: false }, Object(), volume);
+  expect(listOutside()).toBe(before);
+});
+
+test('the key store takes no key from behind a link', async () => {
+  const key = newKey();
+  writeFileSync(join(outside, key.id), key.text);
+  plant(onVolume.krillKeys);
+  const store = keyStore(new FakeHostFiles(), 'cluster');
+  await expect(storeKeys(store, keyPorts(Object(), volume).brickFiles, 'new')).rejects.toThrow();
+  expect(await store.list()).toEqual([]);
 });
 
 testWithViews('marks for a heal are set only in the brick', async () => {

@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
 import { minuteMs, paths } from '@krillmanager/core';
 import { eventually } from '@krillmanager/testkit/until';
@@ -51,22 +50,6 @@ test("neither a former session's directory that two bricks have deleted nor a st
   await cluster.awaitWhole();
   expect(await onBrick('h3', 'ls krill')).not.toContain('former-session');
   await lab.sh('h3', 'krillmanager drain --dry-run');
-});
-
-test('the runbook puts back a key that a repair has saved', async () => {
-  const page = readFileSync(new URL('../../../../docs/runbooks/data-damaged.md', import.meta.url));
-  const [, script = ''] = /```sh\n(for copy.*?)```/s.exec(String(page)) ?? [];
-  const saved = '.glusterfs/krillmanager-damaged/repair.20200101-000000';
-  await onBrick('h2', `mkdir -p ${saved}; cp -p --parents krill/data/keys/* ${saved}`);
-  await lab.sh('h2', `rm ${paths.volume}/krill/data/keys/*`);
-  const addRoa = ['krillc', 'roas', 'update', '--ca=benchmark-0', '--add=10.0.0.0/24 => 64999'];
-  expect((await lab.tryExec('h1', addRoa)).code).not.toBe(0);
-
-  expect(await lab.sh('h2', script)).toContain('krill/data/keys/');
-  await lab.sh('h1', 'krillmanager restart krill', { timeoutMs: 5 * minuteMs });
-  await context.addRoa();
-  await context.expectAllServed('h2');
-  await cluster.awaitWhole();
 });
 
 test('bricks that blame each other are left alone, until the operator chooses one', async () => {

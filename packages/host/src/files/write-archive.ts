@@ -20,6 +20,8 @@ interface Collected<About> {
   readonly names: readonly string[];
   /** Files of `writeArchivePart`. The archive gets them after `names`. */
   readonly parts?: readonly string[];
+  /** The archive's name, if its content demands another one in the same directory. */
+  readonly file?: string;
   /** What the caller wants to tell about the content. */
   readonly about: About;
 }
@@ -30,12 +32,12 @@ interface Collected<About> {
  * @param collect gets an empty directory
  */
 export async function writeArchive<About extends object>(
-  file: string,
+  plannedFile: string,
   collect: (work: string) => Promise<Collected<About>>,
 ): Promise<Archive & About> {
-  await mkdir(dirname(file), { recursive: true, mode: 0o700 });
-  return withWorkDirectory(dirname(file), async (work) => {
-    const { directory, names, parts = [], about } = await collect(work);
+  await mkdir(dirname(plannedFile), { recursive: true, mode: 0o700 });
+  return withWorkDirectory(dirname(plannedFile), async (work) => {
+    const { directory, names, parts = [], about, file = plannedFile } = await collect(work);
     const archive = join(work, 'archive');
     await writeArchivePart(archive, directory, names);
     for (const part of parts)

@@ -1,3 +1,4 @@
+import { mergeSigners } from './merge-signers.ts';
 import { askForSerial, takeUpTasks } from './take-up-tasks.ts';
 import {
   dropEmptyEntities,
@@ -18,6 +19,8 @@ interface NextKrill {
 /** Repairs what an interrupted Krill has left. Call it only with the locks held, before Krill starts. */
 export async function prepareData(data: string, next: NextKrill, wanted: AbortSignal) {
   await dropEmptyEntities(data, next.onRepair);
+  // Krill reports a signer that it cannot read.
+  await mergeSigners(data, wanted, next.onRepair).catch(() => undefined);
   const hasLostTasks = await takeUpTasks(data, Date.now(), next.onRepair);
   if (next.publishes) {
     await dropEmptyPublication(data, next.onRepair);

@@ -174,7 +174,7 @@ const lines: { readonly [K in Step['kind']]: readonly [Extract<Step, { kind: K }
   ],
   'recovery.end': [{ kind: 'recovery.end' }, 'record that the interrupted recovery is complete'],
   'brick.repair': [
-    { kind: 'brick.repair', node: h2, path: 'a', right: '' },
+    { kind: 'brick.repair', node: h2, path: 'a', right: '', source: h2, wrong: null },
     'replace a on 10.55.0.2 from the other bricks, and keep the corrupt file',
   ],
   'krill.permit': [{ kind: 'krill.permit' }, 'permit the one initialisation of Krill'],

@@ -12,7 +12,9 @@ import {
   type Ip,
   krillLabel,
   memberSchema,
+  messageOf,
   onVolume,
+  paths,
   readableToAll,
   readRecord,
   timeoutsMs,
@@ -48,6 +50,9 @@ interface PoolMember {
 /** Shown to the operator before a running server is removed by force. */
 const stillRunningWarning =
   'it is up, but its agent does not answer; it goes on serving old data until its agent runs again';
+
+const keyStoreWarning = (node: Ip, error: unknown): string =>
+  `${node} may keep private keys in ${paths.keyStore}: ${messageOf(error)}. Delete that directory once "krillmanager backup" has succeeded`;
 
 const askRemoval: Ask = (nodes) => ({
   title: `Removing ${nodes.join(', ')} from the cluster`,
@@ -105,7 +110,10 @@ export const leaveHandlers: Handlers<LeaveStep> = {
   'node.evict': {
     describe: ({ node }) => `evict ${node}: it stops serving and forgets the cluster`,
     ask: askRemoval,
-    apply: async ({ node }, { ports: { files, agents, clock } }) => {
+    apply: async ({ node }, { ports: { files, agents, clock, keys }, warn }) => {
+      // An agent that has left already has closed its port.
+      if ((await fetchEnrolmentFacts(agents, node))?.cluster !== null)
+        await keys.handOver(node).catch((error: unknown) => warn?.(keyStoreWarning(node, error)));
       await files.write(onVolume.evicted(node), '{}', readableToAll);
       const hasLeft = async (): Promise<boolean> => {
         const facts = await fetchEnrolmentFacts(agents, node);

@@ -18,6 +18,7 @@
 import {
   type Brick,
   count,
+  type FileRepair,
   formatBrick,
   healOptions,
   type Ip,
@@ -39,7 +40,7 @@ export type VolumeStep = Readonly<
   /**
    * Replaces one corrupt file. `right` identifies the correct version, which the other bricks have.
    */
-  | { kind: 'brick.repair'; node: Ip; path: string; right: string }
+  | ({ kind: 'brick.repair' } & FileRepair)
   | { kind: 'volume.create'; volume: VolumeSpec }
   | { kind: 'volume.set'; volume: string; options: Readonly<Record<string, string>> }
   | { kind: 'volume.start'; volume: string; bricks: number }
@@ -73,7 +74,7 @@ export const volumeHandlers: Handlers<VolumeStep> = {
   'brick.repair': {
     describe: ({ node, path }) =>
       `replace ${path} on ${node} from the other bricks, and keep the corrupt file`,
-    apply: ({ node, path, right }, { ports }) => ports.bricks.replaceFile(node, path, right),
+    apply: (repair, { ports }) => ports.bricks.replaceFile(repair),
   },
   'volume.create': {
     describe: ({ volume }) =>

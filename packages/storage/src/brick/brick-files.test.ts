@@ -4,7 +4,7 @@ import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { expect, test } from '@jest/globals';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
-import { type ListingScope, listBrick, parseListing, replaceFromOthers } from './brick-files.ts';
+import { type ListingScope, listBrick, parseListing } from './brick-files.ts';
 
 const [id, hash] = ['a'.repeat(32), 'b'.repeat(64)];
 const listed = `# file: krill/a b\ntrusted.gfid=0x${id}\n\n${hash}  ./krill/a b\n`;
@@ -26,14 +26,6 @@ test('a file without a GFID is not listed', async () => {
 test('a listing that breaks off is no listing of fewer files', async () => {
   await expect(parseListing(Readable.from([listed]))).rejects.toThrow('not complete');
 });
-
-test.each(['../etc/passwd', 'a/../../b', '/etc/passwd', '.glusterfs/indices'])(
-  'another node cannot have %s replaced',
-  async (path) => {
-    const places = { brick: '/nonexistent/brick', volume: '/nonexistent/volume' };
-    await expect(replaceFromOthers(path, `${id} ${hash}`, places)).rejects.toThrow('no file of');
-  },
-);
 
 async function namesIn(brick: string, scope: ListingScope): Promise<readonly string[]> {
   return (await text(listBrick(scope, brick))).match(/(?<=^\w{64} {2}\.\/).*/gm) ?? [];

@@ -1,9 +1,10 @@
 /** All entries of one brick, with GlusterFS's ids and marks, read from the brick's own disk. */
+import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
-import { paths, type RecordSchema } from '@krillmanager/core';
+import { onVolume, paths, type RecordSchema } from '@krillmanager/core';
 import { parseLine } from '../volume/volume-child.ts';
-import { stampsFileOf, uuidOf } from './brick-layout.ts';
+import { indexOf, stampsFileOf, uuidOf } from './brick-layout.ts';
 import {
   firstGeneration,
   type Generation,
@@ -41,6 +42,11 @@ export type Entries = ReadonlyMap<string, Entry>;
 
 export interface BrickTree {
   readonly entries: Entries;
+  /**
+   * Names that were made or deleted through the volume, while another brick missed that. It has only
+   * those of `indexedDirectories`, and may be incomplete where a full heal is due.
+   */
+  readonly changedPaths: ReadonlySet<string>;
   readonly uptimeMs: number;
   /** By that server's clock, as are the times of its entries. */
   readonly bootMs: number;
@@ -49,6 +55,18 @@ export interface BrickTree {
   readonly record: RepairRecord;
   readonly generation: Generation;
 }
+
+/** The indexes of other directories decide nothing, and have a name for each temporary file. */
+export const indexedDirectories: readonly string[] = [
+  onVolume.krillCas,
+  onVolume.krillObjects,
+  onVolume.krillGuard,
+  dirname(onVolume.krillKey),
+];
+
+/** On a directory, the first counter of a mark demands a heal of all its names. */
+export const awaitsFullHeal = (marks: Entry['marks']): boolean =>
+  Object.values(marks).some((hex) => !hex.startsWith('00000000'));
 
 /**
  * The marks are read first, so none is younger than the names and contents that it is judged by.
@@ -65,6 +83,12 @@ const listScript = `export LC_ALL=C
   done
   { {
     each -print0 | xargs -0r getfattr -h -d -e hex -m '^trusted\\.(gfid$|afr\\.)' --
+    [ -n "$only" ] || for directory in ${indexedDirectories.join(' ')}; do
+      gfid=$(getfattr -h -n trusted.gfid -e hex $directory |
+        sed -En 's/^trusted.gfid=0x(.{8})(.{4})(.{4})(.{4})/\\1-\\2-\\3-\\4-/p')
+      find ${indexOf('.', 'entry-changes')}/\${gfid:-none} -type f ! -name '*[\\\\
+]*' -printf "changed $directory/%f\\n"
+    done
     each -printf 'entry %y %m:%U:%G %s %T@ %p\\n'
     each -type f '(' ! -name 'command-*.json' -o -ctime -7 ')' -print0 | xargs -0r sha256sum --
   } 2>&1 >&3 | grep -v 'No such file or directory$' >/dev/null; } 3>&1 || echo end`;
@@ -84,6 +108,7 @@ export async function parseTree(text: Readable): Promise<BrickTree> {
   const gfids = new Map<string, string>();
   const marks = new Map<string, Entry['marks']>();
   const entries = new Map<string, Entry>();
+  const changedPaths = new Set<string>();
   const storedValues = new Map<string, unknown>();
   const parseAttribute = getfattrParser();
   let [line, uptimeMs, bootMs] = ['', Number.NaN, Number.NaN];
@@ -95,6 +120,7 @@ export async function parseTree(text: Readable): Promise<BrickTree> {
     }
     const [, storedFile, json = ''] = /^stored (\S+) (.+)$/.exec(line) ?? [];
     if (storedFile !== undefined) storedValues.set(storedFile, parseLine(json));
+    if (line.startsWith('changed ')) changedPaths.add(line.slice('changed '.length));
     const attribute = parseAttribute(line);
     if (attribute && isGfid(attribute)) gfids.set(attribute.path, uuidOf(attribute.hex));
     else if (attribute && /[^0]/.test(attribute.hex)) {
@@ -125,6 +151,7 @@ export async function parseTree(text: Readable): Promise<BrickTree> {
   };
   return {
     entries,
+    changedPaths,
     uptimeMs,
     bootMs,
     stamps: stored(stampsFileOf('.'), stampsSchema, {}),

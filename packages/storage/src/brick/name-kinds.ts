@@ -2,15 +2,25 @@
  * What the writers of the volume do with each name. A repair needs that to tell a deletion from a loss.
  * A name that is not listed here counts as irreplaceable.
  */
-import { dirname } from 'node:path';
+import { basename, dirname } from 'node:path';
 import { onVolume } from '@krillmanager/core';
 
 const anyOf = (...patterns: readonly string[]): RegExp => new RegExp(`^(?:${patterns.join('|')})$`);
 
 const data = onVolume.krillData;
 
-/** The private keys in Krill's present or former data, and their directory. An extra one harms nobody, and its name follows from its content. */
-export const isKey = (path: string): boolean => /^krill\/data[^/]*\/keys(?:\/|$)/.test(path);
+/** Krill's former and restored data have the same layout, and share files with the present data. */
+const inPresentData = (path: string): string => path.replace(/^krill\/data-[^/]+/, data);
+
+/** A private key, or the directory of the keys. An extra key harms nobody. */
+export const isKey = (path: string): boolean =>
+  `${inPresentData(path)}/`.startsWith(`${onVolume.krillKeys}/`);
+
+/** The id that the key in this file must have. Null for any other name, such as a temporary file. */
+export const keyIdOf = (path: string): string | null =>
+  dirname(inPresentData(path)) === onVolume.krillKeys && !basename(path).includes('.')
+    ? basename(path)
+    : null;
 
 const scratchAreas = [onVolume.barrier, onVolume.status, dirname(onVolume.lock)];
 
@@ -20,8 +30,12 @@ export const areaOf = (path: string): string => path.replace(/\/.*/s, '');
 /** Their writers renew these files, so any state will do. */
 export const isScratch = (path: string): boolean => scratchAreas.includes(areaOf(path));
 
+const workDirectory = `${data}/(?:\\.tmp|\\.locks|tasks|status|repo)`;
+/** Of an atomic write. */
+const temporaryFile = '(?:.+/)?\\.[^/]+\\.[\\da-f-]{36}';
+
 const expendableNames = anyOf(
-  `${data}/(?:\\.tmp|\\.locks|tasks|status|repo)/.+`,
+  `${workDirectory}/.+`,
   `(?:${onVolume.krillLogins}|${data}-[^/]+|${onVolume.restoreLinks}|krill/removed)(?:/.+)?`,
   `${onVolume.krillGuard}/(?!(?:cluster|settings|state)\\.json$|admin-token$|secrets\\.toml$).+`,
   `(?:${onVolume.seed}|${onVolume.releases}|trial)(?:/.+)?`,
@@ -30,12 +44,30 @@ const expendableNames = anyOf(
   `${data}/[^/]+/pending-[^/]+\\.cmd`,
   onVolume.acmeNextKey,
   onVolume.formerSecrets,
-  // Temporary files of atomic writes.
-  '(?:.+/)?\\.[^/]+\\.[\\da-f-]{36}',
+  temporaryFile,
 );
 
 /** Its writer deletes it routinely and without a sync, and copes with its return. */
 export const isExpendable = (path: string): boolean => expendableNames.test(path);
+
+const derivedNames = anyOf(
+  `${workDirectory}(?:/.+)?`,
+  `${onVolume.publisherList}(?:\\.new)?`,
+  // Krill tries at each start whether it can write there.
+  `${dirname(onVolume.krillKey)}/test`,
+  temporaryFile,
+);
+
+/** Its writer makes it again from Krill's state. So a brick that has missed it lacks no accepted change. */
+export const isDerived = (path: string): boolean => derivedNames.test(path);
+
+/**
+ * A key, or state in JSON. Its writer syncs such a file before it names it, and never rewrites it. So
+ * one GFID has one right content, and `check-content.ts` can tell damage.
+ */
+export const hasContentCheck = (path: string): boolean =>
+  keyIdOf(path) !== null ||
+  (path.endsWith('.json') && !isScratch(path) && !isExpendable(inPresentData(path)));
 
 /**
  * Krill writes each command, and each change set of its repository, once and with the next number.

@@ -56,7 +56,7 @@ async function compare(
     local,
     agents: { status } as never,
     clock: { now: () => nowMs, sleep },
-    bricks: { list, refused: async () => [] },
+    bricks: { list, findDamaged: async () => [], refused: async () => [] },
   };
   const result = await compareBricks(
     {

@@ -1,8 +1,9 @@
 import type { Difference } from '@krillmanager/core';
 import { recallMembership } from '@krillmanager/host';
 import { historyShares } from '../brick/brick-files.ts';
+import type { Repair } from './choose-repairs.ts';
 import { type Comparison, readComparison, recordComparison } from './comparison-record.ts';
-import { examineBricks, type Repair } from './examine-bricks.ts';
+import { examineBricks } from './examine-bricks.ts';
 import { type ComparisonContext, notRepaired, repairBricks } from './repair-bricks.ts';
 
 /** More are no single damage. The disk has to be replaced. */
@@ -15,8 +16,8 @@ export interface ComparisonResult {
 }
 
 /**
- * Reads every brick from its own disk, because GlusterFS does not notice wrong bytes. If one brick
- * differs from all others in a file, they replace that file. A split-brain is resolved, too.
+ * Reads every brick from its own disk, because GlusterFS does not notice wrong bytes. An intact copy
+ * replaces a damaged one. Otherwise a brick that differs from all others gets their file.
  * @throws UserError if a brick differs that may only be behind, except in a dry run
  */
 export async function compareBricks(

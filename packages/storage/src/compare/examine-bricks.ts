@@ -2,33 +2,20 @@ import type { Agents, Clock, ClusterSettings, Difference, Ip, Listing } from '@k
 import { findDifferences, statusOfAll } from '@krillmanager/core';
 import type { ListingScope } from '../brick/brick-files.ts';
 import { settleMs } from '../brick/run-listing.ts';
+import { chooseRepairs, type Listings, type Repair, withData } from './choose-repairs.ts';
 import { findHolders, isHealStuck, whyUnsettled } from './find-holders.ts';
-import { findGfidMismatches, resolveSplitBrain } from './resolve-split-brain.ts';
+import { findGfidMismatches } from './resolve-split-brain.ts';
 
 /** The second check reads only the files that differ, if their names fit into a request. */
 export const maxPathsPerRequest = 50;
-
-type Listings = ReadonlyMap<Ip, Listing>;
-
-/** One brick has to give up its version of a file. */
-export interface Repair {
-  readonly node: Ip;
-  readonly path: string;
-  /** The version that stays, from a listing. */
-  readonly right: string;
-  /** A brick that has it. */
-  readonly source: Ip;
-  /** The version that goes; undefined if the brick lacks the file. */
-  readonly wrong: string | undefined;
-  /** The file is in split-brain. */
-  readonly isSplit: boolean;
-}
 
 export interface BrickPorts {
   readonly agents: Agents;
   readonly clock: Clock;
   readonly bricks: {
     readonly list: (node: Ip, scope: ListingScope) => Promise<Listing>;
+    /** Those of these files that fail their content check there; null if that is not known. */
+    readonly findDamaged: (node: Ip, paths: readonly string[]) => Promise<readonly string[] | null>;
     /** Those of these files that the volume refuses to open. */
     readonly refused: (paths: readonly string[]) => Promise<readonly string[]>;
   };
@@ -65,17 +52,15 @@ export async function examineBricks(
         nodes.map(async (ip) => [ip, await bricks.list(ip, isMixed ? {} : scope)] as const),
       ),
     );
-  const withData = (listings: Listings): Listings =>
-    new Map([...listings].filter(([ip]) => holders.includes(ip)));
+  const { arbiter } = settings.storage;
   say(`Reading the bricks on ${nodes.join(', ')} …`);
   const scope = share === undefined ? {} : { share };
   const firstListings = await list(scope);
   const files = Math.max(...[...firstListings.values()].map(({ size }) => size));
-  const compareWithFirst = (listings: Listings) =>
-    findDifferences(withData(firstListings), withData(listings));
+  const firstContents = withData(firstListings, arbiter);
   const suspectPaths = [
     ...new Set([
-      ...compareWithFirst(firstListings).map(({ path }) => path),
+      ...findDifferences(firstContents, firstContents).map(({ path }) => path),
       ...findGfidMismatches(firstListings, firstListings),
     ]),
   ];
@@ -92,32 +77,16 @@ export async function examineBricks(
   const secondListings = await list(
     suspectPaths.length > maxPathsPerRequest ? scope : { only: suspectPaths },
   );
-
-  // Two reverted bricks agree with each other, and must not outvote the one that heals them.
-  const isNewest = (ip: Ip): boolean => (aheadOf.get(ip)?.length ?? 0) > nodes.length / 2;
   const splitBrains = new Set(
     await bricks.refused(findGfidMismatches(firstListings, secondListings)),
   );
-  const differences = compareWithFirst(secondListings).filter(({ path }) => !splitBrains.has(path));
-  const repairOf = ({ node, path, right }: Pick<Repair, 'node' | 'path' | 'right'>): Repair => ({
-    node,
-    path,
-    right,
-    source: holders.find((ip) => secondListings.get(ip)?.get(path) === right) ?? node,
-    wrong: secondListings.get(node)?.get(path),
-    isSplit: splitBrains.has(path),
+  const damagedPaths = new Map<Ip, ReadonlySet<string>>();
+  for (const ip of holders)
+    damagedPaths.set(ip, new Set(await bricks.findDamaged(ip, suspectPaths)));
+  const { differences, repairs } = chooseRepairs({
+    ...{ earlier: firstListings, listings: secondListings },
+    ...{ aheadOf, arbiter, splitBrains, damagedPaths },
   });
-  const repairs = differences.flatMap(({ path, odd, right }): Repair[] =>
-    odd === null || right === null || isNewest(odd) ? [] : [repairOf({ node: odd, path, right })],
-  );
-  for (const path of splitBrains) {
-    const losers = resolveSplitBrain(path, secondListings, {
-      aheadOf,
-      arbiter: settings.storage.arbiter,
-    });
-    differences.push({ path, odd: losers[0]?.node ?? null, right: losers[0]?.right ?? null });
-    repairs.push(...losers.map(repairOf));
-  }
   // A brick may have fallen behind during the listings, or been healed.
   const statusSamples = [answers, await statusOfAll(settings.nodes, agents)];
   const findObstacles = (path: string, odd: Ip | null): readonly string[] =>

@@ -4,7 +4,6 @@
  * Invariant: a file goes only if it is still the wrong one *after* its brick was found to lack no
  * change. A file that was merely behind has been healed by then.
  */
-import { basename } from 'node:path';
 import {
   type ClusterSettings,
   count,
@@ -21,7 +20,8 @@ import {
 import { leaveEvent, readPause } from '@krillmanager/host';
 import type { Step } from '@krillmanager/plan';
 import type { JobContext } from '@krillmanager/tasks';
-import { type BrickPorts, maxPathsPerRequest, type Repair } from './examine-bricks.ts';
+import type { Repair } from './choose-repairs.ts';
+import { type BrickPorts, maxPathsPerRequest } from './examine-bricks.ts';
 import { whyUnsettled } from './find-holders.ts';
 import { gfidOf } from './resolve-split-brain.ts';
 
@@ -34,7 +34,7 @@ export interface ComparisonContext extends JobContext<BrickPorts & { readonly lo
   ) => Promise<void>;
 }
 
-/** A lookup brings the name back at once. The self-heal daemon may bring the content. */
+/** A lookup brings a missing name back at once. The self-heal daemon may bring its content. */
 const returnTimeoutMs = 30_000;
 
 export const notRepaired = (why: string): UserError =>
@@ -138,12 +138,12 @@ async function stillMissing(
 /** One step covers all hard links of a file. */
 function stepsOf(repairs: readonly Repair[]): readonly Step[] {
   const byFile = new Map(
-    repairs.map((each) => [`${each.node} ${each.right} ${basename(each.path)}`, each]),
+    repairs.map((each) => [`${each.node} ${each.right} ${isRewrite(each) ? '' : each.path}`, each]),
   );
-  return [...byFile.values()].map(({ node, path, right }) => ({
+  return [...byFile.values()].map(({ node, path, right, source, wrong = null }) => ({
     kind: 'brick.repair',
-    node,
-    path,
-    right,
+    ...{ node, path, right, source, wrong },
   }));
 }
+
+const isRewrite = ({ right, wrong = '' }: Repair): boolean => gfidOf(right) === gfidOf(wrong);

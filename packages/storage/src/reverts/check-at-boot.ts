@@ -4,6 +4,8 @@ import { leaveEvent, localStore, monotonicMs } from '@krillmanager/host';
 import { openClusterPort } from '@krillmanager/peers/cluster-port/cluster-port';
 import { readIdentity } from '@krillmanager/peers/cluster-port/identity';
 import { type BarPorts, barWatch } from '../admission/bar-watch.ts';
+import { storeKeys } from '../keys/collect-keys.ts';
+import type { KeyPorts } from '../keys/key-ports.ts';
 import type { RevertPorts } from './revert-watch.ts';
 import { revertWatch } from './revert-watch.ts';
 
@@ -19,7 +21,8 @@ const everyMs = 250;
  * reverted or barred brick. The agent starts later, so this answers on its port meanwhile.
  */
 export async function checkBrickAtBoot(
-  machine: Omit<RevertPorts, 'isBarred'> & BarPorts & { readonly units: Units },
+  machine: Omit<RevertPorts, 'isBarred'> &
+    BarPorts & { readonly units: Units; readonly keys: KeyPorts },
   say: (line: string) => void,
 ): Promise<void> {
   const { local, clock, units } = machine;
@@ -40,6 +43,9 @@ export async function checkBrickAtBoot(
   });
   const self = findSelf();
   if (self === null) return;
+  await storeLastKeys(machine.keys).catch((error: unknown) =>
+    say(`the brick's last keys are not stored: ${messageOf(error)}`),
+  );
   const knownBars = await updateBars();
   const { check, routes } = revertWatch({ ...machine, isBarred: bars.isBarred }, true, (text) => {
     say(text);
@@ -69,4 +75,9 @@ export async function checkBrickAtBoot(
     await exchange;
     server.close();
   }
+}
+
+/** A key may have come just before the power cut, and the heal may take it from this brick. */
+async function storeLastKeys(keys: KeyPorts): Promise<void> {
+  if (await keys.hasDataBrick()) await storeKeys(await keys.openStore(), keys.brickFiles, 'new');
 }

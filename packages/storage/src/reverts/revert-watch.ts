@@ -1,12 +1,8 @@
-import { rename } from 'node:fs/promises';
 import { json } from 'node:stream/consumers';
 import type { Clock, Ip } from '@krillmanager/core';
 import {
   field,
-  messageOf,
-  minuteMs,
   oneAtATime,
-  onVolume,
   ownAddress,
   parseIp,
   paths,
@@ -14,13 +10,7 @@ import {
   recordOf,
   rootOnly,
 } from '@krillmanager/core';
-import {
-  localStore,
-  orWhenMissing,
-  runCommand,
-  timeInName,
-  withoutLinks,
-} from '@krillmanager/host';
+import { localStore, orWhenMissing } from '@krillmanager/host';
 import type { AskingMachine } from '@krillmanager/peers/cluster-port/ask-agent';
 import { askNode } from '@krillmanager/peers/cluster-port/ask-agent';
 import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
@@ -31,7 +21,7 @@ import { readBrickIds } from '../brick/own-brick.ts';
 import { type Stamps, type StampsByNode, stampFields, stampsSchema } from '../brick/stamps.ts';
 import { recordComparison } from '../compare/comparison-record.ts';
 import { judgeStamps, noStamps, type Peer, type StampAnswer, showsRevert } from './judge-stamps.ts';
-import { keySaver } from './save-keys.ts';
+import { saveOutvoted } from './save-outvoted.ts';
 
 const stampsPath = '/brick-stamps';
 const stampsFile = stampsFileOf(paths.brick);
@@ -61,12 +51,6 @@ export function revertWatch(
   onRevert: () => void = () => undefined,
 ) {
   const { local, brick, clock, isBarred } = machine;
-  const keys = keySaver(clock);
-  /** A failure must not delay the marks: until then, clients may read the reverted brick. */
-  const saveKeys = (): Promise<void> =>
-    keys.save().catch((error: unknown) => {
-      record(`this brick was reverted, and its keys cannot be saved: ${messageOf(error)}`);
-    });
   const enqueue = oneAtATime();
   /** One at a time. So no stamp is told before it is durable, where a power cut would look like a revert. */
   const updateStamps = (change: (oldStamps: StampsByNode) => StampsByNode): Promise<StampsByNode> =>
@@ -117,8 +101,7 @@ export function revertWatch(
     const { toHeal, isReverted, isAtRisk, stamps } = judgeStamps(peers, ownState);
     const isFound = toHeal.length > 0 || isReverted;
     if (isFound) onRevert();
-    await (isReverted && hasData ? saveKeys() : keys.endRevert());
-    if (isAtRisk) await saveOutvoted(machine);
+    if (isAtRisk) await saveOutvoted(local, clock);
     if (toHeal.length > 0) {
       record(`the brick on ${toHeal.join(' and ')} was reverted: it is healed from this one`);
       await markForHeal(toHeal.flatMap((ip) => brickIds.get(ip) ?? []));
@@ -152,8 +135,6 @@ export function revertWatch(
       [caller]: { own, seen: Math.max(seen, callerStamp) },
     }));
     const stamps = newStamps[caller] ?? noStamps;
-    // If the caller finds the revert first, this brick's own check may never see it.
-    if (ownBrick.hasData && showsRevert(stamps.own, Number(query.get('seen')))) await saveKeys();
     const isAhead = ownBrick.aheadOf.includes(caller);
     const answer: StampAnswer = { ...stamps, isBooting, isAhead, hasData: ownBrick.hasData };
     response.end(JSON.stringify(answer));
@@ -161,22 +142,6 @@ export function revertWatch(
     if (showsRevert(callerStamp, stamps.seen)) await check().catch(() => undefined);
   };
   return { check, routes: { [stampsPath]: route } };
-}
-
-/** Only this brick has the changes that came after the others' snapshot. */
-async function saveOutvoted({ local, clock }: RevertPorts): Promise<void> {
-  // A second copy could be of a brick that the others have begun to overwrite.
-  if ((await local.list(paths.outvoted)).length > 0) return;
-  const partialDir = `${paths.outvoted}.partial`;
-  await local.remove(partialDir);
-  await local.directory(partialDir, { ...rootOnly, mode: 0o700 });
-  const copy = `${partialDir}/data-${timeInName(new Date(clock.now()))}`;
-  await withoutLinks(paths.brick, (view) =>
-    runCommand(['cp', '-rp', `${view}/${onVolume.krillData}`, copy], { timeoutMs: 5 * minuteMs }),
-  );
-  await local.sync(copy);
-  await rename(partialDir, paths.outvoted);
-  await local.sync(paths.outvoted);
 }
 
 /** A stamp that another brick has told during the check stays. */

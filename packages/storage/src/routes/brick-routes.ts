@@ -1,18 +1,18 @@
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
-import { type Ip, type Listing, minuteMs } from '@krillmanager/core';
-import type { AskingMachine } from '@krillmanager/peers/cluster-port/ask-agent';
+import { setTimeout as pause } from 'node:timers/promises';
+import { type FileRepair, type Ip, type Listing, minuteMs } from '@krillmanager/core';
+import { recallSettings } from '@krillmanager/host';
 import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
 import type { Jobs } from '@krillmanager/tasks';
-import { askBrickNode } from '../brick/ask-brick-node.ts';
-import {
-  type ListingScope,
-  listBrick,
-  parseListing,
-  replaceFromOthers,
-} from '../brick/brick-files.ts';
+import { askBrickNode, askForDamage, readNames } from '../brick/ask-brick-node.ts';
+import { type ListingScope, listBrick, parseListing } from '../brick/brick-files.ts';
+import { uuidOf } from '../brick/brick-layout.ts';
 import { refusedFiles } from '../brick/failed-writes.ts';
-import { linkRestoredJob, unlinkRestoredJob } from '../jobs.ts';
+import { hasContentCheck } from '../brick/name-kinds.ts';
+import { gfidOf } from '../compare/resolve-split-brain.ts';
+import { findDamagedFilesJob, linkRestoredJob, unlinkRestoredJob } from '../jobs.ts';
+import { survivorPorts } from '../survivors/running-bricks.ts';
 
 /** On the cluster port, for a comparison or a restore on another node. */
 export const brickRoutes = (jobs: Jobs): Readonly<Record<string, Route>> => ({
@@ -24,9 +24,10 @@ export const brickRoutes = (jobs: Jobs): Readonly<Record<string, Route>> => ({
     response.writeHead(200).flushHeaders();
     await pipeline(listing, response, { signal });
   },
-  '/replace-brick-file': async (query, response) => {
-    await replaceFromOthers(query.get('path') ?? '', query.get('right') ?? '');
-    response.end();
+  'POST /damaged-files': async (_query, response) => {
+    const filePaths = (await readNames(response.req)).filter(hasContentCheck);
+    const damagedPaths = filePaths.length > 0 ? await jobs.run(findDamagedFilesJob, filePaths) : [];
+    response.end(JSON.stringify(damagedPaths));
   },
   '/link-restored': async (_query, response) =>
     void response.end(JSON.stringify(await jobs.run(linkRestoredJob, undefined))),
@@ -40,7 +41,9 @@ export const brickRoutes = (jobs: Jobs): Readonly<Record<string, Route>> => ({
 const linkTimeoutMs = 5 * minuteMs;
 
 /** The bricks of all nodes, each on its own disk. */
-export function clusterBricks(machine: AskingMachine & { readonly jobs: Jobs }) {
+export function clusterBricks(
+  machine: Parameters<typeof survivorPorts>[0] & { readonly jobs: Jobs },
+) {
   const isHere = (node: Ip): boolean => machine.addresses().includes(node);
   const ask = (node: Ip, path: string, answerMs = minuteMs) =>
     askBrickNode(machine)(node, path, answerMs);
@@ -56,9 +59,19 @@ export function clusterBricks(machine: AskingMachine & { readonly jobs: Jobs }) 
       );
     },
     refused: refusedFiles,
-    replaceFile: async (node: Ip, path: string, right: string): Promise<void> => {
-      if (isHere(node)) return replaceFromOthers(path, right);
-      (await ask(node, `/replace-brick-file?${new URLSearchParams({ path, right })}`)).resume();
+    findDamaged: (node: Ip, filePaths: readonly string[]) => askForDamage(machine, node, filePaths),
+    replaceFile: async ({ node, path, right, source, wrong }: FileRepair): Promise<void> => {
+      if (wrong !== null) {
+        const wanted = { gfid: uuidOf(gfidOf(right)), isDirectory: false };
+        const isForArbiter = node === (await recallSettings(machine.local)).storage.arbiter;
+        const replacements = [{ path, found: uuidOf(gfidOf(wrong)), wanted }];
+        await survivorPorts(machine).change(node, { replacements, source, isForArbiter });
+      }
+      // A lookup heals a missing name. The volume's client remembers names for a second.
+      for (const _ of ['now', 'again']) {
+        await pause(1100);
+        await refusedFiles([path]);
+      }
     },
     link: async (node: Ip): Promise<readonly string[]> =>
       isHere(node)

@@ -1,14 +1,13 @@
 import { json } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
-import { field, oneAtATime, paths, schemaOf } from '@krillmanager/core';
+import { oneAtATime, paths } from '@krillmanager/core';
 import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
 import type { Jobs } from '@krillmanager/tasks';
+import { readNames } from '../brick/ask-brick-node.ts';
 import { requireOnVolume } from '../brick/brick-files.ts';
 import { listTree } from '../brick/brick-tree.ts';
 import { packEntries } from '../brick/rewrite/replace-entries.ts';
 import { changeBrickJob } from '../jobs.ts';
-
-const pathsSchema = schemaOf(() => field.texts);
 
 /** On the cluster port, for a repair on another node. */
 export function survivorRoutes(
@@ -23,8 +22,7 @@ export function survivorRoutes(
       await pipeline(listTree(query.has('directories')), response, { signal });
     },
     'POST /brick-entries': async (_query, response, signal) => {
-      const entryPaths = await json(response.req);
-      if (!pathsSchema(entryPaths)) throw new Error('a list of paths is needed');
+      const entryPaths = await readNames(response.req);
       entryPaths.forEach(requireOnVolume);
       const archive = packEntries(entryPaths, paths.brick);
       await pipeline(archive, response, { signal }).finally(() => archive.destroy());

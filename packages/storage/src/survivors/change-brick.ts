@@ -26,7 +26,11 @@ const replacementsSchema = recordOf(() => ({
     path,
     found: gfid.nullable(),
     wanted: field
-      .object({ gfid, isDirectory: field.flag, rights: field.text.regex(/^[0-7]+:\d+:\d+$/) })
+      .object({
+        gfid,
+        isDirectory: field.flag,
+        rights: field.text.regex(/^[0-7]+:\d+:\d+$/).optional(),
+      })
       .nullable(),
   }),
   source: field.ip,

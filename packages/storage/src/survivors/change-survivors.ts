@@ -3,14 +3,14 @@
  *
  * Invariant: a source blames its sinks before any of them is changed, and until they are found equal.
  * So after an interruption, the next repair and GlusterFS's own heal take the same source. Each entry
- * that a repair concerns stays marked for the absent bricks, except the keys: only an absent brick
- * may still have one, and a full heal would delete it there.
+ * that a repair concerns stays marked for the absent bricks, unless that could cost them an intact file.
  */
 import { dirname } from 'node:path';
 import type { Ip } from '@krillmanager/core';
+import type { Entry } from '../brick/brick-tree.ts';
 import type { MarkChange } from '../brick/change-marks.ts';
 import type { Generation } from '../brick/generation.ts';
-import { isKey } from '../brick/name-kinds.ts';
+import { hasContentCheck, isKey } from '../brick/name-kinds.ts';
 import type { RepairRecord } from '../brick/repair-record.ts';
 import type { Replacement } from '../brick/rewrite/replace-entries.ts';
 import type { Bricks, Difference, Survivor } from './find-differences.ts';
@@ -36,22 +36,31 @@ export type ChangeBrick = (node: Ip, change: BrickChange) => Promise<void>;
 function markChanges(
   { entries }: Survivor,
   paths: Iterable<string>,
-  setAt: (path: string) => MarkChange['set'],
+  setAt: (path: string, entry: Entry) => MarkChange['set'],
   clearAt: (path: string) => MarkChange['clear'] = () => ({}),
 ): BrickChange {
   const marks = [...paths].flatMap((path) => {
-    const { gfid, isDirectory = false } = entries.get(path) ?? {};
-    return gfid === undefined
-      ? []
-      : [{ entry: { path, gfid, isDirectory }, set: setAt(path), clear: clearAt(path) }];
+    const entry = entries.get(path);
+    if (entry === undefined) return [];
+    const { gfid, isDirectory } = entry;
+    return [{ entry: { path, gfid, isDirectory }, set: setAt(path, entry), clear: clearAt(path) }];
   });
   return { marks };
 }
 
+/** The absent bricks that an entry is marked against. GlusterFS's heal checks no content. */
 const absentAt =
-  ({ absent }: Bricks) =>
-  (path: string): readonly string[] =>
-    isKey(path) ? [] : [...absent.values()];
+  ({ absent, survivors }: Bricks) =>
+  (path: string, { gfid, isDirectory }: Entry): readonly string[] => {
+    // A full heal would delete a key that only the absent brick still has.
+    if (isKey(path)) return [];
+    if (isDirectory || !hasContentCheck(path)) return [...absent.values()];
+    // A brick that has this file unmarked has its whole content. If it lacks it, its directory's heal brings it.
+    const copies = survivors.flatMap(({ entries }) => entries.get(path) ?? []);
+    return [...absent.values()].filter((id) =>
+      copies.some((copy) => copy.gfid === gfid && id in copy.marks),
+    );
+  };
 
 const replacementOf = ({ path, found, wanted }: Omit<Difference, 'sink'>): Replacement => ({
   path,
@@ -89,7 +98,7 @@ export async function repairArea(
   const bySink = Map.groupBy(differences, ({ sink }) => sink);
   for (const sink of sinks) {
     const paths = new Set([...pathsToHeal(source, bySink.get(sink) ?? []), ...overruledPaths]);
-    const setAt = (path: string) => [sink.id, ...absentAt(bricks)(path)];
+    const setAt = (path: string, entry: Entry) => [sink.id, ...absentAt(bricks)(path, entry)];
     if (paths.size > 0) await change(source.node, markChanges(source, paths, setAt));
   }
   for (const sink of overruledPaths.length > 0 ? bricks.survivors : []) {

@@ -5,6 +5,7 @@ const causes: Readonly<Record<Doubt['cause'], string>> = {
   'each-lacks-changes': 'each of them has missed changes that another has',
   'only-absent-has-data': 'only the absent brick has the content of all changes',
   'no-known-cause': 'nothing shows that it was deleted, so a disk may have lost it',
+  damaged: 'the newest copy is damaged, and the intact one may be outdated',
   corrupt: 'one of them has corrupted it',
 };
 

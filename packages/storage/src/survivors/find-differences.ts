@@ -1,6 +1,7 @@
 import { dirname } from 'node:path';
 import { hourMs, type Ip, minuteMs } from '@krillmanager/core';
-import type { BrickTree, Entry } from '../brick/brick-tree.ts';
+import { type BrickTree, type Entry, indexedDirectories } from '../brick/brick-tree.ts';
+import { hasContentCheck, isDerived } from '../brick/name-kinds.ts';
 
 /** A brick that runs while another one is absent. */
 export type Survivor = ReturnType<typeof survivorOf>;
@@ -21,6 +22,8 @@ export function survivorOf(tree: BrickTree, identity: Identity) {
   const { entries } = tree;
   return {
     ...tree,
+    /** Those of its `disputedFiles` that fail their check. The survey adds them. */
+    damagedPaths: new Set() as ReadonlySet<string>,
     ...identity,
     powerCut: lastPowerCut(tree),
     pathsOf: (gfid: string): readonly string[] => {
@@ -45,6 +48,45 @@ export const isBlamedFor = (
   { id }: Survivor,
   path: string,
 ): boolean => survivors.some(({ entries }) => entries.get(path)?.marks[id] !== undefined);
+
+/** As `isBlamedFor`, but a brick that has missed only derived names lacks nothing. */
+export const lacksChangeAt = (
+  survivors: readonly Survivor[],
+  brick: Survivor,
+  path: string,
+): boolean =>
+  survivors.some(({ entries, changedPaths }) => {
+    const { gfid, isDirectory, marks = {} } = entries.get(path) ?? {};
+    const mark = marks[brick.id];
+    if (mark === undefined) return false;
+    // Two bricks would blame each other for the content of one file, which no heal resolves.
+    if (!isDirectory) return !isDerived(path) || gfid === brick.entries.get(path)?.gfid;
+    if (isDerived(path)) return false;
+    if (!indexedDirectories.includes(path) || !onlyNamesPending.test(mark)) return true;
+    const missedPaths = [...changedPaths].filter((each) => dirname(each) === path);
+    return missedPaths.length === 0 || !missedPaths.every(isDerived);
+  });
+
+const onlyNamesPending = /^0{16}/;
+
+/** The files of this brick that have a content check, and of which another brick has another version. */
+export const disputedFiles = (
+  brick: Survivor,
+  dataBricks: readonly Survivor[],
+): readonly string[] =>
+  [...brick.entries].flatMap(([path, own]) => {
+    const isDisputedBy = (other: Survivor): boolean => {
+      const theirs = other.entries.get(path);
+      if (theirs === undefined || theirs.isDirectory) return false;
+      return (
+        theirs.gfid !== own.gfid ||
+        differsInContent(brick, { path, sink: other, wanted: own, found: theirs }) ||
+        differsInContent(other, { path, sink: brick, wanted: theirs, found: own })
+      );
+    };
+    const isDisputed = dataBricks.some((other) => other !== brick && isDisputedBy(other));
+    return isDisputed && !own.isDirectory && hasContentCheck(path) ? path : [];
+  });
 
 /** An entry in which a sink differs from a source. All below it differs, too, if the GFIDs do. */
 export interface Difference {

@@ -1,15 +1,17 @@
 /**
  * Decides one difference between a source that nobody blames and a sink (docs/adr/0043).
  *
- * The source has missed no change, but its disk may have lost or emptied a file.
+ * The source has missed no change, but its disk may have lost, emptied or damaged a file.
  *
- * Invariant: a sink gives up a name only on evidence that a writer has deleted it, or that nobody was
- * promised it. A brick with content never gives up a key. Otherwise the source gets the name back, if
- * the sink's version is known to be current.
+ * Invariant: a damaged file never replaces an intact one, whatever the marks or the operator say. A
+ * sink gives up a name only on evidence that a writer has deleted it, or that nobody was promised it.
+ * A brick with content never gives up a key. Otherwise the source gets the name back, if the sink's
+ * version is known to be current.
  */
 import { dirname } from 'node:path';
-import type { Entry } from '../brick/brick-tree.ts';
+import { awaitsFullHeal, type Entry } from '../brick/brick-tree.ts';
 import {
+  hasContentCheck,
   isExpendable,
   isKey,
   namesOfSameCa,
@@ -28,8 +30,9 @@ import {
  * - `restore`: the source takes the sink's entry.
  * - `corrupt`: one of two contents is wrong. Both stay, and the rest is repaired.
  * - `doubt`: nothing in this area is repaired.
+ * - `damaged`: the same, because the source's file is damaged, and the sink's may be outdated.
  */
-export type Ruling = 'follow' | 'restore' | 'corrupt' | 'doubt';
+export type Ruling = 'follow' | 'restore' | 'corrupt' | 'doubt' | 'damaged';
 
 export interface Comparison {
   readonly survivors: readonly Survivor[];
@@ -44,6 +47,8 @@ export function judgeDifference(comparison: Comparison, difference: Difference):
   const { source, isChosen, blamedBricks } = comparison;
   const { path, sink, wanted, found } = difference;
   if (found === undefined) return 'follow';
+  const byContent = judgeByContent(comparison, difference, found);
+  if (byContent !== null) return byContent;
   const isEmptied =
     wanted !== undefined &&
     !isExpendable(path) &&
@@ -51,17 +56,43 @@ export function judgeDifference(comparison: Comparison, difference: Difference):
     !isEmpty(sink, path, found);
   if (wanted === undefined || isEmptied) return judgeMissing(comparison, difference, found);
   if (differsInContent(source, difference)) {
+    // Such a file was synced before it got its name, so nothing but damage leaves two intact contents.
+    const areBothIntact =
+      hasContentCheck(path) && !source.damagedPaths.has(path) && wanted.hash && found.hash;
     const isExplained =
       sink.id in wanted.marks ||
       isDirty(source, sink, path) ||
       [source, sink].some(({ powerCut }) => [wanted, found].some(powerCut.mayHaveHit));
-    return isChosen || isExplained ? 'follow' : 'corrupt';
+    return isChosen || (isExplained && !areBothIntact) ? 'follow' : 'corrupt';
   }
   // No loss gives a file another GFID. But a lost directory may have been made again.
   const isHarmless = wanted.gfid === found.gfid || !found.isDirectory || isExpendable(path);
   const isExplained =
     blamedBricks.includes(sink) || isMoved(found, sink, source) || isMoved(wanted, source, sink);
   return isChosen || isHarmless || isExplained ? 'follow' : 'doubt';
+}
+
+/** Null unless one side is damaged, and the other is intact. */
+function judgeByContent(
+  { source, blamedBricks }: Comparison,
+  { path, sink, wanted }: Difference,
+  found: Entry,
+): Ruling | null {
+  if (wanted === undefined || sink.isArbiter) return null;
+  if (found.isDirectory) {
+    // The sink keeps the content of each file that has the same GFID on both.
+    const wouldReplaceIntact = (file: string): boolean =>
+      file.startsWith(`${path}/`) &&
+      !sink.damagedPaths.has(file) &&
+      ![undefined, source.entries.get(file)?.gfid].includes(sink.entries.get(file)?.gfid);
+    const isBlocked =
+      wanted.gfid !== found.gfid && [...source.damagedPaths].some(wouldReplaceIntact);
+    return isBlocked ? 'damaged' : null;
+  }
+  if (source.damagedPaths.has(path) === sink.damagedPaths.has(path)) return null;
+  if (sink.damagedPaths.has(path)) return 'follow';
+  const isCurrent = isKey(path) || wanted.gfid === found.gfid || !blamedBricks.includes(sink);
+  return isCurrent ? 'restore' : 'damaged';
 }
 
 /** The source lacks what the sink has, or has only an empty entry in its place. */
@@ -72,12 +103,15 @@ function judgeMissing(comparison: Comparison, difference: Difference, found: Ent
   const canRestore = !sink.isArbiter && hasContent;
   // Writers replace a file, and never empty it.
   if (canRestore && (isKey(path) || wanted?.gfid === found.gfid)) return 'restore';
+  // An arbiter's file is no copy. While only it has the name, the volume refuses the key from a key
+  // store. A directory that was made again would have another GFID than on the absent brick.
+  if (sink.isArbiter && isKey(path)) return found.isDirectory && !wanted ? 'restore' : 'follow';
   const isDropped = survivors.some(({ record }) => record.droppedGfids.includes(found.gfid));
   if (isChosen || isDropped || isMoved(found, sink, source)) return 'follow';
 
   if (isExpendable(path)) {
     const isExplained =
-      isBlamedFor(survivors, sink, dirname(path)) ||
+      [sink, source].some((brick) => isBlamedFor(survivors, brick, dirname(path))) ||
       isDirty(source, sink, dirname(path)) ||
       sink.powerCut.isRecent ||
       source.powerCut.mayHaveHit(found);
@@ -86,7 +120,7 @@ function judgeMissing(comparison: Comparison, difference: Difference, found: Ent
   const isCurrent = !blamedBricks.includes(sink) || isSingleGap(source, sink, path);
   if (canRestore && isCurrent) return 'restore';
   const isExplained =
-    showsDeletion(source, difference, found) || isUnaccepted(source, difference, found);
+    showsDeletion(comparison, difference, found) || isUnaccepted(source, difference, found);
   return wanted === undefined && isExplained ? 'follow' : 'doubt';
 }
 
@@ -103,13 +137,29 @@ function isUnaccepted(source: Survivor, { path, sink }: Difference, found: Entry
 }
 
 /** Whether the source has other traces of that deletion, which one lost file cannot leave. */
-function showsDeletion(source: Survivor, { path, sink }: Difference, found: Entry): boolean {
+function showsDeletion(comparison: Comparison, difference: Difference, found: Entry): boolean {
+  const [{ source }, { path, sink }] = [comparison, difference];
   const snapshot = source.entries.get(snapshotFor(path) ?? '');
   const namesOfCa = namesOfSameCa(path);
+  const sinksNameCount = namesOfCa.filter((name) => sink.entries.has(name)).length;
+  // A CA that was never used has only one name.
   const isCaDeleted =
-    namesOfCa.filter((name) => sink.entries.has(name)).length > 1 &&
-    !namesOfCa.some((name) => source.entries.has(name));
+    !namesOfCa.some((name) => source.entries.has(name)) &&
+    (sinksNameCount > 1 || (sinksNameCount === 1 && isIndexedAsDeleted(comparison, difference)));
   return isCaDeleted || (snapshot !== undefined && snapshot.modifiedMs > found.modifiedMs);
+}
+
+/**
+ * An index lists creations, too, so one brick that lacks a listed name may have lost it. But a sink that
+ * has taken the creation lists it as well, and one that has got it by a repair awaits a full heal.
+ */
+function isIndexedAsDeleted({ survivors }: Comparison, { path, sink }: Difference): boolean {
+  const witnesses = survivors.filter(
+    ({ entries, changedPaths }) => changedPaths.has(path) && !entries.has(path),
+  );
+  const mayBeNew =
+    sink.changedPaths.has(path) || awaitsFullHeal(sink.entries.get(dirname(path))?.marks ?? {});
+  return witnesses.length >= (mayBeNew ? 2 : 1);
 }
 
 /** Both bricks have the same history around this number, so the entry belongs to the source's, too. */

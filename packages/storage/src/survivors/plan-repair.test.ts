@@ -1,4 +1,4 @@
-/** What `repair-rules.test.ts` does not model: contents that change in place, owners, bit rot and other areas. */
+/** What `repair-rules.test.ts` does not model: owners, files without a content check, and other areas. */
 import { expect, test } from '@jest/globals';
 import { dayMs, type Ip, minuteMs } from '@krillmanager/core';
 import type { Entry } from '../brick/brick-tree.ts';
@@ -34,7 +34,12 @@ function brick(name: string, changes: Changes = {}, more: Partial<Survivor> = {}
       },
     ]);
   const uptimeMs = more.uptimeMs ?? 50 * dayMs;
-  const records = { stamps: {}, record: noRepairRecord, generation: firstGeneration };
+  const records = {
+    changedPaths: new Set<string>(),
+    stamps: {},
+    record: noRepairRecord,
+    generation: firstGeneration,
+  };
   return survivorOf(
     { entries: new Map(entries), uptimeMs, bootMs: nowMs - uptimeMs, ...records },
     { node: name as Ip, id: name, isArbiter: false, isComplete: true, ...more },

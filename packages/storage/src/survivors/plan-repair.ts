@@ -3,7 +3,8 @@
  *
  * Terms:
  * - Area: a top directory of the volume. Krill's state is one area.
- * - A brick blames another if it has a mark against it: the other has missed a change.
+ * - A brick blames another if it has a mark against it: the other has missed a change. Marks on
+ *   derived names, such as Krill's tasks, do not count.
  * - Source: the one brick from which an area is repaired. The others are its sinks.
  *
  * Invariant: a source has all accepted changes of its area, unless the operator names it. An
@@ -17,6 +18,7 @@ import {
   type Difference,
   findDifferences,
   isBlamedFor,
+  lacksChangeAt,
   type Survivor,
 } from './find-differences.ts';
 import { type Comparison, judgeDifference, type Ruling } from './judge-difference.ts';
@@ -27,14 +29,21 @@ export interface AreaRepair {
   /** What the source has lost, and gets back from a sink. That comes first. */
   readonly restorations: readonly Difference[];
   readonly differences: readonly Difference[];
-  /** Entries in which a sink blames the source. If there are any, the source lacks changes. */
+  /** Entries in which a sink has a mark against the source. */
   readonly overruledPaths: readonly string[];
+  /** The source lacks accepted changes. */
+  readonly losesChanges: boolean;
 }
 
 /** A difference that the evidence does not decide. */
 export interface Doubt {
   readonly path: string;
-  readonly cause: 'each-lacks-changes' | 'only-absent-has-data' | 'no-known-cause' | 'corrupt';
+  readonly cause:
+    | 'each-lacks-changes'
+    | 'only-absent-has-data'
+    | 'no-known-cause'
+    | 'corrupt'
+    | 'damaged';
 }
 
 /** The files that a complete brick with content has in the doubtful areas, and another brick lacks. */
@@ -132,9 +141,10 @@ interface Verdict {
 
 function judgeArea(evidence: Evidence, area: string, paths: readonly string[]): Verdict {
   const { survivors, dataBricks, from } = evidence;
-  const blamedPathsOf = (brick: Survivor): readonly string[] =>
-    [...new Set(['.', ...paths])].filter((path) => isBlamedFor(survivors, brick, path));
-  const blamedBricks = survivors.filter((brick) => blamedPathsOf(brick).length > 0);
+  const markedPaths = [...new Set(['.', ...paths])];
+  const blamedBricks = survivors.filter((brick) =>
+    markedPaths.some((path) => lacksChangeAt(survivors, brick, path)),
+  );
   const candidates = dataBricks
     .map((source) => {
       const comparison = { survivors, source, blamedBricks, isChosen: source.node === from };
@@ -144,22 +154,27 @@ function judgeArea(evidence: Evidence, area: string, paths: readonly string[]): 
   const unblamed = candidates.filter(({ source }) => !blamedBricks.includes(source));
   const chosen =
     unblamed.find(({ doubtful }) => doubtful.length === 0) ??
-    candidates.find(({ source }) => isScratch(area) || source.node === from);
+    candidates.find(
+      ({ source, doubtful }) => doubtful.length === 0 && (isScratch(area) || source.node === from),
+    );
   if (chosen !== undefined) {
-    const { source, corrupt, restorations, differences, isChanging } = chosen;
-    const overruledPaths = blamedPathsOf(source);
+    const { source, corrupt, restorations, differences, overruledPaths, isChanging } = chosen;
+    const losesChanges = blamedBricks.includes(source) && !isScratch(area);
     const isDue = differences.length + restorations.length > 0;
     return {
-      repair: isDue ? { area, source, restorations, differences, overruledPaths } : null,
+      repair: isDue
+        ? { area, source, restorations, differences, overruledPaths, losesChanges }
+        : null,
       doubts: corrupt.map(({ path }) => ({ path, cause: 'corrupt' })),
       isChanging,
     };
   }
-  const lackCause = dataBricks.length > 1 ? 'each-lacks-changes' : 'only-absent-has-data';
-  const cause = unblamed.length > 0 ? 'no-known-cause' : lackCause;
+  const blockedSource = candidates.find(({ source }) => source.node === from) ?? unblamed[0];
+  const cause = dataBricks.length > 1 ? 'each-lacks-changes' : 'only-absent-has-data';
   // Bricks that blame each other, and yet are equal, have all changes.
-  const differences = unblamed[0]?.doubtful ?? candidates[0]?.lasting ?? [{ path: area }];
-  const doubts = differences.map(({ path }): Doubt => ({ path, cause }));
+  const doubts =
+    blockedSource?.doubtful ??
+    (candidates[0]?.lasting ?? [{ path: area }]).map(({ path }): Doubt => ({ path, cause }));
   return { repair: null, doubts, isChanging: false };
 }
 
@@ -184,19 +199,28 @@ function tryAsSource(evidence: Evidence, comparison: Comparison, paths: readonly
     (wanted === undefined
       ? source.powerCut.mayHaveHit(found)
       : wanted.gfid !== found.gfid && wanted.modifiedMs < found.modifiedMs);
+  const overruledPaths = [...new Set(['.', ...paths])].filter((path) =>
+    isBlamedFor(survivors, source, path),
+  );
   return {
     source,
+    overruledPaths,
     lasting,
     restorations: [...restorations.values()],
     differences: ruled('follow'),
     corrupt: ruled('corrupt'),
-    doubtful: ruled('doubt'),
+    doubtful: [
+      ...ruled('damaged').map(({ path }): Doubt => ({ path, cause: 'damaged' })),
+      ...ruled('doubt').map(({ path }): Doubt => ({ path, cause: 'no-known-cause' })),
+    ],
     isChanging: all.some((each) => rulings.get(each) !== 'corrupt'),
     /** Of several sources, the first of these that differs decides. Boot order is none of them. */
     costs: [
       Number(!isChosen),
       // A brick with a corrupt file differs in it from all others, and each of them only from that one.
       ruled('corrupt').length,
+      // It has missed not even a derived name.
+      Number(overruledPaths.length > 0),
       // A brick that stayed up has the later state.
       Number(source.powerCut.isRecent),
       lasting.filter(isSinkLater).length,
@@ -214,6 +238,6 @@ function holdingOf(brick: Survivor, survivors: readonly Survivor[], paths: reado
     return isKept && survivors.some(isLacking) ? { path, modifiedMs } : [];
   });
   const [newest = null] = files.toSorted((a, b) => b.modifiedMs - a.modifiedMs);
-  const isUnblamed = !['.', ...paths].some((path) => isBlamedFor(survivors, brick, path));
+  const isUnblamed = !['.', ...paths].some((path) => lacksChangeAt(survivors, brick, path));
   return { node: brick.node, isUnblamed, fileCount: files.length, newest };
 }

@@ -12,9 +12,6 @@ import type { Bricks } from './find-differences.ts';
 import type { AreaRepair, RepairPlan } from './plan-repair.ts';
 import { agreementOf } from './stale-marks.ts';
 
-export const dropsChanges = ({ area, overruledPaths }: AreaRepair): boolean =>
-  overruledPaths.length > 0 && !isScratch(area);
-
 export const isReissueDue = ({ survivors }: Bricks): boolean =>
   survivors.some(({ record }) => record.isReissueDue);
 
@@ -58,7 +55,7 @@ export async function recordRepairs(
   if (repairs.length === 0) return false;
   const { survivors, absent } = bricks;
   const barredNodes = [...absent.keys()];
-  if (repairs.some(dropsChanges)) {
+  if (repairs.some(({ losesChanges }) => losesChanges)) {
     const number = 1 + Math.max(...survivors.map(({ generation }) => generation.number));
     for (const { node } of survivors)
       await change(node, { marks: [], generation: { number, barredNodes } });

@@ -3,7 +3,15 @@ import { describe, expect, jest, test } from '@jest/globals';
 import { hourMs } from '@krillmanager/core';
 import { counts } from '@krillmanager/testkit/counts';
 import { firstGeneration } from '../brick/generation.ts';
-import { data, type Layout, layouts, newCluster } from '../testing/model/cluster.ts';
+import {
+  type Cluster,
+  data,
+  intactKey,
+  type Layout,
+  layouts,
+  newCluster,
+  unusedCa,
+} from '../testing/model/cluster.ts';
 import { exploreAll, play, randomHistory } from '../testing/model/explore.ts';
 import { ending } from '../testing/model/histories.ts';
 import { runRepair } from '../testing/model/run-repair.ts';
@@ -58,6 +66,62 @@ test.each(['1 2', '2 1'])(
     expect(bricks.map(({ entries }) => entries.has(`${data}/keys/K0`))).toEqual([true, true, true]);
   },
 );
+
+const contentsOf = ({ bricks }: Cluster, path: string) =>
+  bricks.map(({ entries }) => entries.get(path)?.hash);
+
+describe('content decides first', () => {
+  const objects = `${data}/ca_objects/ca.json`;
+
+  test('a damaged key does not spread when the other survivor reboots', async () => {
+    const cluster = await after('new-key, kill 3, rot 1 KEY, kill 2, back 2, repair');
+    const [key = ''] = [...cluster.keyCommands.keys()].slice(-1);
+    expect(contentsOf(cluster, key)).toEqual([intactKey, intactKey, intactKey]);
+  });
+
+  test('a reboot does not choose between two contents that pass', async () => {
+    const cluster = await after(`roa, kill 3, flip 1 ${objects}, kill 2, back 2`);
+    expect(await runRepair(cluster)).toMatchObject({
+      doubts: [{ path: objects, cause: 'corrupt' }],
+    });
+  });
+
+  test('not even the operator lets a damaged file replace an outdated one', async () => {
+    const cluster = await after(`kill 2, roa, kill 3, back 2, rot 1 ${objects}, from 1`);
+    expect(await runRepair(cluster)).toMatchObject({
+      doubts: [{ path: objects, cause: 'damaged' }],
+    });
+  });
+
+  test("a repair lets no heal overwrite the absent brick's intact file", async () => {
+    const history = `kill 3, roa, kill 2, back 3, repair, rot 1 ${objects}, back 2, heal`;
+    expect(contentsOf(await after(history, 'arbiter'), objects)).not.toContain('rotten');
+  });
+});
+
+test('a key that a lookup has taken from all bricks comes back from a store', async () => {
+  const key = `${data}/keys/K0`;
+  const history = `wait, kill 2, new-key, lose 1 ${key}, spoil 1 ${key}, repair, back 2, lookup ${key}`;
+  const cluster = await after(history, 'arbiter');
+  expect(contentsOf(cluster, key)).toEqual([undefined, undefined, undefined]);
+  expect(await play(cluster, ['heal', 'put-back'])).toBeNull();
+  expect(contentsOf(cluster, key).slice(0, 2)).toEqual([intactKey, intactKey]);
+});
+
+test.each<[string, Layout, string]>([
+  ['an unused CA was deleted', 'three', 'new-ca, kill 2, roa, delete-new-ca, kill 3, back 2'],
+  ['the only data brick has missed tasks', 'arbiter', 'kill 1, task, task, kill 2, back 1'],
+  ['a write in a temporary file has failed', 'three', 'kill 3, wait, tear 1'],
+])('no operator is needed if %s', async (_what, layout, history) => {
+  const result = await runRepair(await after(history, layout));
+  expect(result).toMatchObject({ doubts: [], losesChanges: false, isSettled: true });
+});
+
+test('a CA that one disk has lost is not taken for deleted', async () => {
+  const history = `kill 2, new-ca, kill 3, back 2, repair, back 3, cut 2, wait, roa, lose 1 ${unusedCa}`;
+  const { bricks } = await after(`${history}, kill 3, back 2, repair`);
+  expect(bricks[1]?.entries.has(unusedCa)).toBe(true);
+});
 
 test('the heal of a returning brick takes no key from it that its source has lost', async () => {
   const history = `kill 3, new-key, kill 2, back 3, repair, lose 1 ${data}/keys/K0, back 2, heal`;

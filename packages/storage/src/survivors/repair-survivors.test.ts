@@ -1,13 +1,22 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  realpathSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
 import { type Ip, minuteMs, onVolume, paths } from '@krillmanager/core';
 import { cluster, settings } from '@krillmanager/core/testing/three-nodes';
 import { testWithViews } from '@krillmanager/host/testing/planted-links';
+import { newKey } from '@krillmanager/krill-data/testing/sample-keys';
 import { seeded } from '@krillmanager/testkit/random';
 import { damagedDirOf, gfidLinkOf, indexOf } from '../brick/brick-layout.ts';
 import { type Entries, listTree, parseTree } from '../brick/brick-tree.ts';
+import { findDamagedFiles } from '../brick/check-content.ts';
 import { packEntries } from '../brick/rewrite/replace-entries.ts';
 import { synchronousDirectories } from '../brick/synchronous-directories.ts';
 import { brickOnDisk, gfidOf, type Tree } from '../testing/brick-on-disk.ts';
@@ -71,6 +80,8 @@ function survivorsOf(treeOfA: Tree, treeOfB: Tree, { arbiter = '', copyCount = 2
         absent: new Map([['c', 'id-c']]),
       }),
       list: treeAt,
+      findDamaged: (node: string, files: readonly string[]) =>
+        findDamagedFiles(files, bricks[node]),
       stopKrill: async () => undefined,
       change: async (node: string, change: BrickChange) => {
         if (state.changesLeft-- <= 0) throw new Error('killed');
@@ -316,6 +327,34 @@ testOnBrick('a source gets a lost key back, and no full heal of the keys is orde
   await expectSoundLinks(a);
   expect((await treeAt('a')).entries.get('krill/data/keys')?.marks).toEqual({});
   expect((await treeAt('b')).record.agreement?.stamps).toEqual({ a: { c: 0 }, b: { c: 0 } });
+});
+
+testOnBrick("a source's damaged key is repaired from the brick that it blames for it", async () => {
+  const { id, text, damagedText } = newKey();
+  const path = `krill/data/keys/${id}`;
+  const keys: Tree = { krill: { id: 1 }, 'krill/data': { id: 2 }, 'krill/data/keys': { id: 3 } };
+  const { a, b, repair } = survivorsOf(
+    { ...keys, [path]: { id: 4, content: damagedText, blames: 'id-b' } },
+    { ...keys, [path]: { id: 4, content: text } },
+  );
+  expect(await repair({ from: 'a' as Ip })).toMatchObject({ doubts: [], isSettled: true });
+  expect([a, b].map((brick) => readFileSync(join(brick, path), 'utf8'))).toEqual([text, text]);
+});
+
+testOnBrick("GlusterFS's index shows that an unused CA was deleted, and not lost", async () => {
+  const data: Tree = { krill: { id: 1 }, 'krill/data': { id: 2 } };
+  const { a, b, repair } = survivorsOf(
+    { ...data, 'krill/data/cas': { id: 3, blames: 'id-b' } },
+    { ...data, 'krill/data/cas': { id: 3 }, 'krill/data/cas/a typo': { id: 4 } },
+  );
+  expect((await repair())?.doubts).toEqual([
+    { path: 'krill/data/cas/a typo', cause: 'no-known-cause' },
+  ]);
+  const index = join(indexOf(a, 'entry-changes'), gfidOf(3));
+  mkdirSync(index, { recursive: true });
+  writeFileSync(join(index, 'a typo'), '');
+  expect(await repair()).toMatchObject({ doubts: [], isSettled: true });
+  expect(existsSync(join(b, 'krill/data/cas/a typo'))).toBe(false);
 });
 
 testOnBrick('copies are synchronous if Krill needs that', async () => {

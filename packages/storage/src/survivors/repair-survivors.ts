@@ -25,7 +25,6 @@ import { clearOutdatedMarks, repairArea } from './change-survivors.ts';
 import type { Bricks } from './find-differences.ts';
 import { type AreaRepair, planRepair, type RepairPlan } from './plan-repair.ts';
 import {
-  dropsChanges,
   isReissueDue,
   isUnfinished,
   recordOfProgress,
@@ -173,7 +172,7 @@ const summarise = (repair: AreaRepair): RepairSummary => ({
     ...repair.restorations.map(({ path }) => ({ node: repair.source.node, path })),
     ...repair.differences.map(({ sink, path }) => ({ node: sink.node, path })),
   ],
-  losesChanges: dropsChanges(repair),
+  losesChanges: repair.losesChanges,
 });
 
 const resultOf = (done: readonly RepairSummary[], due: readonly RepairSummary[]) => ({

@@ -2,7 +2,7 @@ import type { Readable } from 'node:stream';
 import { hourMs, type Ip, ipOfHost, minuteMs, type VolumeMount } from '@krillmanager/core';
 import { orWhenMissing, recallMembership } from '@krillmanager/host';
 import type { AskingMachine } from '@krillmanager/peers/cluster-port/ask-agent';
-import { askBrickNode } from '../brick/ask-brick-node.ts';
+import { askBrickNode, askForDamage } from '../brick/ask-brick-node.ts';
 import { type BrickTree, parseTree } from '../brick/brick-tree.ts';
 import { readBrickIds } from '../brick/own-brick.ts';
 import type { BrickChange } from './change-survivors.ts';
@@ -37,6 +37,7 @@ export function survivorPorts(machine: AskingMachine & { readonly mount: VolumeM
         parseTree,
         (error: Error) => (error.cause === 404 ? null : Promise.reject(error)),
       ),
+    findDamaged: (node: Ip, filePaths: readonly string[]) => askForDamage(machine, node, filePaths),
     pack: (node: Ip, entryPaths: readonly string[]): Promise<Readable> =>
       ask(node, '/brick-entries', 5 * minuteMs, entryPaths),
     change: async (node: Ip, change: BrickChange): Promise<void> =>

@@ -2,7 +2,7 @@ import { type Agents, type HostFiles, UserError } from '@krillmanager/core';
 import { recallMembership } from '@krillmanager/host';
 import { isBarred } from '../brick/generation.ts';
 import { type ChangeBrick, clearStaleMarks } from './change-survivors.ts';
-import { type Bricks, type Survivor, survivorOf } from './find-differences.ts';
+import { type Bricks, disputedFiles, type Survivor, survivorOf } from './find-differences.ts';
 import type { RunningBricks, SurvivorPorts } from './running-bricks.ts';
 import { findStaleMarks, withoutStaleMarks } from './stale-marks.ts';
 
@@ -13,7 +13,7 @@ export interface SurveyPorts {
 }
 
 /**
- * Lists each running brick, without its stale marks.
+ * Lists each running brick, without its stale marks, and checks the files in which they differ.
  * @param change clears those on the bricks, too. That needs no lock, and they may be why the volume refuses one
  * @returns null if these bricks are not to be repaired from each other
  */
@@ -36,6 +36,12 @@ export async function surveyBricks(
     }),
   );
   if (!survivors.every((brick) => brick !== null) || hasBarredBrick(survivors)) return null;
+  const dataBricks = survivors.filter(({ isArbiter }) => !isArbiter);
+  for (const brick of dataBricks) {
+    const damagedPaths = await ports.findDamaged(brick.node, disputedFiles(brick, dataBricks));
+    if (damagedPaths === null) return null;
+    brick.damagedPaths = new Set(damagedPaths);
+  }
   const staleMarks = findStaleMarks(survivors);
   if (change !== null) await clearStaleMarks(staleMarks, change);
   return { absent, survivors: survivors.map((brick) => withoutStaleMarks(brick, staleMarks)) };

@@ -14,6 +14,7 @@ import type { HealBacklog } from '../brick/heal-backlog.ts';
 import type { OwnBrick } from '../brick/own-brick.ts';
 import type { SynchronousDirectories } from '../brick/synchronous-directories.ts';
 import type { OwnStorageTls } from '../glusterd/storage-tls.ts';
+import type { KeyPorts } from '../keys/key-ports.ts';
 import type { BrickSeed } from '../seed/brick-seed.ts';
 import type { RunningBricks } from '../survivors/running-bricks.ts';
 
@@ -21,6 +22,7 @@ export interface StorageTaskPorts extends TaskPorts {
   readonly pool: StoragePool;
   readonly glusterd: Glusterd;
   readonly brick: OwnBrick;
+  readonly keys: KeyPorts;
   readonly backlog: HealBacklog;
   /** @returns whether the interval has changed */
   readonly setHealSweeps: (interval: 'usual' | 'hourly') => Promise<boolean>;

@@ -44,6 +44,16 @@ const copiesDiffer =
     return [];
   };
 
+const writeZeros = 'dd if=/dev/zero of=$file bs=64 count=1 conv=notrunc,fsync';
+
+/** A lone data brick has no other to compare with, so the key store is the judge. */
+async function keysDiffer({ lab }: Cluster, layout: Layout): Promise<readonly string[]> {
+  const script = `cd ${paths.keyStore}/*; for key in ${data}/keys/*; do cmp $key $(basename $key); done 2>&1`;
+  const hosts = withData(layout).filter((host) => host !== layout.absent);
+  const results = await Promise.all(hosts.map((host) => lab.tryExec(host, ['sh', '-c', script])));
+  return results.flatMap(({ stdout }) => stdout.match(/.*differ.*/) ?? []);
+}
+
 const loneFile = (mark: string, index: string): string =>
   `id=$(cat /proc/sys/kernel/random/uuid); file=${data}/.tmp/.tmp$id; cd ${paths.brick}/.glusterfs
   link=$(echo $id | sed -E 's,(..)(..).*,\\1/\\2/&,'); mkdir -p $(dirname $link); touch $file
@@ -52,10 +62,7 @@ const loneFile = (mark: string, index: string): string =>
 
 /** What a disk or a power cut does to the files of GlusterFS on one node. */
 export const damages: readonly Fault[] = [
-  {
-    ...damage('other-bytes', oldCommand, 'dd if=/dev/zero of=$file bs=64 count=1 conv=notrunc'),
-    needsThreeCopies: true,
-  },
+  damage('other-bytes', oldCommand, writeZeros),
   damage(
     'other-gfid',
     'repo/rrdp/notification.xml',
@@ -83,6 +90,36 @@ export const damages: readonly Fault[] = [
     },
     remains: async (cluster, layout) => [
       ...(await copiesDiffer('keys', { 'ls -tr $file | head -1': withData })(cluster, layout)),
+      ...(await copiesDiffer(oldCommand, { 'sha256sum $file': withData })(cluster, layout)),
+    ],
+  },
+  {
+    // A power cut, after which a key or an old command has wrong bytes.
+    name: 'damaged-file',
+    needs: 3,
+    destroys: true,
+    endsServing: true,
+    isLast: true,
+    does: 'boot',
+    targets: withData,
+    strike: async (scene) => {
+      const { cluster, hosts, random, layout } = scene;
+      const storedKey = (order: string) => `keys/$(ls ${order} ${paths.keyStore}/* | head -1)`;
+      const hasOtherCopy = withData(layout).filter((host) => host !== layout.absent).length > 1;
+      const file = random.pick([
+        storedKey('-t'),
+        storedKey('-tr'),
+        ...(hasOtherCopy ? [oldCommand] : []),
+      ]);
+      await run(scene, hosts[0], `file=${data}/${file}; ${writeZeros}`);
+      await cluster.lab.kill(hosts[0]);
+      return async () => {
+        await cluster.lab.boot(hosts[0]);
+        await startComparison(scene);
+      };
+    },
+    remains: async (cluster, layout) => [
+      ...(await keysDiffer(cluster, layout)),
       ...(await copiesDiffer(oldCommand, { 'sha256sum $file': withData })(cluster, layout)),
     ],
   },

@@ -1,9 +1,13 @@
 /**
- * Replaces entries of a running brick by those of another one, with their GFIDs.
+ * Replaces entries of a running brick by those of another one, with their GFIDs. No other code
+ * overwrites or removes content of a brick in a repair.
  *
- * Invariant: a name appears only with its whole content, and all that goes was first copied to
- * `.glusterfs/krillmanager-damaged`. An interrupted run is repaired by the next one.
+ * Invariants:
+ * - A copy that fails its content check never replaces one that passes, whoever asks for it.
+ * - All that goes was first copied to `.glusterfs/krillmanager-damaged`.
+ * - A name appears only with its whole content. An interrupted run is repaired by the next one.
  */
+import { createReadStream, existsSync } from 'node:fs';
 import {
   chmod,
   copyFile,
@@ -11,11 +15,13 @@ import {
   link,
   lstat,
   mkdir,
+  open,
   readlink,
   rename,
   rm,
   symlink,
   truncate,
+  writeFile,
 } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { PassThrough, Readable } from 'node:stream';
@@ -36,6 +42,8 @@ import {
   metaDirOf,
   tarAttributes,
 } from '../brick-layout.ts';
+import { checkContent } from '../check-content.ts';
+import { hasContentCheck } from '../name-kinds.ts';
 import { listGfids } from '../read-gfids.ts';
 import { synchronousDirectories } from '../synchronous-directories.ts';
 
@@ -47,7 +55,8 @@ export interface Replacement {
   readonly wanted: {
     readonly gfid: string;
     readonly isDirectory: boolean;
-    readonly rights: string;
+    /** Without them, a new entry gets those of the source, and a present one keeps its own. */
+    readonly rights?: string | undefined;
   } | null;
 }
 
@@ -105,20 +114,34 @@ export async function replaceEntries(
       (presentGfids.get(each.path) ?? null) === each.found &&
       (!needsCopy(each) || stagedGfids.get(each.path) === each.wanted?.gfid),
   );
+  const placedPaths = dueReplacements.filter(needsCopy).map(({ path }) => path);
+  const stagedTrees = subtrees(stagedGfids, placedPaths);
+  const rewrittenFiles = dueReplacements.flatMap((each) => {
+    const gfidLink = gfidLinkOf(brick, each.found ?? '');
+    return needsCopy(each) && !changesName(each) && existsSync(gfidLink)
+      ? [[each.path, gfidLink] as const]
+      : [];
+  });
+  for (const gfids of isForArbiter ? [] : stagedTrees.values())
+    await protectIntactFiles(brick, stage, gfids);
   await keepCopies(brick, dueReplacements);
+  for (const [path, gfidLink] of rewrittenFiles) {
+    stagedTrees.delete(path);
+    if (!isForArbiter) await orWhenMissing(undefined, overwrite(gfidLink, join(stage, path)));
+  }
+  for (const each of dueReplacements.filter(changesName)) await unlinkMislabelled(brick, each);
   // All removals come first: after a lost rename, a GFID moves from one name to another.
   const removedPaths = dueReplacements.filter(changesName).map(({ path }) => path);
   for (const [path, gfids] of subtrees(presentGfids, removedPaths))
     await removeEntry(brick, path, gfids, presentGfids);
-  const placedPaths = dueReplacements.filter(needsCopy).map(({ path }) => path);
-  for (const [path, gfids] of subtrees(stagedGfids, placedPaths)) {
+  for (const [path, gfids] of stagedTrees) {
     const parentGfid = presentGfids.get(dirname(path));
     if (parentGfid === undefined) continue;
     gfids.set(dirname(path), parentGfid);
     await placeEntry({ brick, stage, isForArbiter }, path, gfids);
   }
   for (const { path, wanted } of dueReplacements)
-    if (wanted !== null)
+    if (wanted?.rights !== undefined)
       await orWhenMissing(undefined, setRights(join(brick, path), wanted.rights));
   await syncFileSystem(brick);
   await rm(stage, { recursive: true });
@@ -136,6 +159,38 @@ function subtrees(gfids: ReadonlyMap<string, string>, tops: readonly string[]) {
   for (const [path, gfid] of gfids)
     for (let top = path; top !== '.'; top = dirname(top)) trees.get(top)?.set(path, gfid);
   return trees;
+}
+
+/**
+ * If this brick has an intact copy of a damaged file that it is to get, it keeps that content.
+ * @throws Error if a damaged file would replace another version that is intact
+ */
+async function protectIntactFiles(brick: string, stage: string, stagedGfids: Gfids): Promise<void> {
+  for (const [path, gfid] of stagedGfids) {
+    const [staged, ownCopy] = [join(stage, path), gfidLinkOf(brick, gfid)];
+    if (!hasContentCheck(path) || (await checkContent(path, staged)) === 'intact') continue;
+    if ((await checkContent(path, ownCopy)) === 'intact') await copyFile(ownCopy, staged);
+    else if ((await checkContent(path, join(brick, path))) === 'intact')
+      throw new Error(`the other brick's ${path} is damaged, so this intact one stays`);
+  }
+}
+
+/** By its GFID, because Krill may give the name to a newer file meanwhile. All its hard links follow. */
+async function overwrite(gfidLink: string, staged: string): Promise<void> {
+  await using file = await open(gfidLink, 'r+');
+  // Not emptied first: a crash must not destroy content that is written again unchanged.
+  await writeFile(file, createReadStream(staged));
+  await file.truncate((await lstat(staged)).size);
+}
+
+/** If a file's attribute with its GFID is damaged, the link of the right GFID would bring that inode back. */
+async function unlinkMislabelled(brick: string, { path, wanted }: Replacement): Promise<void> {
+  if (wanted === null) return;
+  const gfidLink = gfidLinkOf(brick, wanted.gfid);
+  const [named, linked] = await Promise.all(
+    [join(brick, path), gfidLink].map((file) => orWhenMissing(null, lstat(file, { bigint: true }))),
+  );
+  if (named && named.ino === linked?.ino) await rm(gfidLink);
 }
 
 /** Copies, because a file may have other names that stay. */
@@ -205,7 +260,7 @@ async function placeEntry(
 async function linkFile(staged: string, gfidLink: string, hasContent: boolean): Promise<void> {
   const present = await orWhenMissing(null, lstat(gfidLink));
   if (present === null) return link(staged, gfidLink);
-  if (hasContent) await copyFile(staged, gfidLink);
+  if (hasContent) await overwrite(gfidLink, staged);
   await rm(staged);
   await link(gfidLink, staged);
 }

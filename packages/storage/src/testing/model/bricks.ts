@@ -2,8 +2,8 @@
  * Bricks in memory, and what GlusterFS does to them. `histories.full.lab.test.ts` holds it against real hosts.
  *
  * - A change needs a majority. The bricks that take it mark the others on its directory, and list its name.
+ * - They flag that directory as `dirty` before the change, and set the marks after it. So a crash leaves only the flag.
  * - A sync makes all earlier changes of a brick durable. A power cut loses those after the last one.
- * - A heal needs all bricks. It follows a brick that nobody blames, and merges a directory that has none.
  */
 import { dirname } from 'node:path';
 import type { Ip } from '@krillmanager/core';
@@ -29,13 +29,24 @@ export interface Brick {
   generation: Generation;
   /** The operator has given up changes in its absence. */
   isOverruled?: boolean;
+  /** No write has failed on it since a repair found it equal to the others. */
+  isRepaired?: boolean;
+  /** The files of its node's key store, by their paths. */
+  storeFiles: ReadonlyMap<string, string>;
 }
 
 export const newBrick = (number: number, isArbiter: boolean): Brick => ({
   ...{ node: `10.0.0.${number}` as Ip, id: `client-${number}`, isArbiter },
   ...{ state: 'running', bootMs: 0, entries: new Map(), durable: new Map() },
   ...{ changedPaths: new Set(), stamps: {}, record: noRepairRecord, generation: firstGeneration },
+  storeFiles: new Map(),
 });
+
+/** The contents that a disk can leave. Only `flipped` passes a check. */
+export const wrongContents = { empty: 'empty', rot: 'rotten', flip: 'flipped' } as const;
+
+export const failsCheck = ({ hash }: Entry): boolean =>
+  hash === wrongContents.empty || hash === wrongContents.rot;
 
 export const isBelow = (path: string, top: string): boolean =>
   path === top || path.startsWith(`${top}/`);
@@ -62,11 +73,17 @@ export function setMark({ entries }: Brick, path: string, id: string, hex: strin
   entries.set(path, { ...entry, marks: { ...marks, ...mark } });
 }
 
+/** A write has begun on this brick, and has not ended. */
+export function setDirty(brick: Brick, path: string): void {
+  setMark(brick, path, 'dirty', brick.entries.get(path)?.isDirectory ? pendingNames : pendingData);
+  brick.isRepaired = false;
+}
+
 export function removeTree({ entries }: Brick, top: string): void {
   for (const path of entries.keys()) if (isBelow(path, top)) entries.delete(path);
 }
 
-const storedOn = ({ isArbiter }: Brick, entry: Entry): Entry =>
+export const storedOn = ({ isArbiter }: Brick, entry: Entry): Entry =>
   isArbiter && !entry.isDirectory ? { ...entry, size: 0, hash: 'empty' } : entry;
 
 export function copyTree(source: Brick, sink: Brick, top: string): void {
@@ -94,65 +111,6 @@ export function changeName(
   }
 }
 
-/**
- * The self-heal daemon, and the lookups that follow it.
- * @param onMerge gets each name of a directory for which all bricks are blamed
- */
-export function heal(
-  bricks: readonly Brick[],
-  onMerge: (path: string) => void,
-  directory = '.',
-): void {
-  const marksAgainst = ({ id }: Brick, path: string) =>
-    bricks.flatMap(({ entries }) => entries.get(path)?.marks[id] ?? []);
-  const unblamedFor = (path: string) =>
-    bricks.filter((brick) => marksAgainst(brick, path).length === 0);
-  const sources = unblamedFor(directory);
-  const source = sources.find(({ isArbiter }) => !isArbiter) ?? sources[0];
-  const paths = new Set(
-    bricks.flatMap(({ entries }) =>
-      [...entries.keys()].filter((path) => path !== '.' && dirname(path) === directory),
-    ),
-  );
-  for (const path of paths) {
-    const gfidOn = (brick: Brick) => brick.entries.get(path)?.gfid;
-    if (source === undefined) onMerge(path);
-    const isListed = bricks.some(({ changedPaths }) => changedPaths.has(path));
-    for (const sink of bricks) {
-      const marks = marksAgainst(sink, directory);
-      const isVisited = marks.includes(fullHeal) || (marks.length > 0 && isListed);
-      const isOverruled = gfidOn(sink) !== (source && gfidOn(source));
-      if (!source || !isOverruled || !(isVisited || (marks.length > 0 && gfidOn(source)))) continue;
-      removeTree(sink, path);
-      if (!source.isArbiter) copyTree(source, sink, path);
-    }
-    const holders = bricks.filter(gfidOn);
-    // Two GFIDs for one name are a split-brain, which stays.
-    if (new Set(holders.map(gfidOn)).size !== 1) continue;
-    const [holder = holders[0] as Brick] = unblamedFor(path).filter(
-      (brick) => holders.includes(brick) && !brick.isArbiter,
-    );
-    const entry = holder.entries.get(path) as Entry;
-    for (const sink of bricks) {
-      const isBehind = !entry.isDirectory && marksAgainst(sink, path).length > 0;
-      if (!holders.includes(sink) || (isBehind && !holder.isArbiter))
-        sink.entries.set(path, storedOn(sink, { ...entry, marks: {} }));
-    }
-    if (entry.isDirectory) heal(bricks, onMerge, path);
-    for (const brick of bricks) for (const { id } of bricks) setMark(brick, path, id, null);
-  }
-  // A healed directory gets the time of its source.
-  const modifiedMs = Math.max(
-    ...bricks.map(({ entries }) => entries.get(directory)?.modifiedMs ?? 0),
-  );
-  for (const { entries } of bricks) {
-    const entry = entries.get(directory);
-    if (entry !== undefined) entries.set(directory, { ...entry, modifiedMs });
-  }
-  if (directory !== '.') return;
-  for (const brick of bricks) {
-    for (const { id } of bricks) setMark(brick, '.', id, null);
-    brick.changedPaths = new Set();
-    sync(brick);
-  }
-}
+/** The nodes of the bricks that this one has any mark against. */
+export const aheadOf = ({ entries }: Brick, bricks: readonly Brick[]): readonly Ip[] =>
+  bricks.flatMap(({ id, node }) => (entries.values().some(({ marks }) => id in marks) ? node : []));

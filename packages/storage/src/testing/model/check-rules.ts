@@ -1,13 +1,13 @@
 /**
  * The rules of docs/adr/0043, judged by what Krill has accepted. Nothing here asks the product
- * which names matter.
+ * which names matter. `keys.ts` has the stricter rules for keys.
  */
 import { minuteMs } from '@krillmanager/core';
 import type { Entry } from '../../brick/brick-tree.ts';
 import { describeDoubts } from '../../survivors/describe-doubt.ts';
 import type { SurvivorResult } from '../../survivors/repair-survivors.ts';
-import { type Brick, isBelow } from './bricks.ts';
-import { type Cluster, data, runningOf } from './cluster.ts';
+import { type Brick, failsCheck, fullHeal, isBelow, wrongContents } from './bricks.ts';
+import { type Cluster, data, isKey, runningOf, unusedCa } from './cluster.ts';
 
 export class Violation extends Error {
   constructor(rule: string, what: string) {
@@ -15,17 +15,16 @@ export class Violation extends Error {
   }
 }
 
-const isKey = (path: string): boolean => path.startsWith(`${data}/keys/`);
-
 /** Their writers make them again. */
-const isExpendable = (path: string): boolean => /^status|\/\.tmp\/|\/tasks\/|\.cmd$/.test(path);
+const isExpendable = (path: string): boolean =>
+  /^status|\/\.(?:tmp\/|sync)|\/tasks\/|\/guard\/|\.cmd$/.test(path);
 
 export const isLost = ({ lostPath }: Cluster, path: string): boolean =>
   lostPath !== null && isBelow(path, lostPath);
 
-/** Nothing reads a key or a change set that was deleted. Nor has anybody deleted what a disk has lost. */
+/** Nothing reads a change set that was deleted. Nor has anybody deleted what a disk has lost. */
 const mayComeBack = (cluster: Cluster, path: string): boolean =>
-  isKey(path) || path.includes('/wal-') || isLost(cluster, path);
+  path.includes('/wal-') || isLost(cluster, path);
 
 const [objects, commands] = [`${data}/ca_objects/other.json`, `${data}/cas/other`];
 
@@ -54,6 +53,7 @@ function isObsolete(cluster: Cluster, path: string): boolean {
 
 const isJudged = (cluster: Cluster, path: string): boolean =>
   !isExpendable(path) &&
+  !isKey(path) &&
   !isObsolete(cluster, path) &&
   ![...cluster.openPaths].some((top) => isBelow(path, top));
 
@@ -78,43 +78,57 @@ const hasAllChanges = (cluster: Cluster, brick: Brick): boolean =>
 const ruleFor = (cluster: Cluster, path: string): string =>
   isLost(cluster, path) ? 'damage spreads' : 'change lost';
 
-/**
- * Rules 1 and 2: no brick is worse than before.
- * @param isConfirmed the operator has accepted a loss. That covers no key
- */
-export function checkNotWorse(before: Cluster, after: Cluster, isConfirmed: boolean): void {
+const isWrong = (entry: Entry | undefined): boolean =>
+  entry?.hash === wrongContents.rot || entry?.hash === wrongContents.flip;
+
+/** Rules 1 and 2: no brick is worse than before. */
+export function checkNotWorse(before: Cluster, after: Cluster): void {
   for (const [at, brick] of after.bricks.entries()) {
     const formerBrick = before.bricks[at] as Brick;
     const formerFaults = [...lackedBy(before, formerBrick), ...deletedOn(before, formerBrick)];
-    const faults = isConfirmed
-      ? lackedBy(before, brick).filter((path) => isKey(path) && !brick.isArbiter)
-      : [...lackedBy(before, brick), ...deletedOn(before, brick)];
-    for (const path of faults) {
+    for (const path of [...lackedBy(before, brick), ...deletedOn(before, brick)]) {
+      const entry = brick.entries.get(path);
       // An outdated file in place of a lost one would hide the loss.
-      const isOutdated = isLost(before, path) && !formerBrick.entries.has(path) && !isConfirmed;
-      if (!formerFaults.includes(path) || (isOutdated && brick.entries.has(path)))
+      const isOutdated =
+        isLost(before, path) && !formerBrick.entries.has(path) && entry && !isWrong(entry);
+      if (!formerFaults.includes(path) || isOutdated)
         throw new Violation(ruleFor(before, path), `${path} on ${brick.node}`);
     }
   }
+}
+
+/** A file that fails its check has replaced none that passes, not even an outdated one, or by the operator's choice. */
+export function checkDamageNeverWins(before: Cluster, after: Cluster): void {
+  for (const [at, { entries, node }] of after.bricks.entries())
+    for (const [path, formerEntry] of (before.bricks[at] as Brick).entries) {
+      const entry = entries.get(path);
+      if (entry && failsCheck(entry) && !failsCheck(formerEntry) && !isExpendable(path))
+        throw new Violation('damage wins', `${path} on ${node}`);
+    }
 }
 
 /** After a repair without a doubt or a heal, each brick has what any had, and no deletion is undone. */
 export function checkComplete(cluster: Cluster, before: Cluster): void {
   const formerBricks = runningOf(before).filter(({ isArbiter }) => !isArbiter);
   const isHeal = runningOf(cluster).length === cluster.bricks.length;
-  const isListed = (path: string) =>
-    before.bricks.some(({ changedPaths }) => changedPaths.has(path));
-  const isBeyondRepair = (brick: Brick, path: string): boolean => {
-    const holders = formerBricks.filter((each) => !lackedBy(cluster, each).includes(path));
+  const isBeyondRepair = (path: string): boolean => {
+    // The heal overwrites a file that is marked as outdated, whatever it has.
+    const isOutdated = ({ id }: Brick) =>
+      isHeal && before.bricks.some(({ entries }) => entries.get(path)?.marks[id]);
+    const holders = formerBricks.filter(
+      (each) => !lackedBy(cluster, each).includes(path) && !isOutdated(each),
+    );
     if (!isLost(cluster, path) || holders.length === formerBricks.length) return false;
-    // GlusterFS's heal trusts its source, also if that has lost a file. Only keys are kept out of its
-    // way, unless it has listed them itself. It leaves an emptied file to the daily comparison.
-    const isExposed = !isKey(path) || isListed(path) || brick.entries.has(path);
-    return holders.length === 0 || (isHeal && isExposed);
+    // GlusterFS's heal trusts its source, also if that has lost a file. And no check finds a flipped bit.
+    const isHidden = formerBricks.some(({ entries }) => {
+      const entry = entries.get(path);
+      return entry === undefined || entry.hash === wrongContents.flip;
+    });
+    return holders.length === 0 || (isHeal && isHidden);
   };
   for (const brick of runningOf(cluster)) {
     const [path] = [
-      ...lackedBy(cluster, brick).filter((each) => !isBeyondRepair(brick, each)),
+      ...lackedBy(cluster, brick).filter((each) => !isBeyondRepair(each)),
       ...deletedOn(cluster, brick),
     ];
     if (path !== undefined) throw new Violation(ruleFor(cluster, path), `${path} on ${brick.node}`);
@@ -137,24 +151,46 @@ export function checkAdvice(cluster: Cluster, result: SurvivorResult): void {
     throw new Violation('no advice', advice.what);
 }
 
+/** Whether a mark shows that this brick may have missed more than tasks, temporary files and reports. */
+function recordsChange(path: string, { marks, gfid, isDirectory }: Entry, brick: Brick): boolean {
+  const mark = marks[brick.id];
+  if (mark === undefined || path.startsWith('status')) return false;
+  // A repair's mark does not tell which names were missed.
+  if (path === 'krill/guard') return mark === fullHeal;
+  if (isDirectory) return !isExpendable(`${path}/`);
+  return !isExpendable(path) || gfid === brick.entries.get(path)?.gfid;
+}
+
+/** It has got that CA since its last heal, so the other bricks' indexes prove no deletion. */
+const mayHaveGotUnusedCa = ({ entries, changedPaths }: Brick): boolean =>
+  entries.has(unusedCa) &&
+  (changedPaths.has(unusedCa) ||
+    Object.values(entries.get(`${data}/cas`)?.marks ?? {}).includes(fullHeal));
+
 /** The operator is not needed while a brick is known to have all changes, none is damaged, and the clock is right. */
 export function checkNoNeedlessDoubt(cluster: Cluster, { doubts }: SurvivorResult): void {
   const running = runningOf(cluster);
-  const isBlamed = ({ id }: Brick) =>
-    running.some(({ entries }) => [...entries.values()].some(({ marks }) => id in marks));
+  const isBlamed = (brick: Brick) =>
+    running.some(({ entries }) =>
+      [...entries].some(([path, entry]) => recordsChange(path, entry, brick)),
+    );
   const hasSource = running.some((brick) => hasAllChanges(cluster, brick) && !isBlamed(brick));
   const isHalfDeleted = running.some(
     ({ entries }) => entries.has(objects) !== entries.has(commands),
   );
-  const isLongOpen = (path: string): boolean =>
+  const dataBootMs = Math.max(...running.map(({ isArbiter, bootMs }) => (isArbiter ? 0 : bootMs)));
+  // Only a recent power cut of a data brick explains that it lacks an unaccepted write.
+  const isUnexplainedWrite = (path: string): boolean =>
     cluster.openPaths.has(path) &&
-    running.some(
-      ({ entries }) => (entries.get(path)?.modifiedMs ?? Number.NaN) < cluster.nowMs - 2 * minuteMs,
-    );
+    running.some(({ entries }) => {
+      const modifiedMs = entries.get(path)?.modifiedMs ?? Number.NaN;
+      return modifiedMs < cluster.nowMs - 2 * minuteMs || modifiedMs > dataBootMs;
+    });
   // These look the same as a loss, and the other brick cannot give the name back.
   const isAmbiguous = (path: string): boolean =>
     (isHalfDeleted && [objects, commands].includes(path)) ||
-    ((isKey(path) || isLongOpen(path)) && running.some(({ isArbiter }) => isArbiter));
+    (path === unusedCa && running.some(mayHaveGotUnusedCa)) ||
+    (isUnexplainedWrite(path) && running.some(({ isArbiter }) => isArbiter));
   const doubt = doubts.find(({ path }) => !isAmbiguous(path));
   if (doubt !== undefined && hasSource && cluster.lostPath === null && cluster.clockErrorMs === 0)
     throw new Violation('needless doubt', `${doubt.path}: ${doubt.cause}`);

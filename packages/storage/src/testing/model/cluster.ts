@@ -2,7 +2,7 @@
 import { dirname } from 'node:path';
 import { dayMs } from '@krillmanager/core';
 import type { Entry } from '../../brick/brick-tree.ts';
-import { type Brick, changeName, isBelow, newBrick, sync } from './bricks.ts';
+import { type Brick, changeName, isBelow, newBrick, setDirty, sync } from './bricks.ts';
 
 export const layouts = { three: 3, arbiter: 3, five: 5 } as const;
 export type Layout = keyof typeof layouts;
@@ -18,10 +18,12 @@ export interface Cluster {
   accepted: Map<string, Entry>;
   /** Changes of these were under way at a crash. Either state is right. */
   openPaths: ReadonlySet<string>;
-  /** The GFIDs of the commands after which Krill no longer needs the key that it deletes. */
-  retiringGfids: readonly string[];
-  /** The one name that a brick has lost, as after fsck. */
+  /** For each key, the GFID of the command from which on Krill uses it. */
+  keyCommands: ReadonlyMap<string, string>;
+  /** The one name other than a key that a disk has lost or damaged. */
   lostPath: string | null;
+  /** The last event has left no difference between the running bricks that a repair or a heal would remove. */
+  isSettled: boolean;
   /** Agents exchange stamps, unless one is dead. */
   hasDeadAgent: boolean;
   /** What is added to the time of each write. */
@@ -36,11 +38,14 @@ export interface Step {
   /** The file gets its new name by a rename of this one. */
   readonly from?: string;
   readonly isUnsynced?: true;
-  readonly retiresKey?: true;
+  readonly usesKey?: string;
 }
 
 export const data = 'krill/data';
-export const retiredKey = `${data}/keys/K0`;
+export const keys = `${data}/keys`;
+export const isKey = (path: string): boolean => isBelow(path, keys);
+/** Each file with this content is the key that its name says. */
+export const intactKey = 'key';
 
 const firstNames = [
   ...['./', 'status/', 'status/storage.json', 'config/', 'config/settings.json'],
@@ -64,12 +69,15 @@ export function newCluster(layout: Layout): Cluster {
       revision: 1,
       accepted: new Map(),
       openPaths: new Set(),
-      retiringGfids: [],
+      keyCommands: new Map(),
       lostPath: null,
+      isSettled: false,
     },
     ...{ hasDeadAgent: false, clockErrorMs: 0, isReissueOrdered: false },
   };
   for (const put of firstNames) takeStep(cluster, { put });
+  const firstCommand = cluster.accepted.get(`${data}/cas/ca/command-0.json`)?.gfid ?? '';
+  cluster.keyCommands = new Map(['K0', 'K1'].map((id) => [`${keys}/${id}`, firstCommand]));
   cluster.nowMs += dayMs;
   return cluster;
 }
@@ -97,27 +105,31 @@ export function takeStep(cluster: Cluster, step: Step, reachedBricks?: readonly 
   const path = name.replace(/\/$/, '');
   const agrees = (brick: Brick, at: string): boolean =>
     at === '.' ||
-    (brick.entries.get(at)?.gfid === accepted.get(at)?.gfid && agrees(brick, dirname(at)));
+    (brick.entries.get(at)?.gfid === gfidAt(cluster, at) && agrees(brick, dirname(at)));
   const voters = runningOf(cluster).filter((brick) => agrees(brick, path));
-  const hasParent = path === '.' || accepted.has(dirname(path));
+  const hasParent = path === '.' || gfidAt(cluster, dirname(path)) !== undefined;
   if (!hasParent || !isMajority(cluster, voters) || voters.every(({ isArbiter }) => isArbiter))
     return false;
   if (step.remove !== undefined && !accepted.has(path)) return true;
 
+  cluster.nowMs += 1;
   const atMs = cluster.nowMs + cluster.clockErrorMs;
   const { from } = step;
-  const made = step.put === undefined ? null : newEntry(cluster, name.endsWith('/'), atMs);
+  const made = step.put === undefined ? null : newEntry(cluster, name, atMs);
   const entry = (from && accepted.get(from)) || made;
-  if (step.retiresKey && made) cluster.retiringGfids = [...cluster.retiringGfids, made.gfid];
+  if (step.usesKey && made)
+    cluster.keyCommands = new Map(cluster.keyCommands).set(step.usesKey, made.gfid);
   const takers = runningOf(cluster).filter((brick) => agrees(brick, dirname(path)));
   const change = (all: readonly Brick[], some: readonly Brick[]): void => {
     if (from !== undefined) changeName(all, some, { path: from, entry: null, atMs });
     changeName(all, some, { path, entry, atMs });
   };
   if (reachedBricks !== undefined) {
-    // The marks against the absent bricks are set before the change, those against the others after it.
-    const marked = bricks.filter((brick) => !takers.includes(brick));
-    change([...marked, ...reachedBricks], reachedBricks);
+    for (const brick of reachedBricks) {
+      setDirty(brick, dirname(path));
+      brick.changedPaths = new Set([...brick.changedPaths, path]);
+    }
+    change(reachedBricks, reachedBricks);
     reachedBricks.forEach(sync);
     cluster.openPaths = new Set([...cluster.openPaths, path]);
     return true;
@@ -135,9 +147,16 @@ export function takeStep(cluster: Cluster, step: Step, reachedBricks?: readonly 
   return true;
 }
 
-export function newEntry(cluster: Cluster, isDirectory: boolean, modifiedMs: number): Entry {
-  const gfid = String(cluster.serial++);
-  const content = isDirectory ? { size: 0 } : { size: 1, hash: gfid };
+/** Keys are damaged and put back any number of times. So what counts for them is what most bricks have. */
+function gfidAt(cluster: Cluster, path: string): string | undefined {
+  if (!isKey(path)) return cluster.accepted.get(path)?.gfid;
+  const holders = Map.groupBy(runningOf(cluster), ({ entries }) => entries.get(path)?.gfid);
+  return [...holders].find(([, bricks]) => isMajority(cluster, bricks))?.[0];
+}
+
+export function newEntry(cluster: Cluster, name: string, modifiedMs: number): Entry {
+  const [gfid, isDirectory] = [String(cluster.serial++), name.endsWith('/')];
+  const content = isDirectory ? { size: 0 } : { size: 1, hash: isKey(name) ? intactKey : gfid };
   return { gfid, isDirectory, rights: '600:0:0', modifiedMs, marks: {}, ...content };
 }
 
@@ -155,6 +174,8 @@ function publication(cluster: Cluster): Step {
   return { put: walPath() };
 }
 
+export const unusedCa = `${data}/cas/unused`;
+
 /** What the writers of the volume do, with Krill's order and syncs. */
 export const changes = {
   roa: (cluster) => {
@@ -166,14 +187,21 @@ export const changes = {
       publication(cluster),
     ];
   },
-  'new-key': (cluster) => [{ put: `${data}/keys/K${cluster.serial}` }, command(cluster)],
-  'delete-key': (cluster) => [{ ...command(cluster), retiresKey: true }, { remove: retiredKey }],
+  'new-key': (cluster) => {
+    const key = `${keys}/K${cluster.serial}`;
+    return [{ put: key }, { ...command(cluster), usesKey: key }];
+  },
+  /** A CA that is never used has no objects. */
+  'new-ca': ({ accepted }) =>
+    accepted.has(unusedCa) ? [] : [{ put: `${unusedCa}/` }, { put: `${unusedCa}/command-0.json` }],
+  'delete-new-ca': () => [{ remove: unusedCa }],
   'delete-ca': (cluster) => [
     publication(cluster),
     { remove: `${data}/ca_objects/other.json` },
     { remove: `${data}/cas/other` },
   ],
   task: (cluster) => [
+    { put: 'krill/guard/publishers.json' },
     { put: `${data}/tasks/pending/${cluster.serial}` },
     { remove: namesIn(cluster, 'tasks/pending')[0] ?? `${data}/tasks/none`, isUnsynced: true },
   ],

@@ -19,19 +19,19 @@ export async function play(cluster: Cluster, events: readonly string[]): Promise
 }
 
 const losable = ['keys/K1', 'cas/ca/command-1.json', 'ca_objects/ca.json', 'cas/other']
-  .concat('keys', 'cas/ca', 'cas/ca/command-0.json', 'pubd_objects/0/wal-0.json')
+  .concat('keys', 'cas/ca', 'cas/ca/command-0.json', 'cas/unused', 'pubd_objects/0/wal-0.json')
   .map((path) => `${data}/${path}`)
   .concat('config/settings.json');
 
 /** Each continuation of `start` by this many steps, for bricks 1 and 2 beside an absent third. */
 export async function exploreAll(layout: Layout, start: readonly string[], depth: number) {
   const steps = [
-    ...['roa', 'new-key', 'delete-key', 'delete-ca', 'task', 'compaction', 'wait'],
-    ...['repair', 'repair 2', 'from 1', 'from 2 3', 'stumble 1'],
+    ...['roa', 'new-key', 'new-ca', 'delete-ca', 'task', 'compaction', 'wait'],
+    ...['repair', 'repair 2', 'from 1', 'from 2 3', 'stumble 1', 'tear 1'],
     ...['kill 2, back 2', 'kill 1 2, back 1 2', 'kill 1 2, back 2 1'],
     ...['cut 1, back 3', 'kill 2, back 3', 'crash roa 3 1', 'crash delete-ca 3 2'],
     ...losable.slice(0, 4).map((path) => `lose 1 ${path}`),
-    `empty 1 ${losable[0]}`,
+    ...['rot 1 KEY', `rot 1 ${losable[2]}`, `flip 1 ${losable[2]}`],
   ];
   const violations: string[] = [];
   const visit = async (former: Cluster, past: string, step: string, left: number) => {
@@ -64,6 +64,7 @@ export function randomHistory(layout: Layout, seed: string, length: number): rea
     return random.happens(0.3) ? swap.toReversed() : swap;
   };
   const change = () => random.pick(Object.keys(changes));
+  const someKey = () => random.pick(['KEY', `${data}/keys/K0`]);
   const limit = () => (random.happens(0.3) ? ` ${random.between(0, 12)}` : '');
   const choices: readonly (() => readonly string[])[] = [
     ...Array(5).fill(() => [change()]),
@@ -72,9 +73,14 @@ export function randomHistory(layout: Layout, seed: string, length: number): rea
     () => [`from ${someRunning()[0]}${limit()}`],
     () => ['wait'],
     () => [random.pick([`stumble ${someRunning()[0]}`, 'dead-agent', 'slow-clock'])],
+    () => [random.pick([`stumble ${someRunning()[0]} ${data}/.tmp`, `tear ${someRunning()[0]}`])],
     () => [
-      `${random.pick(['lose', 'lose', 'empty'])} ${random.pick(numbers)} ${random.pick(losable)}`,
+      `${random.pick(['lose', 'lose', 'empty', 'rot', 'rot', 'flip'])} ${random.pick(numbers)} ${random.pick(losable)}`,
     ],
+    ...Array(2).fill(() => [
+      `${random.pick(['lose', 'empty', 'rot', 'spoil'])} ${random.pick(numbers)} ${someKey()}`,
+    ]),
+    () => ['put-back'],
     () => [`crash ${change()} ${random.between(1, 4)} ${someRunning().slice(1).join(' ')}`],
     () => {
       const struck = someRunning().slice(0, random.between(1, 3)).join(' ');
@@ -83,7 +89,10 @@ export function randomHistory(layout: Layout, seed: string, length: number): rea
     () => {
       const returning = absent;
       absent = [];
-      return [`back ${returning.join(' ')}`, 'heal'];
+      const lookups = random.happens(0.5)
+        ? [`lookup ${someKey()}`, `lookup ${random.pick(losable)}`]
+        : [];
+      return [`back ${returning.join(' ')}`, ...lookups, `heal ${random.pick(numbers)}`];
     },
   ];
   return [...Array.from({ length }, () => random.pick(choices)()).flat(), ...ending(cluster)];

@@ -7,22 +7,37 @@
  * | `kill N…`, `cut N`      | a power cut, or a link fails                                              |
  * | `back N…`               | these boot in this order, or get their link back                          |
  * | `crash CHANGE STEP N…`  | all lose their power within that step, which has reached only these       |
- * | `stumble N`             | a write fails on all other bricks, so that N blames them                  |
- * | `lose N PATH`, `empty …`| fsck removes an old name, or empties a file                               |
+ * | `stumble N [DIRECTORY]` | a new file reaches only N, which blames the others. Default: `krill/data` |
+ * | `tear N`                | a write in a temporary file reaches only N                                |
+ * | `lose N PATH`           | fsck removes an old name, or a key of any age. `KEY` is the newest key    |
+ * | `empty`, `rot`, `flip`  | the same for a file's content. After `flip`, it still passes its check    |
+ * | `spoil N PATH`          | that key is damaged in the key store                                      |
  * | `wait`                  | two hours pass                                                            |
  * | `dead-agent`, `slow-clock` | no more stamps are exchanged, or the clock goes back by a day. Never both |
  * | `repair [LIMIT]`        | the agents repair. With a limit, they die after that many changes         |
  * | `from N [LIMIT]`        | the operator continues from N, if there is a doubt                        |
- * | `heal`                  | GlusterFS heals, if all bricks run                                        |
+ * | `heal [N]`              | if all bricks run, GlusterFS heals, and the agents compare the bricks     |
+ * | `lookup PATH`           | if all bricks run, a client looks up that name before its heal            |
+ * | `put-back`              | the agents check the keys                                                 |
  */
 import { dayMs, hourMs } from '@krillmanager/core';
 import type { Entry } from '../../brick/brick-tree.ts';
 import { isBarred } from '../../brick/generation.ts';
-import { findGfidMismatches, resolveSplitBrain } from '../../compare/resolve-split-brain.ts';
-import { type Brick, changeName, copyTree, cutPower, heal, isBelow, sync } from './bricks.ts';
+import {
+  aheadOf,
+  type Brick,
+  changeName,
+  copyTree,
+  cutPower,
+  isBelow,
+  setDirty,
+  sync,
+  wrongContents,
+} from './bricks.ts';
 import {
   checkAdvice,
   checkComplete,
+  checkDamageNeverWins,
   checkNoNeedlessDoubt,
   checkNotWorse,
   checkSameEnd,
@@ -35,48 +50,79 @@ import {
   changes,
   cloneOf,
   data,
+  isKey,
   isMajority,
   newEntry,
-  retiredKey,
   runningOf,
   takeStep,
 } from './cluster.ts';
+import { compareAll } from './compare-all.ts';
+import { type Healer, heal, lookUp } from './heal.ts';
+import {
+  checkKeysSurvive,
+  checkNoKeyOverwritten,
+  putBackKeys,
+  spoilStoredKey,
+  storeNewKeys,
+  survivingKeys,
+} from './keys.ts';
 import { type RepairOptions, runRepair } from './run-repair.ts';
 
 const eventMs = 20_000;
 /** Nobody can tell the loss of a younger file from a write that a power cut has lost. */
 const oldAfterMs = 5 * 60_000;
 
+const damages = ['lose', 'spoil', ...Object.keys(wrongContents)];
+
 /** @throws Violation */
 export async function happen(cluster: Cluster, event: string): Promise<void> {
-  const [verb = '', ...words] = event.split(' ');
-  const bricksIn = (numbers: readonly string[]) =>
-    numbers.flatMap((number) => cluster.bricks[Number(number) - 1] ?? []);
-  const [brick] = bricksIn(words) as [Brick];
+  const newestKey = [...cluster.keyCommands.keys()].at(-1) ?? '';
+  const [verb = '', ...words] = event.replace('KEY', newestKey).split(' ');
   cluster.nowMs += verb === 'wait' ? 2 * hourMs : eventMs;
+  for (const brick of cluster.bricks) if (brick.state !== 'off') await storeNewKeys(cluster, brick);
   // The agents' reports are synced, too. So only the last event's changes can be lost.
   if (verb !== 'kill') takeStep(cluster, { put: 'status/storage.json' });
+  // The operator sets a barred brick aside before its rebuild, so its keys stay outside the model.
+  const bricks = cluster.bricks.map((brick) =>
+    isKeptOut(cluster, brick) ? { ...brick, entries: new Map() } : brick,
+  );
+  const formerKeys = survivingKeys({ ...cluster, bricks });
+  cluster.isSettled &&= verb === 'put-back';
+  await act(cluster, verb, words);
+  if (!damages.includes(verb)) checkKeysSurvive(formerKeys, cluster);
+  exchangeStamps(cluster);
+}
+
+async function act(cluster: Cluster, verb: string, words: readonly string[]): Promise<void> {
+  const bricksIn = (numbers: readonly string[]) =>
+    numbers.flatMap((number) => cluster.bricks[Number(number) - 1] ?? []);
+  const [[brick], [, path = data]] = [bricksIn(words) as [Brick], words];
   if (verb in changes) changes[verb as Change](cluster).every((step) => takeStep(cluster, step));
   else if (verb === 'kill') bricksIn(words).forEach(cutPower);
   else if (verb === 'cut' && brick.state === 'running') brick.state = 'cut';
-  else if (verb === 'back') for (const each of bricksIn(words)) comeBack(cluster, each);
-  else if (verb === 'crash') crash(cluster, words, bricksIn(words.slice(2)));
-  else if (verb === 'stumble') stumble(cluster, brick);
-  else if (verb === 'lose' || verb === 'empty') damage(cluster, brick, verb, words[1] ?? '');
+  else if (verb === 'back') for (const each of bricksIn(words)) await comeBack(cluster, each);
+  else if (verb === 'crash') await crash(cluster, words, bricksIn(words.slice(2)));
+  else if (verb === 'stumble') stumble(cluster, brick, path);
+  else if (verb === 'tear') tear(cluster, brick);
+  else if (verb === 'spoil') spoilStoredKey(brick, path);
+  else if (damages.includes(verb)) damage(cluster, brick, verb, path);
   else if (verb === 'wait') cluster.bricks.filter(({ state }) => state !== 'off').forEach(sync);
   else if (verb === 'dead-agent') cluster.hasDeadAgent = cluster.clockErrorMs === 0;
   else if (verb === 'slow-clock') cluster.clockErrorMs = cluster.hasDeadAgent ? 0 : -dayMs / 2;
   else if (verb === 'repair') await repair(cluster, limitIn(words[0]));
   else if (verb === 'from') await continueFrom(cluster, brick, limitIn(words[1]));
-  else if (verb === 'heal') healAll(cluster);
-  exchangeStamps(cluster);
+  else if (verb === 'heal') healAll(cluster, brick);
+  else if (verb === 'lookup') lookUpIfAllRun(cluster, words[0] ?? '');
+  else if (verb === 'put-back') await putBackKeys(cluster, (key) => lookUpIfAllRun(cluster, key));
 }
 
 /** The agents repair what they can, and then all bricks return. */
 export const ending = ({ bricks }: Cluster): readonly string[] => [
   'repair',
+  'put-back',
   `back ${bricks.map((_brick, at) => at + 1).join(' ')}`,
   'heal',
+  'put-back',
 ];
 
 const limitIn = (word: string | undefined): RepairOptions =>
@@ -85,7 +131,8 @@ const limitIn = (word: string | undefined): RepairOptions =>
 const isKeptOut = ({ bricks }: Cluster, { node, generation }: Brick): boolean =>
   bricks.some((other) => isBarred(node, generation, other.generation));
 
-function comeBack(cluster: Cluster, brick: Brick): void {
+async function comeBack(cluster: Cluster, brick: Brick): Promise<void> {
+  if (brick.state === 'off') await storeNewKeys(cluster, brick, true);
   if (isKeptOut(cluster, brick)) return;
   cluster.nowMs += 1000;
   if (brick.state === 'off') brick.bootMs = cluster.nowMs;
@@ -99,32 +146,54 @@ function exchangeStamps(cluster: Cluster): void {
     for (const { node } of running) brick.stamps = { ...brick.stamps, [node]: stamps };
 }
 
-function crash(cluster: Cluster, [change, stepNumber]: string[], reached: readonly Brick[]): void {
+async function crash(
+  cluster: Cluster,
+  [change, stepNumber]: readonly string[],
+  reached: readonly Brick[],
+): Promise<void> {
   const running = runningOf(cluster);
   const steps = changes[change as Change](cluster).slice(0, Number(stepNumber));
   const reachedBricks = reached.filter((brick) => running.includes(brick));
   steps.every((step) => takeStep(cluster, step, step === steps.at(-1) ? reachedBricks : undefined));
   running.forEach(cutPower);
-  for (const brick of running) comeBack(cluster, brick);
+  for (const brick of running) await comeBack(cluster, brick);
 }
 
-function stumble(cluster: Cluster, brick: Brick): void {
-  if (brick.state !== 'running' || !isMajority(cluster, runningOf(cluster))) return;
-  const entry = newEntry(cluster, false, cluster.nowMs);
-  const path = `${data}/.tmp/${entry.gfid}`;
+const takesWrites = (cluster: Cluster, brick: Brick): boolean =>
+  brick.state === 'running' && isMajority(cluster, runningOf(cluster));
+
+function stumble(cluster: Cluster, brick: Brick, directory: string): void {
+  if (!takesWrites(cluster, brick)) return;
+  const path = `${directory}/.sync.${String(cluster.serial).padStart(36, '0')}`;
+  const entry = newEntry(cluster, path, cluster.nowMs);
   changeName(cluster.bricks, [brick], { path, entry, atMs: cluster.nowMs });
+  setDirty(brick, directory);
+}
+
+function tear(cluster: Cluster, brick: Brick): void {
+  const path = `${data}/.tmp/${cluster.serial}`;
+  if (!takesWrites(cluster, brick) || !takeStep(cluster, { put: path })) return;
+  const entry = brick.entries.get(path);
+  if (entry && !brick.isArbiter) brick.entries.set(path, { ...entry, size: 2, hash: 'torn' });
+  // The client has died before it could mark the others.
+  for (const each of runningOf(cluster)) setDirty(each, path);
+  runningOf(cluster).forEach(sync);
 }
 
 function damage(cluster: Cluster, brick: Brick, kind: string, path: string): void {
   const entry = brick.entries.get(path);
+  if (entry === undefined || (kind !== 'lose' && (entry.isDirectory || brick.isArbiter))) return;
   const lastWriteMs = Math.max(...[...brick.entries.values()].map((each) => each.modifiedMs));
   const entries = [...brick.entries].filter(([each]) => isBelow(each, path));
   const isOld = entries.some(([, { modifiedMs }]) => modifiedMs < lastWriteMs - oldAfterMs);
-  if (cluster.lostPath !== null || entry === undefined || !isOld) return;
-  if (kind === 'empty' && entry.isDirectory) return;
-  cluster.lostPath = path;
-  if (kind === 'empty') brick.entries.set(path, { ...entry, size: 0, hash: 'empty' });
-  else for (const [each] of entries) brick.entries.delete(each);
+  if (isKey(path) ? kind === 'flip' : cluster.lostPath !== null || (kind === 'lose' && !isOld))
+    return;
+  if (!isKey(path)) cluster.lostPath = path;
+  if (kind === 'lose') for (const [each] of entries) brick.entries.delete(each);
+  else {
+    const hash = wrongContents[kind as keyof typeof wrongContents];
+    brick.entries.set(path, { ...entry, size: Number(kind !== 'empty'), hash });
+  }
   sync(brick);
 }
 
@@ -133,7 +202,9 @@ async function repair(cluster: Cluster, options: RepairOptions): Promise<void> {
   const before = cloneOf(cluster);
   const isConfirmed = options.from !== undefined;
   let result = await runRepair(cluster, options);
-  checkNotWorse(before, cluster, isConfirmed);
+  checkNoKeyOverwritten(before, cluster);
+  checkDamageNeverWins(before, cluster);
+  if (!isConfirmed) checkNotWorse(before, cluster);
   if (result === 'interrupted') {
     // The history goes on from the interruption. The operator's is finished at once: its loss is confirmed.
     const [whole, resumed] = [cloneOf(before), isConfirmed ? cluster : cloneOf(cluster)];
@@ -155,7 +226,9 @@ async function repair(cluster: Cluster, options: RepairOptions): Promise<void> {
   if (!result.isSettled) throw new Error('the repair does not end');
   checkAdvice(cluster, result);
   checkNoNeedlessDoubt(before, result);
-  if (result.doubts.length > 0 && !isConfirmed) return;
+  if (result.doubts.some(({ cause }) => !isConfirmed || cause === 'damaged')) return;
+  cluster.isSettled = true;
+  for (const brick of runningOf(cluster)) brick.isRepaired = true;
   if (!isConfirmed) checkComplete(cluster, before);
   for (const brick of cluster.bricks)
     if (isConfirmed && result.losesChanges && brick.state !== 'running') brick.isOverruled = true;
@@ -181,11 +254,6 @@ function adoptState(cluster: Cluster, isConfirmed: boolean): void {
   const source = runningOf(cluster).find(({ isArbiter }) => !isArbiter) as Brick;
   const lacks = new Set(lackedBy(cluster, source));
   const paths = new Set([...cluster.accepted.keys(), ...source.entries.keys()]);
-  // A repair gives a deleted key back. Krill needs it again only if it continues from before the deletion.
-  const isRetired = [...source.entries.values()].some(({ gfid }) =>
-    cluster.retiringGfids.includes(gfid),
-  );
-  if (isRetired && !cluster.accepted.has(retiredKey)) paths.delete(retiredKey);
   // An arbiter's name is no copy.
   const hasCopy = (path: string): boolean =>
     cluster.bricks.some((brick) => !brick.isArbiter && !lackedBy(cluster, brick).includes(path));
@@ -193,10 +261,10 @@ function adoptState(cluster: Cluster, isConfirmed: boolean): void {
     // Only an absent brick has it. That stays its last copy, unless the operator has given it up.
     if (lacks.has(path) && !isConfirmed && (!isLost(cluster, path) || hasCopy(path))) continue;
     const entry: Entry | undefined = source.entries.get(path);
-    // To get the content of an emptied file back is no harm, also after the operator's choice.
-    if (lacks.has(path) && entry?.hash === 'empty' && hasCopy(path)) continue;
+    // To get the content of a damaged file back is no harm, also after the operator's choice.
+    if (lacks.has(path) && entry?.gfid === cluster.accepted.get(path)?.gfid) continue;
     if (entry === undefined) cluster.accepted.delete(path);
-    else if (isConfirmed || !/\/wal-|\/keys\//.test(path) || cluster.openPaths.has(path))
+    else if (isConfirmed || !path.includes('/wal-') || cluster.openPaths.has(path))
       cluster.accepted.set(path, entry);
   }
   const isOpen = (path: string): boolean =>
@@ -204,7 +272,26 @@ function adoptState(cluster: Cluster, isConfirmed: boolean): void {
   cluster.openPaths = new Set([...cluster.openPaths].filter(isOpen));
 }
 
-function healAll(cluster: Cluster): void {
+/** No repair has taken part in a merge. It may undo a deletion, but not the operator's choice. */
+const healerOf = (cluster: Cluster, own?: Brick): Healer => ({
+  own,
+  onMerge: (path) => {
+    // A directory that was deleted and made again is in split-brain then, which needs the operator.
+    const directories = cluster.bricks.flatMap(({ entries }) =>
+      entries.get(path)?.isDirectory ? (entries.get(path)?.gfid ?? []) : [],
+    );
+    const isUndone = !cluster.accepted.has(path) || new Set(directories).size > 1;
+    if (isUndone && !cluster.bricks.some(({ isOverruled }) => isOverruled))
+      cluster.openPaths = new Set([...cluster.openPaths, path]);
+  },
+});
+
+function lookUpIfAllRun(cluster: Cluster, path: string): void {
+  if (runningOf(cluster).length === cluster.bricks.length)
+    lookUp(cluster.bricks, path, healerOf(cluster));
+}
+
+function healAll(cluster: Cluster, healersBrick: Brick | undefined): void {
   const running = runningOf(cluster);
   const barred = cluster.bricks.filter((brick) => isKeptOut(cluster, brick));
   if (running.length + barred.length < cluster.bricks.length) return;
@@ -216,28 +303,14 @@ function healAll(cluster: Cluster): void {
     for (const top of ['krill', 'config', 'status']) copyTree(source, brick, top);
     Object.assign(brick, { state: 'running', generation: source.generation, isOverruled: false });
   }
-  // No repair has taken part in such a merge. It may undo a deletion, but not the operator's choice.
-  const mayMerge = !cluster.bricks.some(({ isOverruled }) => isOverruled);
-  heal(cluster.bricks, (path) => {
-    if (mayMerge && !cluster.accepted.has(path))
-      cluster.openPaths = new Set([...cluster.openPaths, path]);
-  });
-  resolveSplitBrains(cluster);
+  const healer = healerOf(cluster, healersBrick);
+  heal(cluster.bricks, healer);
+  const healed = cloneOf(cluster);
+  for (const _ of ['split-brains', 'contents'])
+    if (compareAll(cluster.bricks)) heal(cluster.bricks, healer);
+  checkNoKeyOverwritten(healed, cluster);
+  checkDamageNeverWins(healed, cluster);
   checkComplete(cluster, before);
   adoptState(cluster, false);
-}
-
-/** As the comparison of all bricks does. */
-function resolveSplitBrains({ bricks }: Cluster): void {
-  const listingOf = ({ entries }: Brick) =>
-    new Map([...entries].map(([path, { gfid, hash }]) => [path, `${gfid} ${hash}`]));
-  const listings = new Map(bricks.map((brick) => [brick.node, listingOf(brick)]));
-  const aheadOf = new Map(bricks.map(({ node }) => [node, []]));
-  const arbiter = bricks.find(({ isArbiter }) => isArbiter)?.node;
-  const losers = findGfidMismatches(listings, listings).flatMap((path) =>
-    resolveSplitBrain(path, listings, { aheadOf, arbiter }),
-  );
-  for (const { node, path } of losers)
-    bricks.find((brick) => brick.node === node)?.entries.delete(path);
-  if (losers.length > 0) heal(bricks, () => undefined);
+  cluster.isSettled = cluster.bricks.every((brick) => aheadOf(brick, cluster.bricks).length === 0);
 }

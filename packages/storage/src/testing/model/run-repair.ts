@@ -1,14 +1,25 @@
 /** Runs the real repair on bricks in memory. */
+import { dirname } from 'node:path';
 import { type Ip, onVolume, paths } from '@krillmanager/core';
 import { cluster as identity, settings } from '@krillmanager/core/testing/three-nodes';
-import type { BrickTree } from '../../brick/brick-tree.ts';
+import { type BrickTree, indexedDirectories } from '../../brick/brick-tree.ts';
+import { hasContentCheck } from '../../brick/name-kinds.ts';
 import type { BrickChange } from '../../survivors/change-survivors.ts';
 import {
   repairSurvivors,
   type SurvivorContext,
   type SurvivorResult,
 } from '../../survivors/repair-survivors.ts';
-import { type Brick, copyTree, fullHeal, removeTree, setMark, sync } from './bricks.ts';
+import {
+  type Brick,
+  copyTree,
+  failsCheck,
+  fullHeal,
+  isBelow,
+  removeTree,
+  setMark,
+  sync,
+} from './bricks.ts';
 import { type Cluster, runningOf } from './cluster.ts';
 
 export interface RepairOptions {
@@ -19,13 +30,30 @@ export interface RepairOptions {
 
 const interruption = new Error('interrupted');
 
-const membership = (arbiter: Ip | undefined): Readonly<Record<string, string>> => ({
-  [`${paths.local}/cluster.json`]: JSON.stringify(identity),
-  [`${paths.local}/settings.json`]: JSON.stringify({
-    ...settings,
-    storage: { ...settings.storage, ...(arbiter && { arbiter }) },
-  }),
-});
+/** A node's own disk, which has its membership and takes events. */
+export function localFilesOf({ bricks }: Cluster) {
+  const arbiter = bricks.find(({ isArbiter }) => isArbiter)?.node;
+  const files: Readonly<Record<string, string>> = {
+    [`${paths.local}/cluster.json`]: JSON.stringify(identity),
+    [`${paths.local}/settings.json`]: JSON.stringify({
+      ...settings,
+      nodes: bricks.map(({ node }) => node),
+      storage: { ...settings.storage, ...(arbiter && { arbiter }) },
+    }),
+  };
+  return {
+    read: async (path: string) => files[path] ?? null,
+    write: async () => undefined,
+    directory: async () => undefined,
+  };
+}
+
+/** What a brick's content check finds. */
+export const damagedOn = ({ entries }: Brick, filePaths: Iterable<string>): readonly string[] =>
+  [...filePaths].filter((path) => {
+    const entry = entries.get(path);
+    return entry !== undefined && hasContentCheck(path) && failsCheck(entry);
+  });
 
 export async function runRepair(
   cluster: Cluster,
@@ -34,7 +62,6 @@ export async function runRepair(
   const running = runningOf(cluster);
   const absent = cluster.bricks.filter((brick) => !running.includes(brick));
   const brickOf = (node: Ip) => cluster.bricks.find((brick) => brick.node === node) as Brick;
-  const localFiles = membership(cluster.bricks.find(({ isArbiter }) => isArbiter)?.node);
   const lock = async () => ({ requireHeld: () => undefined, release: async () => undefined });
   let changeCount = 0;
   const machine = {
@@ -46,11 +73,7 @@ export async function runRepair(
         cluster.isReissueOrdered ||= path === onVolume.reissueOrder;
       },
     },
-    local: {
-      read: async (path: string) => localFiles[path] ?? null,
-      write: async () => undefined,
-      directory: async () => undefined,
-    },
+    local: localFilesOf(cluster),
     holdKrill: lock,
     survivors: {
       find: async () => ({
@@ -60,8 +83,23 @@ export async function runRepair(
       list: async (node: Ip): Promise<BrickTree> => {
         const { entries, bootMs, stamps, record, generation } = brickOf(node);
         const uptimeMs = cluster.nowMs - bootMs;
-        return { entries: new Map(entries), bootMs, uptimeMs, stamps, record, generation };
+        const changedPaths = new Set(
+          brickOf(node)
+            .changedPaths.values()
+            .filter((path) => indexedDirectories.includes(dirname(path))),
+        );
+        return {
+          entries: new Map(entries),
+          changedPaths,
+          bootMs,
+          uptimeMs,
+          stamps,
+          record,
+          generation,
+        };
       },
+      findDamaged: async (node: Ip, filePaths: readonly string[]) =>
+        damagedOn(brickOf(node), filePaths),
       stopKrill: async () => undefined,
       change: async (node: Ip, change: BrickChange) => {
         const isCutShort = changeCount++ >= changeLimit;
@@ -102,6 +140,11 @@ function changeBrick(
     if (!isCutShort) brick.generation = change.generation ?? brick.generation;
     return;
   }
+  const intactFiles = new Map(
+    brick.entries
+      .values()
+      .flatMap((entry) => (failsCheck(entry) ? [] : [[entry.gfid, entry] as const])),
+  );
   for (const { path, found, wanted } of doneOf(change.replacements)) {
     const ownEntry = brick.entries.get(path);
     if ((ownEntry?.gfid ?? null) !== found) continue;
@@ -109,6 +152,14 @@ function changeBrick(
     removeTree(brick, path);
     if (wanted === null) continue;
     copyTree(brickOf(change.source), brick, path);
+    // It keeps an intact file's content under a new name. Under the same one, the plan has to see to that.
+    for (const file of damagedOn(brick, brick.entries.keys()).filter((each) =>
+      isBelow(each, path),
+    )) {
+      const entry = intactFiles.get(brick.entries.get(file)?.gfid ?? '');
+      if (entry !== undefined && found !== wanted.gfid)
+        brick.entries.set(file, { ...entry, marks: {} });
+    }
     // A file that keeps its GFID keeps its inode.
     for (const [id, hex] of Object.entries(found === wanted.gfid ? (ownEntry?.marks ?? {}) : {}))
       setMark(brick, path, id, hex);

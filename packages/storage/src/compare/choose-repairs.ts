@@ -1,0 +1,121 @@
+/**
+ * Decides which version of a file stays, when all bricks run.
+ *
+ * Invariant: content decides before any majority. A damaged copy never replaces an intact one.
+ */
+import { type Difference, findDifferences, type Ip, type Listing } from '@krillmanager/core';
+import { isKey } from '../brick/name-kinds.ts';
+import { type BrickMarks, gfidOf, resolveSplitBrain } from './resolve-split-brain.ts';
+
+export type Listings = ReadonlyMap<Ip, Listing>;
+
+/** One brick has to give up its version of a file. */
+export interface Repair {
+  readonly node: Ip;
+  readonly path: string;
+  /** The version that stays, from a listing. */
+  readonly right: string;
+  /** A brick that has it. */
+  readonly source: Ip;
+  /** The version that goes; undefined if the brick lacks the file. */
+  readonly wrong: string | undefined;
+  /** The file is in split-brain. */
+  readonly isSplit: boolean;
+}
+
+interface Evidence extends BrickMarks {
+  /** Two listings of all bricks, some seconds apart. */
+  readonly earlier: Listings;
+  readonly listings: Listings;
+  readonly splitBrains: ReadonlySet<string>;
+  /** For each brick with content, the files that fail their check. */
+  readonly damagedPaths: ReadonlyMap<Ip, ReadonlySet<string>>;
+}
+
+/** An arbiter has no content to compare. */
+export const withData = (listings: Listings, arbiter: BrickMarks['arbiter']): Listings =>
+  new Map([...listings].filter(([node]) => node !== arbiter));
+
+export function chooseRepairs(evidence: Evidence) {
+  const { earlier, listings, arbiter, splitBrains } = evidence;
+  const votes = findDifferences(withData(earlier, arbiter), withData(listings, arbiter));
+  const choices = [
+    ...votes.flatMap((vote) => (splitBrains.has(vote.path) ? [] : byMajority(evidence, vote))),
+    ...[...splitBrains].map((path) => bySplitBrain(evidence, path)),
+  ].map((choice) => byContent(evidence, choice));
+  return {
+    differences: choices.map(({ path, odd, right }): Difference => ({ path, odd, right })),
+    repairs: choices.flatMap((choice) => repairsOf(evidence, choice)),
+  };
+}
+
+interface Choice extends Difference {
+  /** The bricks that give up their version. */
+  readonly losers: readonly Ip[];
+}
+
+const undecided = (path: string): Choice => ({ path, odd: null, right: null, losers: [] });
+
+function byMajority({ aheadOf }: Evidence, vote: Difference): Choice {
+  // Two reverted bricks agree with each other, and must not outvote the one that heals them.
+  const isNewest = (node: Ip): boolean => (aheadOf.get(node)?.length ?? 0) > aheadOf.size / 2;
+  return { ...vote, losers: vote.odd === null || isNewest(vote.odd) ? [] : [vote.odd] };
+}
+
+function bySplitBrain(evidence: Evidence, path: string): Choice {
+  const losers = resolveSplitBrain(path, evidence.listings, evidence);
+  const { node: odd = null, right = null } = losers[0] ?? {};
+  return { path, odd, right, losers: losers.map(({ node }) => node) };
+}
+
+/** Overrules a choice if a copy is damaged. */
+function byContent(evidence: Evidence, choice: Choice): Choice {
+  const { listings, arbiter, aheadOf, damagedPaths, splitBrains } = evidence;
+  const { path } = choice;
+  const copies = [...withData(listings, arbiter)].flatMap(([node, files]) => {
+    const version = files.get(path);
+    const isDamaged = damagedPaths.get(node)?.has(path) === true;
+    return version === undefined ? [] : [{ node, version, isDamaged }];
+  });
+  const damaged = copies.filter(({ isDamaged }) => isDamaged);
+  const intact = copies.filter(({ isDamaged }) => !isDamaged);
+  if (damaged.length === 0) return choice;
+  // Without its split-brain, the volume at least takes another file of that name.
+  if (intact.length === 0) return splitBrains.has(path) ? choice : undecided(path);
+
+  // A majority or a split-brain may have settled which file is the current one.
+  const chosenGfid = choice.losers.length > 0 ? gfidOf(choice.right ?? '') : null;
+  const current = intact.filter(({ version }) => gfidOf(version) === chosenGfid);
+  const candidates = current.length > 0 ? current : intact;
+  const isUnanimous = isKey(path) || new Set(candidates.map(({ version }) => version)).size === 1;
+  const hasMissedNothing = (node: Ip): boolean =>
+    [...aheadOf.values()].every((staleNodes) => staleNodes?.includes(node) === false);
+  const isCurrent = ({ node, version }: (typeof copies)[number]): boolean =>
+    isKey(path) ||
+    current.length > 0 ||
+    damaged.every((copy) => gfidOf(copy.version) === gfidOf(version)) ||
+    hasMissedNothing(node);
+  const winner = isUnanimous ? candidates.find(isCurrent) : undefined;
+  if (winner === undefined) return undecided(path);
+  const losers = [...listings].flatMap(([node, files]) => {
+    const version = files.get(path) ?? '';
+    const isEqual =
+      node === arbiter ? gfidOf(version) === gfidOf(winner.version) : version === winner.version;
+    return isEqual ? [] : node;
+  });
+  return { path, odd: losers[0] ?? null, right: winner.version, losers };
+}
+
+function repairsOf(
+  { listings, arbiter, splitBrains }: Evidence,
+  choice: Choice,
+): readonly Repair[] {
+  const { path, right, losers } = choice;
+  const [source] =
+    [...withData(listings, arbiter)].find(([, files]) => files.get(path) === right) ?? [];
+  if (right === null || source === undefined) return [];
+  return losers.map((node) => {
+    const wrong = listings.get(node)?.get(path);
+    return { node, path, right, source, wrong, isSplit: splitBrains.has(path) };
+  });
+}

@@ -1,0 +1,87 @@
+import {
+  dayMs,
+  describeKeys,
+  fault,
+  hourMs,
+  membersOnly,
+  messageOf,
+  minuteMs,
+} from '@krillmanager/core';
+import type { Findings, Task } from '@krillmanager/tasks';
+import { backOff, failsAfter, selfOf } from '@krillmanager/tasks';
+import { repairKeysJob } from '../jobs.ts';
+import { storeKeys } from '../keys/collect-keys.ts';
+import type { KeyReport } from '../keys/repair-keys.ts';
+import type { StorageTaskPorts } from './ports.ts';
+
+type Ports = Pick<StorageTaskPorts, 'actions' | 'collectEvents' | 'jobs' | 'keys' | 'monotonicMs'>;
+
+export const keyTasks = (ports: Ports): readonly Task[] => [
+  storeNewKeys(ports),
+  watchKeys(ports),
+  handOverKeys(ports),
+];
+
+const storeNewKeys = ({ keys }: Ports): Task => ({
+  name: 'key-store',
+  roles: membersOnly,
+  everyMs: 10_000,
+  timeoutMs: hourMs,
+  isNeeded: async () => (await keys.hasDataBrick()) === true,
+  run: async () => void (await storeKeys(await keys.openStore(), keys.brickFiles, 'new')),
+});
+
+/** The job reads the state of every CA, so it runs only if a key or Krill's data has been replaced. */
+function watchKeys({ actions, collectEvents, jobs, keys, monotonicMs }: Ports): Task {
+  let last: (KeyReport & { readonly fingerprint: string; readonly atMs: number }) | null = null;
+  return {
+    name: 'keys',
+    roles: membersOnly,
+    everyMs: 2 * minuteMs,
+    firstAfterMs: minuteMs / 2,
+    retryMs: minuteMs / 2,
+    timeoutMs: 2 * hourMs,
+    isNeeded: async ({ volume }) => volume !== null && (await keys.hasDataBrick()) === true,
+    run: async () => {
+      const [fingerprint, atMs] = [await keys.fingerprint(), monotonicMs()];
+      const mayRestart = actions.permits('key-restart', { isDue: last?.isRestartDue === true });
+      // A lost key also stops being a fault when its CA is deleted.
+      const maxAgeMs = last?.lostKeys.length ? 5 * minuteMs : dayMs;
+      const isCurrent = last?.fingerprint === fingerprint && atMs - last.atMs < maxAgeMs;
+      if (!isCurrent || (last?.isRestartDue && mayRestart)) {
+        const report = await jobs.run(repairKeysJob, { mayRestart }).finally(collectEvents);
+        if (report !== null) last = { ...report, fingerprint, atMs };
+      }
+      return last === null ? {} : findingsOf(last);
+    },
+    explain: failsAfter(5 * minuteMs, 'keys'),
+  };
+}
+
+function findingsOf({ lostKeys, isRestartDue }: KeyReport): Findings {
+  const what = `no running node has an intact copy of ${describeKeys(lostKeys)}`;
+  const remedy =
+    'start the nodes that are down, or take the key from a backup: see "krillmanager explain key-lost"';
+  const restartNote = `Krill's restart for its signer's key is paused, or over its budget: it may be unable to sign until then`;
+  return {
+    faults: lostKeys.length > 0 ? [fault('key-lost', what, remedy)] : [],
+    notes: isRestartDue ? [restartNote] : [],
+  };
+}
+
+/** A node has lost its data brick to another one, or has become the arbiter. */
+const handOverKeys = ({ keys }: Ports): Task => ({
+  name: 'key-handover',
+  roles: membersOnly,
+  everyMs: minuteMs,
+  retryMs: backOff(10_000, hourMs),
+  timeoutMs: 2 * hourMs,
+  run: async (view) => {
+    const self = selfOf(view);
+    if (self === null || (await keys.hasDataBrick()) !== false) return;
+    if ((await (await keys.openStore()).list()).length > 0) await keys.handOver(self);
+  },
+  explain: ({ error }) => ({
+    notes: [`this node has no data brick, and still has its key store: ${messageOf(error)}`],
+  }),
+});
