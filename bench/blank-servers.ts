@@ -10,10 +10,12 @@
  *   clean         removes the bucket
  * Without a step, all run.
  */
+
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { parseArgs } from 'node:util';
 import { Cluster, wizardWithoutBgp } from '../packages/e2e/src/harness/cluster.ts';
+import { withJoinSecret, writeJoinSecret } from '../packages/e2e/src/harness/join-secret.ts';
 import type { LabHost } from '../packages/testkit/src/lab.ts';
 import { RemoteServer } from '../packages/testkit/src/remote-server.ts';
 import type { Terminal } from '../packages/testkit/src/terminal.ts';
@@ -74,7 +76,8 @@ async function form(): Promise<void> {
     backup: { remote: 'vault:', everyHours: 0 },
   };
   await Promise.all(hosts.map(install));
-  for (const host of slaves) await lab.sh(host, 'krillmanager --slave=1 init');
+  for (const host of hosts) await lab.sh(host, writeJoinSecret);
+  for (const host of slaves) await lab.sh(host, `krillmanager --slave=1 ${withJoinSecret} init`);
   await lab.sh('h1', 'mkdir -p /etc/krillmanager; cat >/etc/krillmanager/krillmanager.yaml', {
     stdin: JSON.stringify(configuration),
   });

@@ -1,4 +1,5 @@
 /** A cluster of three nodes in a lab of its own, and the seconds that its work takes. */
+
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -6,6 +7,7 @@ import { minuteMs, onVolume, paths } from '../packages/core/src/index.ts';
 import { NodeFetcher } from '../packages/e2e/src/clients/node-fetcher.ts';
 import { Publisher } from '../packages/e2e/src/clients/publisher.ts';
 import { Cluster, type StatusJson } from '../packages/e2e/src/harness/cluster.ts';
+import { withJoinSecret } from '../packages/e2e/src/harness/join-secret.ts';
 import {
   objectsOf,
   putRegistry,
@@ -172,7 +174,9 @@ os.remove('written')`;
   await lab.boot(dead);
   await cluster.prepareSlave(dead);
   await lab.sh(dead, `open-cluster-ports --peers=${hosts.map((host) => cluster.ip(host))}`);
-  const init = await secondsOf(() => lab.sh('h1', 'krillmanager --yes init', patient));
+  const init = await secondsOf(() =>
+    lab.sh('h1', `krillmanager --yes ${withJoinSecret} init`, patient),
+  );
   const heal = await secondsOf(awaitWhole);
   // It fails unless the bricks are equal.
   await lab.exec('h1', ['krillmanager', 'compare-copies', '--dry-run'], patient);

@@ -17,15 +17,20 @@ YAML
 }
 
 form_cluster() {
-  local number slaves=()
+  local number slaves=() secrets=()
   for ((number = 2; number <= nodes; number++)); do
     slaves+=("$LAB_NET.$number")
     init_slave "h$number"
   done
   lab exec h1 bash -c 'test -e /etc/krillmanager/krillmanager.yaml ||
     { mkdir -p /etc/krillmanager && cat >/etc/krillmanager/krillmanager.yaml && sync -f /etc; }' < <(configuration)
-  open_ports h1
+  quietly_on h1 open-cluster-ports
   local init=(krillmanager "--slave-ips=$(IFS=, && printf '%s' "${slaves[*]}")" init)
+  # An operator would paste them at the master's questions.
+  if ((${#secrets[@]} > 0)); then
+    printf '%s\n' "${secrets[@]}" | lab exec h1 install -m 600 /dev/stdin /run/join-secrets
+    init+=(--join-secret-file=/run/join-secrets)
+  fi
   say "h1: ${init[*]}"
   lab exec h1 "${init[@]}" 2>&1 | shorten_progress
 }
@@ -37,19 +42,14 @@ shorten_progress() {
     /^\[/ { /✗|test bed|✓.*\(([3-9]|[0-9]{2,})[.][0-9] s\)$/!d; }'
 }
 
-# A host that is already a slave refuses the command, which is no error here.
+# Adds the join secret that it prints to "secrets". A member needs none.
 init_slave() {
-  ! lab exec "$1" systemctl is-active --quiet krillmanager-agent.service || return 0
-  open_ports "$1"
-  # It warns of a missing join secret, which the lab's closed network does not need.
-  quietly_on "$1" krillmanager --slave=1 init
-}
-
-# Opens the ports only among the hosts, as the manual recommends.
-open_ports() {
-  local number peers=()
-  for ((number = 1; number <= nodes; number++)); do peers+=("$LAB_NET.$number"); done
-  quietly_on "$1" open-cluster-ports "--peers=$(IFS=, && printf '%s' "${peers[*]}")"
+  local said
+  ! lab exec "$1" test -e /var/lib/krillmanager/local/cluster.json || return 0
+  quietly_on "$1" open-cluster-ports
+  say "$1: krillmanager --slave=1 init"
+  said=$(lab exec "$1" krillmanager --slave=1 init 2>&1) || fail "krillmanager has failed on $1" "$said"
+  [[ ! $said =~ Join\ secret:\ ([0-9a-f]+) ]] || secrets+=("${BASH_REMATCH[1]}")
 }
 
 # quietly_on HOST COMMAND…: names the command, and shows its output only if it fails.

@@ -383,7 +383,7 @@ wizard:
   minutes: 3
   proves: The package and the wizard take a fresh server to a running Krill. Ctrl-C leaves nothing. `edit` applies a changed text. `open-cluster-ports`, `--slave=1 init` and `--slave-ips=… init`, typed on a terminal, form a cluster of three, add a server and remove one
   paths:
-    - packages/cli/src/{wizard,ask,configuration,commands/edit,commands/init,init/apply-draft,init/init-slave}
+    - packages/cli/src/{wizard,ask,configuration,commands/edit,commands/init,init/apply-draft,init/init-slave,run/join-secrets}
     - packages/trial/src/refuse-risks
     - scripts/package
 
@@ -546,12 +546,12 @@ monitoring:
 nodes:
   needs: [hosts, routinator]
   minutes: 6
-  proves: Two servers join three, and serve. One is removed with consent only. Its brick moves, and Krill does not restart
+  proves: Two servers join three, and serve. One is removed with consent only. Its brick moves, its backups go, and Krill does not restart
   paths:
     - packages/plan/src/{observe/observe,drain/observe,observe/peer-facts,observe/read-volume-contents}
     - packages/plan/src/{plans/plan-members,state/observed,plans/plan-leaving,plans/plan-pool,plans/plan-storage,checks/check-removal,plans/bricks,state/layout,steps/join,observe/enrolment-facts,steps/leave}
     - packages/agent/src/reconcile/{decide/next-membership,decide/next-swarm-join}
-    - packages/{health/src/membership,storage/src/keys/take-over-keys}
+    - packages/{health/src/membership,storage/src/keys/take-over-keys,backup/src/removal,plan/src/steps/remove-key-copies,plan/src/steps/send-enrolment}
 own-settings:
   needs: [hosts, optimised, routinator, pebble]
   releases: ["85a6ef85"]
@@ -672,8 +672,8 @@ security:
   paths:
     - packages/cli/src/{commands/replace-keys,open-cluster-ports}
     - packages/storage/src/{glusterd/glusterfs-tls-files,glusterd/storage-tls}
-    - packages/{agent/src/machine/recruitment,host/src/firewall,peers}
-    - packages/agent/src/api/{admit-known,agent-routes,all-routes,caller,cluster-routes,listen,take-trust}
+    - packages/{agent/src/machine/recruitment,agent/src/machine/enrolment,core/src/status/enrolment,host/src/firewall,peers}
+    - packages/agent/src/api/{admit-known,agent-routes,all-routes,caller,cluster-routes,listen}
     - packages/plan/src/{scopes/plan-new-keys,plans/plan-storage-tls,checks/check-storage-tls,steps/storage-tls}
     - packages/core/src/{status/storage-trust,config/policy}
     - docs/after-a-theft.md

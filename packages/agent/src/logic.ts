@@ -7,9 +7,9 @@ export {
 export { reportSighting } from '@krillmanager/health/witnesses/krill-seen';
 export { controlRoutes } from './api/control-routes.ts';
 export { readServerPair } from './api/server-pair.ts';
-export { takeTrust } from './api/take-trust.ts';
 export { type SwarmRejoin, swarmRejoin } from './cluster/swarm-rejoin.ts';
 export { type Automation, openAutomation } from './events/automation.ts';
+export { answerEnrolment, prepareForNodes } from './machine/enrolment.ts';
 export { type Attempts, newAttempts } from './reconcile/attempts.ts';
 export { describeTick, isFailure, pauseAfter, type Tick, tick } from './reconcile/loop.ts';
 export { nodeListAge } from './reconcile/node-list-age.ts';

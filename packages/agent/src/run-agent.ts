@@ -62,7 +62,7 @@ export async function runAgent(
   const actions = await openAutomation({ ...adapters, isDiskStalled, say: warn });
   const containers = { ...adapters.containers, list: services.list };
   const machine = { ...adapters, actions, containers };
-  const ports = loopPorts(machine, release, state, readings);
+  const ports = loopPorts(machine, release, readings);
 
   // The parts that observe this node and the others.
   const link = clusterLink({ ...machine, ...readings, volume: machine.files, log, lookSoon });

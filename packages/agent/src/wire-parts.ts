@@ -37,11 +37,9 @@ export function watchServing(adapters: Machine, state: Readonly<AgentState>, rea
 export const loopPorts = (
   machine: AgentParts['machine'],
   release: InstalledRelease,
-  state: Readonly<AgentState>,
   readings: Readings,
 ): Omit<NodePorts, 'withKrillPortTaken'> => ({
   ...machine,
-  recruitedOver: () => state.recruitedOver,
   membership: membershipWatch({
     ...machine.peers,
     peerTable: readings.peerTable,

@@ -1,6 +1,8 @@
-import { hourMs } from '@krillmanager/core';
-import type { Job } from '@krillmanager/tasks';
+import { hourMs, minuteMs } from '@krillmanager/core';
+import type { Job, JobContext } from '@krillmanager/tasks';
 import type { BackupContext } from './back-up.ts';
+import type { OwnBackupsMachine } from './removal/own-backups.ts';
+import type { OwnBackups } from './removal/own-backups-record.ts';
 import type { SourceOptions } from './source/source-options.ts';
 
 interface BackupRequest extends SourceOptions {
@@ -14,4 +16,20 @@ export const backupJob: Job<BackupRequest, 'made' | 'busy', BackupContext> = {
   timeoutMs: hourMs,
   run: async ({ directory, ...options }, context) =>
     (await import('./back-up.ts')).backUpIn(directory, context, options),
+};
+
+type OwnBackupsContext = JobContext<OwnBackupsMachine>;
+
+export const ownBackupsJob: Job<null, OwnBackups, OwnBackupsContext> = {
+  name: 'own-backups',
+  timeoutMs: 5 * minuteMs,
+  run: async (_input, { machine }) =>
+    (await import('./removal/own-backups.ts')).findOwnBackups(machine),
+};
+
+export const deleteOwnBackupsJob: Job<readonly string[], void, OwnBackupsContext> = {
+  name: 'delete-own-backups',
+  timeoutMs: 5 * minuteMs,
+  run: async (files, { machine }) =>
+    (await import('./removal/own-backups.ts')).deleteOwnBackups(files, machine),
 };

@@ -1,11 +1,8 @@
 import { styleText } from 'node:util';
-import { input, select } from '@inquirer/prompts';
-import { exitCodes, UserError } from '@krillmanager/core';
+import { input, password, select } from '@inquirer/prompts';
+import { exitCodes, Secret, UserError } from '@krillmanager/core';
 import { hangUp, noteHangUp } from './hang-up.ts';
 import { fitTerminal } from './render/fit-terminal.ts';
-
-/** The operator pressed Esc, to see the question before again. */
-export class WentBack extends Error {}
 
 /** The operator wants to give another answer to the same question. */
 export class AskAgain extends Error {}
@@ -16,6 +13,9 @@ export class Stopped extends UserError {
     super('stopped', { hint: 'nothing was written or changed', exitCode: exitCodes.notConfirmed });
   }
 }
+
+/** The operator pressed Esc, to see the question before again. Without one, the command stops. */
+export class WentBack extends Stopped {}
 
 /** A line between questions. */
 export const say = (line: string): void => void process.stderr.write(`${line}\n`);
@@ -56,6 +56,21 @@ export async function askText({
     ),
   );
   return text.trim();
+}
+
+/** Does not show it. Of a pasted line it takes the last word, so a label before it does no harm. */
+export async function askSecret(
+  message: string,
+  fault: (secret: Secret) => Promise<string | null>,
+): Promise<Secret> {
+  // A prompt's own validation would keep the wrong text, which nobody can correct unseen.
+  for (;;) {
+    const line = await ask((context) => password({ message, mask: true }, context));
+    const secret = new Secret(line.trim().split(/\s/).at(-1) ?? '');
+    const found = await fault(secret);
+    if (found === null) return secret;
+    say(styleText('red', fitTerminal(`> ${found}`)));
+  }
 }
 
 interface Choice<T> {

@@ -110,7 +110,7 @@ describe('options before the command are as good as behind it', () => {
 
 describe('help is there', () => {
   test.each([
-    [['help'], 'open-cluster-ports --peers'],
+    [['help'], '  open-cluster-ports  '],
     [['help', 'config'], 'Usage: krillmanager config [options]'],
     [['help', 'config', 'show'], 'Usage: krillmanager config show [options]'],
     [['help', 'krillc'], 'Usage: krillmanager krillc'],

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
 import { Lab, type LabHost } from '@krillmanager/testkit/lab';
-import { unreadyServers } from './testing/unready-servers.ts';
+import { secretFile, startSlave, unreadyServers } from './testing/unready-servers.ts';
 
 const lab = new Lab({ dir: '/var/tmp/krillmanager-lab-refused', net: '10.66.0', net6: 'fd66::' });
 const root = fileURLToPath(new URL('../../..', import.meta.url));
@@ -24,6 +24,7 @@ beforeAll(async () => {
         host,
         'mkdir /root/release; tar -xzf /root/release.tar.gz -C /root/release; /root/release/*/install',
       );
+      await lab.sh(host, `echo ${'secret'.repeat(6)} | install -m 600 /dev/stdin ${secretFile}`);
     }),
   );
 }, 10 * minuteMs);
@@ -52,7 +53,8 @@ async function said(host: LabHost, ...argv: readonly string[]): Promise<string> 
   return `exit ${code}\n${stdout}${stderr}`.replaceAll(/\d+ MiB free/g, 'N MiB free');
 }
 
-const init = (...options: readonly string[]) => said('h1', 'init', '--private', ...options);
+const init = (...options: readonly string[]) =>
+  said('h1', 'init', '--private', `--join-secret-file=${secretFile}`, ...options);
 const both = `--slave-ips=${slaves.join(',')}`;
 
 /** Runs a command that must be refused, and checks that it changed nothing. */
@@ -91,8 +93,7 @@ describe('slaves that do not answer', () => {
 
 describe('servers that are not ready are all named, each with what to do', () => {
   beforeAll(async () => {
-    for (const host of ['h2', 'h3'] as const)
-      await lab.exec(host, ['krillmanager', '--slave=1', 'init']);
+    for (const host of ['h2', 'h3'] as const) await lab.sh(host, startSlave);
   });
 
   test.each(
@@ -120,13 +121,13 @@ describe('what a slave is told', () => {
     expect(await refused(() => said('h2', ...argv))).toMatchSnapshot();
   });
 
-  test('to let in one master only: its ports are closed to others', async () => {
+  test('to let in one master only: its ports are closed until that proves its secret', async () => {
     await lab.exec('h2', ['krillmanager', '--slave=1', `--master=${ip('h1')}`, 'init']);
     const tried = await Promise.all(
       (['h1', 'h3'] as const).map((host) =>
         lab.tryExec(host, ['timeout', '2', 'bash', '-c', `</dev/tcp/${ip('h2')}/24007`]),
       ),
     );
-    expect(tried.map(({ code }) => code)).toEqual([0, 124]);
+    expect(tried.map(({ code }) => code)).toEqual([124, 124]);
   });
 });

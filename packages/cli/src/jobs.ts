@@ -1,5 +1,5 @@
 import { auditJob, probeSelfJob, reviewHoldJob } from '@krillmanager/audit/jobs';
-import { backupJob } from '@krillmanager/backup/jobs';
+import { backupJob, deleteOwnBackupsJob, ownBackupsJob } from '@krillmanager/backup/jobs';
 import { exitCodes, messageOf, UserError, usageError } from '@krillmanager/core';
 import { uploadLogsJob } from '@krillmanager/logs/jobs';
 import { checkRoutesJob } from '@krillmanager/roas/jobs';
@@ -25,6 +25,8 @@ const jobContext = (machine: CommandMachine) => withSteps(contextOf(machine, {})
 const allJobs: readonly Job<never, unknown, ReturnType<typeof jobContext>>[] = [
   auditJob,
   backupJob,
+  ownBackupsJob,
+  deleteOwnBackupsJob,
   changeBrickJob,
   checkRoutesJob,
   compareBricksJob,

@@ -28,6 +28,8 @@ import {
   type FirewallRecord,
   type FirewallScope,
   hostFiles,
+  localStore,
+  peersOf,
   planClusterPorts,
   rangeText,
   requireRoot,
@@ -43,13 +45,12 @@ export interface CommandOutput {
 const usage = `Usage: open-cluster-ports [--peers IP,IP… | --world] [--dry-run]
 
 Opens the cluster's ports in this server's firewall. HTTP, HTTPS, rsync and the health checks
-are open to everybody. With --peers, only those addresses reach the internal ports (Docker Swarm,
-GlusterFS, Krill and the agent). Without it, the internal ports are open to everybody until this
-server joins a cluster. Its agent then restricts them to the nodes.
+are open to everybody. The internal ports (Docker Swarm, GlusterFS, Krill and the agent) are open
+to the nodes only. A master admits its slaves, and a slave the master that has its join secret.
 
-  --peers IP,IP…  addresses of the other servers; may be repeated
-  --world         keep all ports open, also after this server has joined; use it only if
-                  another firewall protects the internal ports
+  --peers IP,IP…  also admit these servers until this one is a member; may be repeated
+  --world         open the internal ports to everybody, also on a member; use it only if
+                  another firewall protects them
   --dry-run       print the rules, and change nothing
   --help          print this help
 
@@ -84,19 +85,16 @@ export async function runOpenClusterPorts(
 
 async function open(record: FirewallRecord, dryRun: boolean, output: CommandOutput) {
   requireRoot('open-cluster-ports');
-  const { keepOpen } = record;
   const files = hostFiles();
   const { ports: services, networks, nodes } = await servicesHere(files);
-  // The agent would restrict them only a moment later.
-  const scope = record.scope === 'world' && !keepOpen ? (nodes ?? 'world') : record.scope;
+  const scope = record.keepOpen ? 'world' : [...new Set([...nodes, ...peersOf(record)])];
   const plan = await planClusterPorts(scope, { ports: services, networks, gone: [] });
   const [world, between] = [worldPorts(services), serverPorts(services)];
   if (dryRun) output.stdout(shown(plan));
   else {
     await applyClusterPorts(plan);
     await writeFirewallRecord(files, record);
-    if (scope !== 'world') output.stderr(openedTo(scope, world, between));
-    else output.stderr(`${openedToWorld(between)}${keepOpen ? '' : narrowedLater}`);
+    output.stderr(scope === 'world' ? openedToWorld(between) : openedTo(scope, world, between));
   }
   if (plan.closed.length === 0) return exitCodes.ok;
   output.stderr(stillClosed(plan.closed, [...world, ...between]));
@@ -109,7 +107,8 @@ async function servicesHere(files: HostFiles) {
   const ownSettings = stored === null ? null : openSettings(stored);
   const settings = ownSettings ?? usualSettings;
   const networks = knownNetworks(settings.access);
-  return { ports: servedPorts(settings), networks, nodes: ownSettings?.nodes };
+  const nodes = ownSettings?.nodes ?? (await localStore(files).enrolled());
+  return { ports: servedPorts(settings), networks, nodes };
 }
 
 const shown = ({ ruleset, commands }: FirewallPlan): string =>
@@ -126,17 +125,15 @@ const openedToWorld = (
   between: readonly PortRange[],
 ): string => `! The cluster's ports are open to the WORLD: ${ports(between)}
   Anyone can reach Docker Swarm, GlusterFS and Krill on this machine. Restrict them to the
-  servers of the cluster: open-cluster-ports --peers IP,IP… (or in a firewall in front of it).
+  servers of the cluster: run this without --world, or use a firewall in front of it.
 `;
-
-const narrowedLater = '  The agent restricts them when this server is a member of a cluster.\n';
 
 const openedTo = (
   peers: readonly Ip[],
   world: readonly PortRange[],
   between: readonly PortRange[],
 ): string =>
-  `✓ open to ${peers.join(', ')} only: ${ports(between)}\n✓ open to the world: ${ports(world)}\n`;
+  `✓ open to ${peers.join(', ') || 'the future nodes of its cluster'} only: ${ports(between)}\n✓ open to the world: ${ports(world)}\n`;
 
 const stillClosed = (chains: readonly string[], needed: readonly PortRange[]): string =>
   `✗ another firewall on this machine drops all packets that its rules do not allow: ${chains.join('; ')}
@@ -146,7 +143,7 @@ const stillClosed = (chains: readonly string[], needed: readonly PortRange[]): s
 function parse(argv: readonly string[]) {
   const { help = false, 'dry-run': dryRun = false, world: keepOpen = false, peers } = options(argv);
   if (keepOpen && peers !== undefined) throw wrongUsage('--world and --peers exclude each other');
-  const scope: FirewallScope = peers === undefined ? 'world' : peers.flatMap(addresses);
+  const scope: FirewallScope = keepOpen ? 'world' : (peers?.flatMap(addresses) ?? []);
   return { help, dryRun, keepOpen, scope };
 }
 

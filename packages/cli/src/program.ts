@@ -77,7 +77,7 @@ const ofInit = [
   new Option('--master <ip>', 'on a slave: accept this master only'),
   new Option(
     '--join-secret-file <file>',
-    'file with a secret that authenticates the master to its slaves; the same on all servers',
+    'for automation: the join secret of a slave, or on the master those of its new slaves, one on each line',
   ),
   new Option('--wait <seconds>', 'on a slave: how long to wait until it is a member'),
   new Option(

@@ -91,6 +91,7 @@ export * from './status/cluster-record.ts';
 export * from './status/cluster-status.ts';
 export * from './status/copy-state.ts';
 export * from './status/distance.ts';
+export * from './status/enrolment.ts';
 export * from './status/held-together.ts';
 export * from './status/held-update.ts';
 export * from './status/krill-key.ts';

@@ -12,7 +12,7 @@ export { confinedFiles, partsOf } from './files/confined-files.ts';
 export { filesBelow } from './files/files-below.ts';
 export {
   readGivenFile,
-  readJoinSecret,
+  readJoinSecrets,
   readSecretFile,
   readSmallFile,
   whyUnreadable,
@@ -29,6 +29,7 @@ export { viewWithoutLinks, withoutLinks } from './files/without-links.ts';
 export { removeTree, withWorkDirectory } from './files/work-directory.ts';
 export { type Archive, timeInName, writeArchive, writeArchivePart } from './files/write-archive.ts';
 export { writeDurably } from './files/write-durably.ts';
+export { admitNodes } from './firewall/admit-nodes.ts';
 export * from './firewall/firewall-record.ts';
 export { type ClientAccess, clientAccess } from './firewall/foreign/client-access.ts';
 export { type ForeignFirewalls, readForeignFirewalls } from './firewall/foreign/read-firewalls.ts';

@@ -1,4 +1,5 @@
 import {
+  addressesSchema,
   type ClusterRecord,
   type ClusterSettings,
   clusterSchema,
@@ -59,7 +60,7 @@ export function localStore(files: HostFiles) {
     files.write(at(name), JSON.stringify(value), rootOnly);
   const forgetCluster = async (): Promise<void> => {
     const ofTasks = ['history', 'compared', 'kept-backup', 'known-nodes', 'actions'];
-    for (const name of ['serving', 'settings', 'cluster', 'loaded', ...ofTasks]) {
+    for (const name of ['serving', 'settings', 'cluster', 'loaded', 'enrolled', ...ofTasks]) {
       await files.remove(at(`${name}.json`));
     }
     for (const name of ['audit-cache', 'backup-history', 'docker-root'])
@@ -87,6 +88,10 @@ export function localStore(files: HostFiles) {
       await write('settings.json', settings);
       await write('cluster.json', cluster);
     },
+    /** The nodes of the cluster that this server is about to join, or to found. */
+    enrolled: async (): Promise<readonly Ip[]> =>
+      (await read('enrolled.json', addressesSchema)) ?? [],
+    enrol: (nodes: readonly Ip[]): Promise<void> => write('enrolled.json', nodes),
     /** Records the departure first, so that the agent continues it after a crash. */
     leave: async (cluster: string): Promise<void> => {
       await write('left.json', { cluster } satisfies Departure);

@@ -25,14 +25,8 @@ async function clusterHeaders(): Promise<Readonly<Record<string, string>>> {
 export const plainAgents = (port: number = agentPort): PlainAgents => ({
   plainFacts: (ip, timeoutMs) => askPlain(factsSchema, ip, port, '/facts', timeoutMs),
   plainStatus: (ip) => askPlain(statusSchema, ip, port, '/status'),
-  recruit: (ip, nodes = [], pool) => {
-    const record = pool === undefined ? '' : `&pool=${encodeURIComponent(JSON.stringify(pool))}`;
-    return askPlain(factsSchema, ip, port, `/recruit?nodes=${nodes.join()}${record}`);
-  },
-  offerTrust: (ip, { trust, seal }) => {
-    const query = new URLSearchParams({ trust: JSON.stringify(trust), ...(seal && { seal }) });
-    return askPlain(factsSchema, ip, port, `/recruit?${query}`);
-  },
+  enrol: (ip, request) =>
+    askPlain(factsSchema, ip, port, `/recruit?${new URLSearchParams({ ...request })}`),
 });
 
 export const plainUrl = (ip: Ip, port: number, path: string): string =>

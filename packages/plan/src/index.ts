@@ -1,3 +1,4 @@
+export { joinSecretHint, UnprovenSecret } from './checks/check-enrolment.ts';
 export { inOtherClusterHint } from './checks/check-membership.ts';
 export * from './checks/check-permanent.ts';
 export * from './checks/preflight.ts';

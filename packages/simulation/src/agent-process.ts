@@ -61,7 +61,6 @@ export class AgentProcess {
       addresses: () => node.addresses,
       hasIpv6: () => true,
       role: 'member',
-      recruitedOver: () => null,
       withKrillPortTaken: () => [],
       membership: { check: (seen) => this.#membership.check(seen) },
       glusterd: node.glusterd,
@@ -170,7 +169,7 @@ export class AgentProcess {
     const [path = '', query] = url.split('?');
     const readmit = (node: Ip) => void this.#node.log.push(`readmitting ${node}`);
     const route = controlRoutes(this.actions, this.#tasks.collectEvents, host.clock, readmit)[path];
-    const { status = 404, body } = (await route?.(null, new URLSearchParams(query))) ?? {};
+    const { status = 404, body } = (await route?.(new URLSearchParams(query))) ?? {};
     return { status, body: JSON.stringify(body) };
   }
 

@@ -46,6 +46,7 @@ async function undergo(world: FakeWorld, present: readonly Ip[], lost: Set<Ip>, 
   const others = lot.others.filter((ip) => ip !== self && !lost.has(ip));
   if (others.length < 2) return present;
   const list = [self, ...others] as const;
+  for (const ip of others) if (!present.includes(ip)) world.at(ip).awaitMaster();
   const dead = lot.dies !== self && present.includes(lot.dies ?? self) ? lot.dies : null;
   if (dead !== null) world.at(dead).machine.host.powerOff();
   if (lot.interruptedAfter !== null) await initOrStop(world, list, lot.interruptedAfter);

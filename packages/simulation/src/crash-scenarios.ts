@@ -51,7 +51,7 @@ class Death extends Error {}
 /** New servers. The agents of the slaves run, as after "krillmanager --slave=1 init". */
 export function freshWorld({ nodes }: Pick<Crash, 'nodes'>): FakeWorld {
   const world = new FakeWorld(addresses(nodes), release);
-  for (const slave of world.nodes.slice(1)) slave.agentActive = true;
+  for (const slave of world.nodes.slice(1)) slave.awaitMaster();
   return world;
 }
 

@@ -107,7 +107,9 @@ export class FakeWorld {
     ip: Ip,
   ): Omit<
     Ports,
+    | 'backups'
     | 'becomeMirror'
+    | 'prepareForNodes'
     | 'isAcmeDue'
     | 'orderAcme'
     | 'bricks'
@@ -139,7 +141,7 @@ export class FakeWorld {
       seal: (secret, text) => `${secret.reveal()} sealed ${text}`,
       randomToken: () => {
         this.#tokens += 1;
-        return new Secret(`random ${this.#tokens}`);
+        return new Secret(`random-${this.#tokens}`.padEnd(64, '.'));
       },
     };
   }

@@ -136,7 +136,7 @@ describe('a node has stopped serving, although the cluster lists it', () => {
     await expectTakenBack(world);
   });
 
-  test('if release 1.2.0 has deleted its files, init on that node comes first', async () => {
+  test('if release 1.2.0 has deleted its files, init on that node comes first, and it joins anew', async () => {
     const { world, cluster } = await stopped();
     const { local } = world.at(h3);
     for (const path of [paths.local, paths.serving, paths.publish]) await local.remove(path);
@@ -148,7 +148,9 @@ describe('a node has stopped serving, although the cluster lists it', () => {
     await expect(krillmanager(world, h1, 'init')).rejects.toMatchObject({
       findings: [{ hint: expect.stringContaining('--slave=1 init') }],
     });
-    await krillmanager(world, h3, '--slave=1 init');
+    const { joinSecret } = (await krillmanager(world, h3, '--slave=1 init --json')).json;
+    await world.at(h1).local.write('/root/secret', joinSecret, rootOnly);
+    await krillmanager(world, h1, 'init --yes --join-secret-file=/root/secret');
     await expectTakenBack(world);
   });
 });

@@ -72,7 +72,7 @@ test('servers with their own storage pool can join a cluster after they have lef
     expect(await leave(world, ip)).toContain('it leaves the storage pool of km-10-55-0-');
     expect(await world.at(ip).machine.pool.peers()).toEqual([]);
     expect(await leave(world, ip)).toBeNull();
-    world.at(ip).agentActive = true;
+    world.at(ip).awaitMaster();
   }
   await formCluster(world);
 });

@@ -136,6 +136,7 @@ describe('another list of nodes', () => {
       await initWith(world, [h1, h2, h3, h4]);
       await initWith(world, [h1, h3, h4], { interruptedAfter: at }).catch(() => undefined);
       await world.settle();
+      if ((await world.factsAt(h2)).cluster === null) world.at(h2).awaitMaster();
       const back = initWith(world, [h1, h2, h3, h4]);
       await back.catch(async ({ findings }: NodeErrors) => {
         expect(findings.join()).toContain(`the removal of ${h2} has begun and is not finished`);

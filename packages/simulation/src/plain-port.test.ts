@@ -62,7 +62,7 @@ test('a busy agent, or one whose Docker hangs, has some seconds for its answer',
   const answers = [
     await agents.plainStatus(here),
     await agents.plainFacts(here),
-    await agents.recruit(here),
+    await agents.enrol(here, { enrolment: '{}', seal: 's' }),
   ];
   expect(answers).toEqual([status, facts, facts].map((unverified) => ({ unverified })));
   slow.close();

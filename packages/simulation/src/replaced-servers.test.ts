@@ -5,6 +5,7 @@ import { addresses, formedWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { seenFrom } from './listed-nodes.ts';
 import { initWith, krillmanager } from './run-command.ts';
+import { joinSecretFile } from './simulated-machine.ts';
 
 const [h1, h2, h3, h4] = addresses(4) as unknown as [Ip, Ip, Ip, Ip];
 
@@ -47,7 +48,7 @@ describe('init on a reinstalled first server', () => {
     findings: [
       {
         message: expect.stringContaining(`${h1}, is a node of the cluster on ${on},`),
-        hint: expect.stringContaining(`init" here, then "krillmanager init" on ${manager},`),
+        hint: expect.stringContaining(`init" here, then "krillmanager init" on ${manager}.`),
       },
     ],
   });
@@ -59,7 +60,7 @@ describe('init on a reinstalled first server', () => {
       await expect(initWith(world, [h1, h2, h3], { options })).rejects.toMatchObject(
         advice(h2, h2),
       );
-      await krillmanager(world, h1, '--slave=1 init');
+      await krillmanager(world, h1, `--slave=1 --join-secret-file=${joinSecretFile} init`);
       await krillmanager(world, h2, 'init --yes');
       await requireWhole(world, [h1, h2, h3]);
     },

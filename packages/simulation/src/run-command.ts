@@ -1,7 +1,7 @@
 import { runProgram } from '@krillmanager/cli';
 import { type Ip, type KrillSettings, paths, readableToAll, UserError } from '@krillmanager/core';
 import type { FakeWorld } from './fake-world.ts';
-import { type Conditions, simulatedMachine } from './simulated-machine.ts';
+import { type Conditions, joinSecretFile, simulatedMachine } from './simulated-machine.ts';
 
 /**
  * Runs the real `krillmanager` on a server of the simulated cluster.
@@ -23,7 +23,10 @@ export async function krillmanager(
       },
     );
   const { machine, stdout, stderr, close } = simulatedMachine(world, ip, conditions, runInstalled);
-  const code = await runProgram(line.split(' '), machine).finally(close);
+  const words = line.split(' ');
+  const enrols = words.includes('init') && !/--slave=|--join-secret-file/.test(line);
+  if (enrols && !conditions.lacksJoinSecret) words.push(`--join-secret-file=${joinSecretFile}`);
+  const code = await runProgram(words, machine).finally(close);
   return {
     code,
     stdout: stdout.text,

@@ -62,6 +62,7 @@ test('a brick does not join while it is not known whether it has a seed', async 
       agents: {
         ...agents,
         facts: async (ip) => (hasFailed && ip === h3 ? null : agents.facts(ip)),
+        plainFacts: async (ip) => (hasFailed && ip === h3 ? null : agents.plainFacts(ip)),
       },
     }),
   });

@@ -30,8 +30,7 @@ export function simulatedAgents(self: Ip, nodeAt: (ip: Ip) => SimulatedNode): Ag
     status: async (ip) => (await (await authenticated(ip))?.status()) ?? null,
     plainFacts: async (ip) => unverified(await plain(ip)?.facts()),
     plainStatus: async (ip) => unverified(await plain(ip)?.status()),
-    recruit: async (ip, _nodes, pool) => unverified(await running(ip)?.recruit(pool)),
-    offerTrust: async (ip, offer) => unverified(await running(ip)?.offerTrust(offer, self)),
+    enrol: async (ip, request) => unverified(await running(ip)?.enrol(request, self)),
     // No simulated node steps aside: that has its own timer and simulation.
     serving: async () => null,
     serverPair: async (ip) => {

@@ -1,6 +1,7 @@
 import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { Writable } from 'node:stream';
+import { prepareForNodes } from '@krillmanager/agent/logic';
 import { makeBackup } from '@krillmanager/backup/archive/make-backup';
 import type { CommandMachine } from '@krillmanager/cli';
 import type { Role } from '@krillmanager/core';
@@ -20,6 +21,7 @@ import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { across, type Crossing } from './crossing.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { backupSourceOf, krillDataOn } from './krill-data-on-disk.ts';
+import { joinSecret } from './simulated-node.ts';
 import { withoutKeys } from './simulated-tasks.ts';
 
 /** What happens to a command. */
@@ -28,9 +30,14 @@ export interface Conditions {
   readonly crossing?: Crossing;
   /** The operator presses Ctrl-C after this many steps. */
   readonly interruptedAfter?: number;
+  /** The master's `init` gets no --join-secret-file. */
+  readonly lacksJoinSecret?: true;
   /** Replaces parts of the machine, e.g. by a daemon that is down. */
   readonly replace?: (machine: CommandMachine) => Partial<CommandMachine>;
 }
+
+/** Every server has it. */
+export const joinSecretFile = '/root/join-secret';
 
 /** Short ones, because agents hash them at each look. They have the line that NGINX answers with. */
 const templates = join(import.meta.dirname, 'fixtures');
@@ -71,6 +78,9 @@ export function simulatedMachine(
     role: node.role,
     inRole,
     becomeMirror: () => crossing('becomeMirror', () => node.becomeMirror()),
+    prepareForNodes: (self, nodes) =>
+      crossing('prepareForNodes', () => prepareForNodes(self, nodes, node)),
+    admitNodes: node.admitNodes,
     dryRunKrillsync: async () => ({}),
     facts: () => node.facts(),
     storageTls: ports.storageTls as CommandMachine['storageTls'],
@@ -109,7 +119,7 @@ export function simulatedMachine(
       return file.bytes;
     },
     readSecretFile: async (_what, path) => {
-      const text = await local.read(path);
+      const text = path === joinSecretFile ? joinSecret.reveal() : await local.read(path);
       if (text === null) throw usageError(`no ${path}`, 'write it', { code: 'ENOENT' });
       return text;
     },
@@ -124,7 +134,6 @@ export function simulatedMachine(
       roundTrip: async () => 0,
       isForeign: async () => false,
       losesLargePackets: async () => false,
-      openPorts: async () => undefined,
     },
 
     krillData: krillDataOn(() => node.mount.tree, ports.files),
@@ -145,6 +154,10 @@ export function simulatedMachine(
 
     makeBackup,
     keys: withoutKeys(ports),
+    backups: {
+      listOn: async () => ({ automatic: [], others: [] }),
+      deleteOn: async () => undefined,
+    },
     bricks: {
       list: async (other) => world.at(other).ownBrick.list(),
       refused: async () => [],

@@ -1,7 +1,7 @@
 import type { TaskPorts } from '@krillmanager/agent/logic';
-import { type NodePorts, takeTrust } from '@krillmanager/agent/logic';
+import { answerEnrolment, type NodePorts } from '@krillmanager/agent/logic';
 import { nodeFacts } from '@krillmanager/agent/machine/node-facts';
-import { rejoinPool } from '@krillmanager/agent/machine/recruitment';
+import { writeTerms } from '@krillmanager/agent/machine/recruitment';
 import type { Store } from '@krillmanager/agent/machine/store';
 import { mirrorMount } from '@krillmanager/agent/machine/store';
 import type { Role } from '@krillmanager/core';
@@ -13,12 +13,12 @@ import {
   type NodeFacts,
   type NodeStatus,
   type PeerQueries,
-  type PoolRecord,
   paths,
   rootOnly,
+  type SealedEnrolment,
   Secret,
-  type TrustOffer,
 } from '@krillmanager/core';
+import { localStore } from '@krillmanager/host';
 import { storageTls } from '@krillmanager/storage/glusterd/storage-tls';
 import type { FakeCluster, FakeMachine } from '@krillmanager/testkit/fakes/fake-cluster';
 import { FakeHostFiles } from '@krillmanager/testkit/fakes/fake-host-files';
@@ -32,6 +32,8 @@ import type { FakeKrill } from './fake-krill.ts';
 import { FakeMount, type VolumeTrees } from './fake-mount.ts';
 import { FakeServing } from './fake-serving.ts';
 import { fakeVolumeFiles, VolumeTree } from './volume-tree.ts';
+
+export const joinSecret = new Secret('the-join-secret-of-all-simulated-slaves');
 
 /** What all nodes share. */
 export interface Surroundings {
@@ -171,21 +173,22 @@ export class SimulatedNode {
     this.endAgent();
     this.serving.published = null;
     await this.storageTls.close();
+    this.awaitMaster();
+  }
+
+  async enrol(request: SealedEnrolment, caller: Ip): Promise<NodeFacts> {
+    await answerEnrolment(request, caller, { ...this.agent.ports, admitNodes: this.admitNodes });
+    return this.facts();
+  }
+
+  /** Without a firewall. */
+  readonly admitNodes = (nodes: readonly Ip[]) => localStore(this.local).enrol(nodes);
+
+  /** As "krillmanager --slave=1 init" with the file of all simulated servers. */
+  awaitMaster(): void {
+    // The fake disk writes at once.
+    void writeTerms(this.local, { master: null, secret: joinSecret });
     this.agentActive = true;
-  }
-
-  async offerTrust({ trust, seal }: TrustOffer, caller: Ip): Promise<NodeFacts> {
-    const query = new URLSearchParams({ trust: JSON.stringify(trust), ...(seal && { seal }) });
-    await takeTrust(query, caller, this.agent.ports);
-    return this.facts();
-  }
-
-  /** The agent's answer to a master that knows this server's pool. */
-  async recruit(pool: PoolRecord | undefined): Promise<NodeFacts> {
-    const { local, glusterd, machine } = this;
-    const ports = { local, glusterd, pool: machine.pool, addresses: () => [machine.ip] };
-    await rejoinPool(JSON.stringify(pool) ?? null, ports);
-    return this.facts();
   }
 
   status(): Promise<NodeStatus | null> {

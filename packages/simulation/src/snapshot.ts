@@ -71,7 +71,7 @@ async function ownPart({ machine, local, names, mount, agentActive }: SimulatedN
 const contentOf = (path: string, bytes: Buffer): string =>
   /[/-]tls\/|\/loaded\.json$/.test(path)
     ? 'random'
-    : bytes.toString('utf8').replace(/(?<="ok )\w+/, 'random');
+    : bytes.toString('utf8').replace(/(?<="ok |"call":")[\w-]+/, 'random');
 
 const byKey = ([a]: readonly [string, unknown], [b]: readonly [string, unknown]): number =>
   a < b ? -1 : 1;

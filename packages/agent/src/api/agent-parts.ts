@@ -1,4 +1,4 @@
-import { type Fault, fault, type IpFamily, type NodeStatus } from '@krillmanager/core';
+import { type Fault, fault, type NodeStatus } from '@krillmanager/core';
 import type { InstalledRelease } from '@krillmanager/host';
 import type { Admission } from '@krillmanager/storage/admission/watch-admission';
 import type { revertWatch } from '@krillmanager/storage/reverts/revert-watch';
@@ -39,7 +39,6 @@ export interface AgentState {
   /** Why the last observation failed; null if it succeeded. */
   observationFault: Fault | null;
   doing: string;
-  recruitedOver: IpFamily | null;
   portFaults: () => readonly Fault[];
 }
 
@@ -47,7 +46,6 @@ export const newAgentState = (): AgentState => ({
   tick: null,
   observationFault: null,
   doing: 'starting',
-  recruitedOver: null,
   portFaults: () => [],
 });
 

@@ -47,7 +47,7 @@ test.each([
   ['/status', 'status'],
 ] as const)('many requests to %s cause only one look at the node', async (path, what) => {
   const { asked, routes } = scene();
-  const flood = Array.from({ length: 100 }, () => routes[path]?.(null, new URLSearchParams()));
+  const flood = Array.from({ length: 100 }, () => routes[path]?.(new URLSearchParams()));
   await Promise.all(flood);
   expect(asked[what]).toBe(1);
 });
@@ -65,7 +65,7 @@ test.each<readonly [DrainSafety | null, number, readonly string[]]>([
   [null, 412, ['starting']],
 ])('/cluster says whether this node can be spared', async (spare, status, problems) => {
   const { routes } = scene(spare);
-  expect(await routes['/cluster']?.(null, new URLSearchParams())).toEqual({
+  expect(await routes['/cluster']?.(new URLSearchParams())).toEqual({
     status,
     body: { canSpare: status === 200, problems },
   });

@@ -1,11 +1,10 @@
-import type { IpFamily, NodeStatus } from '@krillmanager/core';
+import type { NodeStatus } from '@krillmanager/core';
 import { nextAnswer, sharedAnswer } from '@krillmanager/peers/limit-answers';
 import type { DrainSafety } from '@krillmanager/plan';
+import { answerEnrolment } from '../machine/enrolment.ts';
 import { collectFacts, type Machine } from '../machine/machine.ts';
-import { learnNames, rejoinPool } from '../machine/recruitment.ts';
 import type { WakeUp } from '../reconcile/wake-up.ts';
 import type { Routes } from './serve.ts';
-import { mayRecruit, takeTrust } from './take-trust.ts';
 
 /** Any machine can send requests, and each observation starts processes and asks Docker. */
 const minIntervalMs = 250;
@@ -19,15 +18,13 @@ export interface AgentAnswers {
   /** Null before the agent's first observation of its node. */
   readonly status: () => Promise<NodeStatus | null>;
   readonly doing: () => string;
-  /** A master called to add this node, over this family; null: over loopback. */
-  readonly onRecruit: (family: IpFamily | null) => void;
   readonly heartbeats: () => Promise<object>;
   /** Whether the cluster can do without this node now; null if it is in no cluster. */
   readonly spare: () => Promise<DrainSafety | null>;
 }
 
 export function agentRoutes(agent: AgentAnswers): Routes {
-  const { machine, release, wakeUp, doing, onRecruit, heartbeats } = agent;
+  const { machine, release, wakeUp, doing, heartbeats } = agent;
   const { clock } = machine;
   const readFacts = nextAnswer(() => collectFacts(machine, release), clock, minIntervalMs);
   const facts = async () => {
@@ -38,12 +35,9 @@ export function agentRoutes(agent: AgentAnswers): Routes {
   const readDrainSafety = sharedAnswer(agent.spare, clock, drainSafetyCacheMs);
   return {
     '/facts': facts,
-    '/recruit': async (family, query, caller = null) => {
-      onRecruit(family);
-      await learnNames(query.get('nodes'), machine);
-      await takeTrust(query, caller, machine);
-      const pool = query.get('pool');
-      if (pool !== null && (await mayRecruit(caller, machine))) await rejoinPool(pool, machine);
+    '/recruit': async (query, caller = null) => {
+      const [enrolment, seal] = [query.get('enrolment') ?? '', query.get('seal') ?? ''];
+      await answerEnrolment({ enrolment, seal }, caller, machine);
       return facts();
     },
     '/status': async () => {

@@ -82,9 +82,6 @@ const nodeRoutes = ({ machine, release, state, readings, wakeUp, link, status }:
     wakeUp,
     status,
     doing: () => state.doing,
-    onRecruit: (family) => {
-      state.recruitedOver = family ?? state.recruitedOver;
-    },
     heartbeats: async () => ({
       ...link.seen(),
       cluster: state.tick?.view?.memory.cluster ?? null,

@@ -1,3 +1,4 @@
+import { ownBackupRoutes } from '@krillmanager/backup/removal/removed-backups';
 import { exportPath, exportRoute } from '@krillmanager/backup/source/fetch-export';
 import type { Release } from '@krillmanager/core';
 import { logsRoute } from '@krillmanager/logs/read/remote-log';
@@ -20,7 +21,7 @@ export const clusterRoutes = (
   ...Object.fromEntries(
     Object.entries(answers).map(([path, route]): [string, Route] => [
       path,
-      async (query, response) => send(response, await route(null, query), false),
+      async (query, response) => send(response, await route(query), false),
     ]),
   ),
   '/server-pair': async (_query, response) =>
@@ -28,6 +29,7 @@ export const clusterRoutes = (
   '/logs': logsRoute(machine),
   [exportPath]: exportRoute(),
   [trialPath]: trialRoute(machine, release),
+  ...ownBackupRoutes(machine.jobs),
   ...brickRoutes(machine.jobs),
   ...keyRoutes(machine.keys, machine.jobs),
   ...survivorRoutes(machine.jobs, () => stopKrillHere(machine.containers)),

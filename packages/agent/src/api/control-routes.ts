@@ -18,19 +18,19 @@ export const controlRoutes = (
   clock: Pick<Clock, 'now'>,
   readmit: (node: Ip) => void,
 ): Routes => ({
-  '/events': async (_family, query) => {
+  '/events': async (query) => {
     await collectEvents();
     const numberOf = (name: string): number => Number(query.get(name)) || 0;
     const body = await actions.read({ sinceMs: numberOf('sinceMs'), afterId: numberOf('afterId') });
     return { status: 200, body };
   },
-  '/readmit': (_family, query) => {
+  '/readmit': (query) => {
     const node = query.get('node') ?? '';
     if (!isIp(node)) return { status: 400, body: { error: 'the node is not an address' } };
     readmit(parseIp(node));
     return { status: 200, body: {} };
   },
-  '/pause': async (_family, query) => {
+  '/pause': async (query) => {
     if (query.has('order')) {
       const order = parseOrNull(query.get('order'), pauseSchema);
       if (order === null) return { status: 400, body: { error: 'the order is invalid' } };

@@ -15,7 +15,7 @@ const ask = (status: (ip: Ip) => Promise<NodeStatus | null>) =>
     status: () => status(h1),
     agents: { plainStatus: (ip) => status(ip).then((unverified) => unverified && { unverified }) },
     clock: Date,
-  })['/health']?.(null, new URLSearchParams());
+  })['/health']?.(new URLSearchParams());
 
 test('/health is 200 only if the whole cluster is well', async () => {
   expect(await ask(async (ip) => running(ip))).toEqual({

@@ -28,7 +28,7 @@ const routeWith = (change: Partial<ReadyPorts>, query = '') => {
     clock: { now: () => 0 },
     ...change,
   });
-  return async () => route?.(null, new URLSearchParams(query));
+  return async () => route?.(new URLSearchParams(query));
 };
 
 const silent = fault('volume-silent', 'the volume does not answer', 'wait');

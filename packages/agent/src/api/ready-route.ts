@@ -81,7 +81,7 @@ export function readyRoute(ports: ReadyPorts): Pick<Routes, '/ready'> {
     const givesWay = mustBePreferred && Object.keys(flags).length > 0;
     return givesWay ? { ...readiness, status: 503 } : readiness;
   };
-  return { '/ready': (_over, query) => checkReadiness(query.has('preferred')) };
+  return { '/ready': (query) => checkReadiness(query.has('preferred')) };
 }
 
 const reasons = (sample: Serving | null): readonly string[] =>

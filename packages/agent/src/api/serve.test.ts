@@ -3,19 +3,7 @@ import { type AddressInfo, connect } from 'node:net';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { expect, test } from '@jest/globals';
-import { familyOfLocal, httpServer } from './serve.ts';
-
-test.each([
-  ['fd55::1', 'ipv6'],
-  ['::ffff:10.55.0.1', 'ipv4'],
-  ['10.55.0.1', 'ipv4'],
-  ['::1', null],
-  ['::ffff:127.0.0.1', null],
-  ['127.0.0.1', null],
-  [undefined, null],
-])('called at %s, a master speaks %s', (address, family) => {
-  expect(familyOfLocal(address)).toBe(family);
-});
+import { httpServer } from './serve.ts';
 
 test('a flood of connections is cut off, and those before it and other addresses are served', async () => {
   const server = httpServer({ '/live': () => ({ status: 200, body: {} }) }).listen(0);

@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { pipeline, Readable } from 'node:stream';
-import type { Ip, IpFamily } from '@krillmanager/core';
+import type { Ip } from '@krillmanager/core';
 import { clusterHeader } from '@krillmanager/peers/plain-port';
 import type { Caller } from './caller.ts';
 import { addressOf } from './caller.ts';
@@ -15,13 +15,9 @@ export interface Answer {
   readonly headers?: Readonly<Record<string, string>>;
 }
 
-/** By path. Answers are never cached or secret. `family` is null for a request over loopback. */
+/** By path. Answers are never cached or secret. */
 export type Routes = Readonly<Record<string, Route>>;
-type Route = (
-  family: IpFamily | null,
-  query: URLSearchParams,
-  caller?: Ip | null,
-) => Answer | Promise<Answer>;
+type Route = (query: URLSearchParams, caller?: Ip | null) => Answer | Promise<Answer>;
 
 const allowedMethods = ['GET', 'HEAD', 'OPTIONS'];
 /** Nodes, load balancers and operators need some dozens. */
@@ -34,7 +30,7 @@ export type Admits = (path: string, caller: Caller) => boolean | Promise<boolean
 
 /**
  * The agent's plain-HTTP port for people, load balancers and enrolment. It needs no Host header, does not
- * redirect or cache, and accepts no body. Only /recruit changes anything (docs/security.md).
+ * redirect or cache, and accepts no body. Only a sealed /recruit changes anything.
  */
 export function httpServer(routes: Routes, admits: Admits = () => true): Server {
   const server = createServer(
@@ -73,7 +69,6 @@ async function routeRequest(
   admits: Admits,
 ): Promise<Answer> {
   const { method = 'GET', url = '/', headers, socket } = request;
-  const family = familyOfLocal(socket.localAddress);
   const caller = { address: socket.remoteAddress, cluster: headers[clusterHeader]?.toString() };
   if (!allowedMethods.includes(method))
     return { status: 405, body: { error: `use ${allowedMethods.join(', ')}` } };
@@ -82,7 +77,7 @@ async function routeRequest(
   if (route === undefined)
     return { status: 404, body: { error: 'no such path', paths: Object.keys(routes) } };
   if (!(await admits(path, caller))) return { status: 403, body: { error: accessDenial } };
-  return route(family, new URLSearchParams(query), addressOf(caller));
+  return route(new URLSearchParams(query), addressOf(caller));
 }
 
 const accessDenial =
@@ -107,10 +102,4 @@ export function send(response: ServerResponse, result: Answer, headOnly: boolean
     ...(status === 405 ? { allow: allowedMethods.join(', ') } : {}),
   });
   response.end(headOnly ? undefined : text);
-}
-
-/** The family of the called address. A socket for both families reports IPv4 as ::ffff:a.b.c.d. */
-export function familyOfLocal(address: string | undefined): IpFamily | null {
-  if (address === undefined || address === '::1' || address.includes('127.0.0.1')) return null;
-  return address.includes('.') ? 'ipv4' : 'ipv6';
 }

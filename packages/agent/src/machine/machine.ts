@@ -1,5 +1,5 @@
 import { createHmac, randomBytes } from 'node:crypto';
-import type { Agents, PeerQueries, Role } from '@krillmanager/core';
+import type { Agents, Ip, PeerQueries, Role } from '@krillmanager/core';
 import { type NodeFacts, onVolume, paths, Secret } from '@krillmanager/core';
 import {
   containerLogs,
@@ -8,6 +8,7 @@ import {
   dockerSwarm,
 } from '@krillmanager/docker';
 import {
+  admitNodes,
   allListeningPorts,
   collectLocalFacts,
   hasIpv6,
@@ -36,6 +37,7 @@ import {
   nodeCertificates,
   opensslCertificates,
 } from '@krillmanager/tls/certificates/openssl-certificates';
+import { prepareForNodes } from './enrolment.ts';
 import { nodeFacts } from './node-facts.ts';
 import { becomeMirror, openStore, presentRole } from './store.ts';
 
@@ -55,6 +57,7 @@ export const openMachine = (role: Role = presentRole(), timeout: VolumeTimeout =
     peers: client as PeerQueries,
     storageTls: tls,
     keys: keyPorts(adapters),
+    prepareForNodes: (self: Ip, nodes: readonly Ip[]) => prepareForNodes(self, nodes, adapters),
     becomeMirror: () => becomeMirror(tls),
     isAcmeDue: () => isAcmeDue(adapters),
     obtainCertificate: (options: ObtainOptions) => obtainCertificate(adapters, options),
@@ -76,6 +79,7 @@ const openAdapters = (role: Role, timeout: VolumeTimeout) => ({
   acmeLock: (command: string) => volumeLock(ownVolume, onVolume.acmeLock, thisHolder(command)),
   local: hostFiles(),
   names: hostNames(),
+  admitNodes: (nodes: readonly Ip[]) => admitNodes(hostFiles(), nodes),
   units: systemdUnits(),
   certificates: opensslCertificates(),
   nodeCertificates: nodeCertificates(),

@@ -3,19 +3,19 @@ import {
   clusterPort,
   krillPort,
   nginxHealthPort,
+  proofText,
   type Secret,
   swarmPorts,
   usualSettings,
 } from '@krillmanager/core';
 import { MissingProgramError } from '@krillmanager/host';
-import { recruitText } from '@krillmanager/plan';
 import { type FactSources, nodeFacts } from './node-facts.ts';
 
 const all = Object.values(usualSettings.ports);
 const parts = [...all, krillPort, nginxHealthPort];
 const listening = [22, ...parts, clusterPort, ...swarmPorts];
 
-const machine = { hostname: 'h2', clockMs: 7 };
+const machine = { hostname: 'h2', addresses: [], clockMs: 7 };
 
 interface Node {
   /** Null: Docker does not answer. */
@@ -86,18 +86,13 @@ test.each<readonly [string, Node, readonly number[]]>([
 });
 
 const terms = { master: '10.0.0.1', secret: 's' };
-const sealed = { master: '10.0.0.1', proof: `s sealed ${recruitText(machine)}` };
+const sealed = { master: '10.0.0.1', proof: `s sealed ${proofText(machine)}` };
 
 test.each<readonly [string, Node, object | undefined]>([
-  ['nobody in particular', {}, undefined],
-  ['one master', { terms: { ...terms, secret: null } }, { ...sealed, proof: null }],
+  ['nobody', {}, undefined],
+  ['nobody, if 1.6.0 has stored no secret', { terms: { ...terms, secret: null } }, undefined],
   ['one master with a secret', { terms }, sealed],
-  ['nobody, once it is in a Swarm', { terms, swarm: 'active' }, undefined],
-  [
-    'nobody, once it serves',
-    { terms, serving: { hash: 'h', spec: { files: [], follows: [], containers: [] } } },
-    undefined,
-  ],
+  ['nobody, once it is a member', { terms, cluster: 'c1' }, undefined],
 ])('a server that waits for %s says so, and never its secret', async (_what, node, recruit) => {
   expect((await factsOf(node)).recruit).toEqual(recruit);
 });

@@ -5,16 +5,15 @@ import {
   type NodeFacts,
   nginxHealthPort,
   paths,
-  type RecruitFacts,
+  proofText,
   roleOf,
   servedPorts,
   swarmPorts,
   usualSettings,
 } from '@krillmanager/core';
 import { localStore, MissingProgramError } from '@krillmanager/host';
-import { recruitText } from '@krillmanager/plan';
 import type { OwnStorageTls } from '@krillmanager/storage/glusterd/storage-tls';
-import { type RecruitTerms, readTerms } from './recruitment.ts';
+import { readTerms } from './recruitment.ts';
 import { findFormerResolvers } from './resolvers.ts';
 
 /** Facts that only the operating system knows. */
@@ -52,8 +51,8 @@ export async function nodeFacts(sources: FactSources): Promise<NodeFacts> {
     swarm.membership().catch(() => null),
   ]);
   const state = membership?.state ?? 'unknown';
-  const isMember = memory.serving !== null || state !== 'inactive';
-  const terms = isMember ? null : await readTerms(local);
+  const isWaiting = memory.cluster === null && memory.left === null;
+  const { master = null, secret = null } = (isWaiting ? await readTerms(local) : null) ?? {};
   const ownPorts = [
     ...portsOf(runningNames ?? [], memory.settings ?? usualSettings),
     ...(state === 'inactive' ? [] : swarmPorts),
@@ -79,7 +78,7 @@ export async function nodeFacts(sources: FactSources): Promise<NodeFacts> {
     cluster: memory.cluster,
     ...(memory.left !== null && { leaving: true }),
     ...(memory.outlived && { outlived: true }),
-    ...(terms !== null && { recruit: recruitFacts(terms, machine, ports) }),
+    ...(secret && { recruit: { master, proof: ports.seal(secret, proofText(machine)) } }),
     // While Docker does not answer, the listening programs may be the product's own.
     takenPorts:
       runningNames === null ? [] : listeningPorts.filter((port) => !ownPorts.includes(port)),
@@ -104,12 +103,6 @@ async function readRisks(
     ...(hasAutolock && { hasAutolock }),
   };
 }
-
-const recruitFacts = (
-  { master, secret }: RecruitTerms,
-  machine: MachineFacts,
-  { seal }: Pick<FactPorts, 'seal'>,
-): RecruitFacts => ({ master, proof: secret && seal(secret, recruitText(machine)) });
 
 async function runningParts(containers: Containers): Promise<readonly string[]> {
   const allContainers = (await Promise.all([containers.list(), containers.singletons()])).flat();

@@ -33,6 +33,7 @@ import { imagesToLoad, loadImages } from '@krillmanager/docker';
 import type { FormerCluster, LocalStore } from '@krillmanager/host';
 import { makeAccessLog } from '@krillmanager/logs/log-rotation';
 import { type JoinRequest, requestPath } from '@krillmanager/peers/cluster-port/requests';
+import { expireGeneratedSecret, forgetTerms } from '../machine/recruitment.ts';
 import type { NodePorts } from './node-ports.ts';
 import { reloadNginx } from './reload-nginx.ts';
 import type { FileChange } from './view.ts';
@@ -194,7 +195,10 @@ const handlers: {
   },
   cacheSettings: {
     describe: () => 'copying the settings to the local disk',
-    run: ({ cluster, settings }, _, store) => store.remember(cluster, settings),
+    run: async ({ cluster, settings }, { local }, store) => {
+      await store.remember(cluster, settings);
+      await expireGeneratedSecret(local);
+    },
   },
   leaveSwarm: {
     describe: ({ epoch }) =>
@@ -227,6 +231,7 @@ const handlers: {
     describe: ({ cluster }) => `leaving cluster ${cluster}`,
     run: async ({ cluster }, ports, store) => {
       await disconnectFromCluster(ports);
+      await forgetTerms(ports.local);
       await store.leave(cluster);
       await removeServedFiles(ports.local);
     },

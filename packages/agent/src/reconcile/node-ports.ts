@@ -1,4 +1,4 @@
-import type { Actions, Agents, Ip, IpFamily, ServerPair, VolumeFiles } from '@krillmanager/core';
+import type { Actions, Agents, Ip, ServerPair, VolumeFiles } from '@krillmanager/core';
 import type { Lag } from '@krillmanager/health/lag/lag';
 import type { MembershipWatch } from '@krillmanager/health/membership/membership-watch';
 import type { Machine } from '../machine/machine.ts';
@@ -20,8 +20,6 @@ export interface NodePorts
   readonly withKrillPortTaken: () => readonly Ip[];
   /** How far this node is behind the others; null if it is not. */
   readonly lag: () => Lag | null;
-  /** The address family of the request that asked this server to join; null if none came. */
-  readonly recruitedOver: () => IpFamily | null;
   /** The task "images" requests it if an image is corrupt. */
   readonly imageReload: () => ImageReload | null;
   readonly clearImageReload: () => void;

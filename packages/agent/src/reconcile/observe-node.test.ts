@@ -27,7 +27,7 @@ const recall = async () => ({ ...settled.memory, serving });
 const ports = {
   addresses: () => [h2],
   clock: { now: () => 1 },
-  recruitedOver: () => null,
+
   lag: () => null,
   release: () => settled.release,
   peerCertificate: () => null,

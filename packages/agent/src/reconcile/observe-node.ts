@@ -22,14 +22,14 @@ import {
 import { imagesToLoad } from '@krillmanager/docker';
 import type { LocalStore, Memory } from '@krillmanager/host';
 import { isDrained, selfOf } from '@krillmanager/tasks';
-import { checkSeal, readTerms } from '../machine/recruitment.ts';
+import { checkSeal, readTerms, type Seal } from '../machine/recruitment.ts';
 import { drainedSpec, withBackupUpstreams, withoutIpv6 } from './adapt-spec.ts';
 import { isRepositoryUnreadable } from './decide/follow-peers.ts';
 import type { NodePorts } from './node-ports.ts';
 import { observeLag } from './observe-lag.ts';
 import { readVolumeRecords } from './read-volume-records.ts';
 import { asVolume, compareServingFiles, type FileSource } from './serving-files.ts';
-import type { JoinTermsView, PoolView, TlsView, View, VolumeView } from './view.ts';
+import type { PoolView, TlsView, View, VolumeView } from './view.ts';
 
 /** The view without the agent's own attempts. */
 type NodeView = Omit<View, 'attempts'>;
@@ -49,12 +49,10 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
       seesVolume ? ports.volume : asVolume(ports.peerCertificate()),
     ),
     hostsFileIps: withErrorContext('reading the names of the nodes', ports.names.named()),
-    joinTerms: hasYetToJoin(basics)
-      ? withErrorContext(
-          'reading which masters may add this server',
-          observeJoinTerms(ports, volume),
-        )
-      : null,
+    joinSeal:
+      memory.cluster === null
+        ? withErrorContext("reading this server's join secret", observeJoinSeal(ports, volume))
+        : null,
     standing: ports.membership.check({ memory, addresses, seesVolume, krillBlockedBy }),
     family: withErrorContext("reading glusterd's options", ports.glusterd.family()),
     storageTls: withErrorContext(
@@ -71,7 +69,6 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
     ...basics,
     ...details,
     nowMs: ports.clock.now(),
-    recruitedOver: ports.recruitedOver(),
     role: ports.role,
     release: ports.release(),
     krillBlockedBy,
@@ -102,9 +99,6 @@ async function observeBasics(ports: NodePorts, store: LocalStore): Promise<Basic
 }
 
 const isUsable = (mount: View['mount']): boolean => mount.mounted && mount.answering;
-
-const hasYetToJoin = ({ memory, swarm }: Basics): boolean =>
-  memory.cluster === null || swarm?.state === 'inactive';
 
 /** A question to glusterd starts a process, so a healthy member does not ask about its pool. */
 function isPoolRelevant({ memory, addresses, mount, volume }: Basics): boolean {
@@ -153,23 +147,11 @@ const volumeFailure = (error: unknown) => ({
   recordFault: damagedRecord(error),
 });
 
-/**
- * The join terms limit who may add this server: a master's address, a join secret, or both. They
- * apply until it has joined the Swarm. `seal` says whether the master has proved that it knows the
- * secret.
- * @returns null if any master (a server that runs `init`) may add this server
- */
-async function observeJoinTerms(
-  ports: NodePorts,
-  volume: VolumeView | null,
-): Promise<JoinTermsView | null> {
-  const terms = await readTerms(ports.local);
-  if (terms === null) return null;
-  const { master, secret } = terms;
-  if (secret === null) return { master, seal: null };
+async function observeJoinSeal(ports: NodePorts, volume: VolumeView | null): Promise<Seal> {
+  const secret = (await readTerms(ports.local))?.secret ?? null;
   const { cluster = null, join = null } = volume ?? {};
   const node = ownAddress(join?.nodes ?? [], ports.addresses());
-  return { master, seal: checkSeal(secret, { cluster, join, node }, ports) };
+  return checkSeal(secret, { cluster, join, node }, ports);
 }
 
 /**

@@ -61,17 +61,6 @@ export interface VolumeView extends VolumeRecords {
   readonly evicted: boolean;
 }
 
-/** Who may add a server that is not a member yet. */
-export interface JoinTermsView {
-  /** Null if the master may have any address. */
-  readonly master: Ip | null;
-  /**
-   * The master's proof that it knows the join secret: "missing", "wrong" or "right". Null if no
-   * secret is required.
-   */
-  readonly seal: Seal | null;
-}
-
 /** What decides whether a lagging node restarts krillsync or remounts the volume. */
 export interface LagView extends Lag {
   /** krillsync seems busy with an update: it has no error, but has paused checking its source. */
@@ -135,10 +124,8 @@ export interface View extends NodeView {
   readonly family: IpFamily;
   /** Null if the operator has given GlusterFS certificates of their own. */
   readonly storageTls: TlsView | null;
-  /** The family over which a master called to add this server; null if none did. */
-  readonly recruitedOver: IpFamily | null;
-  /** Null for a member, and if any master may add this server. */
-  readonly joinTerms: JoinTermsView | null;
+  /** The cluster's proof that it knows this server's join secret; null for a member. */
+  readonly joinSeal: Seal | null;
   /** Null if the local glusterd does not answer, or was not asked because it does not matter. */
   readonly pool: PoolView | null;
   /** Null if the volume is not mounted, does not answer, or has a record that cannot be read. */

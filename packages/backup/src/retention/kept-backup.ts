@@ -41,13 +41,17 @@ export async function keepBackup(
 ): Promise<readonly string[]> {
   const formerBackup = await readKeptBackup(local);
   if (formerBackup?.name === name) return [];
-  const cas = new Set(await files.list(onVolume.krillCas));
-  const objects = new Set(await files.list(onVolume.krillObjects));
-  const lostCa = formerBackup?.cas.find((ca) => !cas.has(ca) && objects.has(`${ca}.json`));
+  const { cas, lostCa } = await compareCas(formerBackup, files);
   if (lostCa !== undefined) return [`the last backup with CA ${lostCa} is ${formerBackup?.name}`];
   const isGood = krill.mode === 'repository' ? await hasRepository(files) : cas.size > 0;
   if (isGood) await local.write(file, JSON.stringify({ name, cas: [...cas] }), rootOnly);
   return [];
+}
+
+async function compareCas(backup: KeptBackup | null, files: Pick<VolumeFiles, 'list'>) {
+  const cas = new Set(await files.list(onVolume.krillCas));
+  const objects = new Set(await files.list(onVolume.krillObjects));
+  return { cas, lostCa: backup?.cas.find((ca) => !cas.has(ca) && objects.has(`${ca}.json`)) };
 }
 
 async function hasRepository(files: Pick<VolumeFiles, 'list'>): Promise<boolean> {
@@ -74,13 +78,35 @@ export async function backupBefore(
   return backups.findLast(({ at }) => Date.parse(at) < beforeMs)?.name;
 }
 
+type KeepPorts = ListPorts & {
+  readonly local: HostFiles;
+  readonly served: Pick<ServedFiles, 'held'>;
+};
+
+async function backupBeforeHold(ports: KeepPorts, settings: ClusterSettings) {
+  const held = await ports.served.held({ orParked: true });
+  return held ? backupBefore(held, settings, ports) : undefined;
+}
+
 /** The names of the backups that no rotation deletes, here or off site. */
 export async function keptBackups(
-  ports: ListPorts & { readonly local: HostFiles; readonly served: Pick<ServedFiles, 'held'> },
+  ports: KeepPorts,
   settings: ClusterSettings,
 ): Promise<readonly string[]> {
   const goodBackup = await readKeptBackup(ports.local);
-  const held = await ports.served.held({ orParked: true });
-  const names = [goodBackup?.name, held ? await backupBefore(held, settings, ports) : undefined];
-  return names.filter((name) => name !== undefined);
+  return [goodBackup?.name, await backupBeforeHold(ports, settings)].filter(
+    (name) => name !== undefined,
+  );
+}
+
+/** Those of them that a new backup cannot replace, because Krill's data lacks a CA or held objects. */
+export async function irreplaceableBackups(
+  ports: KeepPorts & { readonly files: Pick<VolumeFiles, 'list'> },
+  settings: ClusterSettings,
+): Promise<readonly string[]> {
+  const goodBackup = await readKeptBackup(ports.local);
+  const { lostCa } = await compareCas(goodBackup, ports.files);
+  return [lostCa && goodBackup?.name, await backupBeforeHold(ports, settings)].filter(
+    (name) => name !== undefined,
+  );
 }

@@ -19,8 +19,6 @@ export interface Draft extends NamedText {
   readonly awaitsData?: boolean;
   /** Files that the draft names, by their paths. They are saved with it. */
   readonly files?: ReadonlyMap<string, Secret>;
-  /** Stands in for --join-secret-file. */
-  readonly joinSecret?: Secret;
   /**
    * Asks whether to go on, if it has to, and saves the file. Later calls do nothing.
    * @param isPlanned false: the cluster is as wanted, and only the file changes

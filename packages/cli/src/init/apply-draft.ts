@@ -1,4 +1,4 @@
-import { exitCodes, type NamedText, paths, rootOnly, UserError } from '@krillmanager/core';
+import { exitCodes, type NamedText, rootOnly, UserError } from '@krillmanager/core';
 import { askChoice, isTerminal, Stopped, WentBack } from '../ask.ts';
 import { type Draft, saveConfiguration } from '../configuration/draft.ts';
 import type { Options } from '../given-options.ts';
@@ -6,7 +6,7 @@ import { errorText } from '../render/report-error.ts';
 import type { Context } from '../run/context.ts';
 import { initMaster } from './init-master.ts';
 
-interface DraftOptions extends Pick<Draft, 'applied' | 'awaitsData' | 'files' | 'joinSecret'> {
+interface DraftOptions extends Pick<Draft, 'applied' | 'awaitsData' | 'files'> {
   /** The configuration file to write, or null if only the cluster keeps the text. */
   readonly file: string | null;
 }
@@ -31,9 +31,6 @@ export async function applyDraft(
     const kept =
       file === null ? null : await saveConfiguration(machine.local, { ...draft, name: file });
     if (kept !== null) say(`The file before is now ${kept}`);
-    if (more.joinSecret && options.joinSecretFile === undefined) {
-      await machine.local.write(paths.joinSecret, `${more.joinSecret.reveal()}\n`, rootOnly);
-    }
     isAccepted = true;
     process.off('SIGINT', interrupt);
   };

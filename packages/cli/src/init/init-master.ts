@@ -16,7 +16,6 @@ import {
   UserError,
   waitAWhile,
 } from '@krillmanager/core';
-import { readJoinSecret } from '@krillmanager/host';
 import {
   type Desired,
   everything,
@@ -32,6 +31,7 @@ import { requestedSettings } from '../configuration/requested-settings.ts';
 import { changeCluster, refuse } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
 import { desiredCluster } from '../run/desired-cluster.ts';
+import { knownJoinSecrets, requireSecretSource } from '../run/join-secrets.ts';
 import { awaitCertificate, awaitRepository } from './await-clients.ts';
 import { bringFormerBack } from './former-settings.ts';
 import { mirrorFiles, mirrorSummary, requireSameKind } from './mirror.ts';
@@ -81,7 +81,8 @@ export async function initMaster(context: Context, given?: Draft): Promise<numbe
         const isReadyHere = preflightHere(observed, desired).length === 0;
         if (!isReadyHere) refuse(everything.check(observed, desired));
       };
-      await waitForSlaves(desired, machine, { ...machine.network, say, before });
+      const requireSecrets = (servers: readonly Ip[]) => requireSecretSource(context, servers);
+      await waitForSlaves(desired, machine, { ...machine.network, say, before, requireSecrets });
       await sayDistance(context, desired);
     },
     confirm: async () => draft?.accept(true),
@@ -212,9 +213,8 @@ async function requestedCluster(context: Context, draft?: Draft) {
   const release = await machine.release();
   if (present !== null && present.release !== release.release)
     await refuseOtherKrill(context, release);
-  const secretFile = options.joinSecretFile;
-  const joinSecret =
-    secretFile === undefined ? draft?.joinSecret : await readJoinSecret(secretFile);
+  // A wrong file is reported before any wait.
+  await knownJoinSecrets(context);
   const stopped = present?.stopped ?? (draft?.awaitsData ? true : undefined);
   const drained = present?.drained?.filter((ip) => nodes.includes(ip)) ?? [];
   const version = present === null ? defaultsVersion : present.defaultsVersion;
@@ -229,7 +229,6 @@ async function requestedCluster(context: Context, draft?: Draft) {
   };
   const more = {
     ...given,
-    ...(joinSecret && { joinSecret }),
     ...(text !== null && { configuration: new Secret(text) }),
     ...(draft?.applied && { replaces: serviceSettings(draft.applied) }),
   };

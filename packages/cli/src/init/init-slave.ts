@@ -4,27 +4,18 @@ import {
   agentUnit,
   type Clock,
   exitCodes,
-  type HostFiles,
   type Ip,
   isIp,
   isNodeAddress,
   membersOnly,
   parseIp,
+  Secret,
   UserError,
   until,
   usageError,
 } from '@krillmanager/core';
-import {
-  type FirewallRecord,
-  type FirewallScope,
-  forgetFirewallRecord,
-  localStore,
-  readFirewallRecord,
-  readJoinSecret,
-  writeFirewallRecord,
-} from '@krillmanager/host';
+import { localStore, readJoinSecrets } from '@krillmanager/host';
 import { startAgent } from '@krillmanager/plan';
-import type { Options } from '../given-options.ts';
 import type { Context } from '../run/context.ts';
 import { requireRole } from '../run/require-role.ts';
 import { parseSeconds } from './parse-options.ts';
@@ -37,11 +28,11 @@ interface SlaveTerms extends RecruitTerms {
 /** Makes this server ready to join a cluster: its agent runs, now and after every boot. */
 export async function initSlave(context: Context): Promise<number> {
   const { machine, options, say, print } = context;
-  const terms = await termsOf(options);
+  const terms = await termsOf(context);
   requireRole(machine, membersOnly, '--slave=1 init', 'run "krillmanager leave" first');
   const store = localStore(machine.local);
-  const { outlived, settings } = await store.recall();
-  if (settings !== null) return stayMember(context, terms, settings.nodes);
+  const { outlived, cluster, settings } = await store.recall();
+  if (cluster !== null && settings !== null) return stayMember(context, terms, settings.nodes);
   // The release contains the agent. If it is missing, nothing is changed.
   await machine.release();
   if (outlived && (terms.master !== null || terms.secret !== null)) {
@@ -50,17 +41,22 @@ export async function initSlave(context: Context): Promise<number> {
     });
   }
   if (options.dryRun) {
-    const steps = outlived ? returnSteps : stepsOf(terms, await isClosedToOthers(machine.local));
+    const steps = outlived ? returnSteps : waitingSteps.slice(terms.master === null ? 1 : 0);
     const plan = { version: 1, steps: steps.map(([kind]) => ({ kind })) };
     print(plan, steps.map(([, line]) => `${line}\n`).join(''));
     return exitCodes.ok;
   }
-  // A returning node keeps its keys for GlusterFS, and its firewall.
-  await (outlived ? store.resume() : prepareEnrolment(machine, terms));
+  if (outlived) await store.resume();
+  // A returning node keeps its keys for GlusterFS, and needs no secret.
+  const isReturning = (await store.recall()).cluster !== null;
+  const joinSecret = isReturning ? undefined : (await prepareEnrolment(machine, terms))?.reveal();
   await startAgent(machine, parseIp('127.0.0.1'), 'of this server');
-  print({ initialized: true }, 'Slave initialized\n');
-  const warning = outlived ? returning : terms.secret === null && withoutSecret(terms);
-  if (warning && !options.json) say(warning);
+  print(
+    { initialized: true, ...(joinSecret && { joinSecret }) },
+    `Slave initialized\n${joinSecret ? `Join secret: ${joinSecret}\n` : ''}`,
+  );
+  const advice = isReturning ? returning : joinSecret && pasting;
+  if (advice && !options.json) say(advice);
   return finish(context, terms);
 }
 
@@ -75,12 +71,35 @@ async function finish(
   return exitCodes.ok;
 }
 
-async function prepareEnrolment(machine: Context['machine'], terms: SlaveTerms): Promise<void> {
-  const firewall = { local: machine.local, apply: machine.network.openPorts };
-  await (terms.master === null ? openAgain(firewall) : closeToOthers(terms.master, firewall));
-  await writeTerms(machine.local, terms);
-  await machine.storageTls.close();
+/** 128 bits in hex. Anybody can read this server's proof, and then guess offline. */
+const generatedLength = 32;
+
+/** @returns the secret that the operator has yet to learn; null if it comes from a file */
+async function prepareEnrolment(
+  { local, storageTls, randomToken, admitNodes }: Context['machine'],
+  { master, secret }: RecruitTerms,
+): Promise<Secret | null> {
+  if (master !== null) await admitNodes(await localStore(local).enrolled());
+  await storageTls.close();
+  if (secret !== null) {
+    await writeTerms(local, { master, secret });
+    return null;
+  }
+  const formerTerms = await readTerms(local);
+  const generated =
+    (formerTerms?.isGenerated && formerTerms.secret) ||
+    new Secret(randomToken().reveal().slice(0, generatedLength));
+  await writeTerms(local, { master, secret: generated, isGenerated: true });
+  return generated;
 }
+
+const waitingSteps = [
+  ['firewall.open', 'close the internal ports until the master has proved the join secret'],
+  ['recruit.terms', 'save which master and join secret this server accepts'],
+  ['agent.enable', `start ${agentUnit}`],
+] as const;
+
+const pasting = 'Paste it when "krillmanager init" on the master asks for it.';
 
 const returnSteps = [
   ['cluster.return', 'return to the former cluster, if it still lists this server'],
@@ -89,12 +108,12 @@ const returnSteps = [
 const returning =
   '! It returns to its former cluster, if that still lists it. To add it as a new server, run "krillmanager leave" first.';
 
-const withoutSecret = ({ master }: SlaveTerms): string =>
-  `! It has no join secret, so it obeys ${master === null ? 'the first master that reaches it' : `whoever can send from ${master}`}. That master runs programs here as root.\n  Unless you trust the network between the servers, run this again with --join-secret-file.`;
-
-const termsOf = async ({ master, joinSecretFile, wait }: Options): Promise<SlaveTerms> => ({
+const termsOf = async ({
+  machine,
+  options: { master, joinSecretFile, wait },
+}: Context): Promise<SlaveTerms> => ({
   master: master === undefined ? null : parseMaster(master),
-  secret: joinSecretFile === undefined ? null : await readJoinSecret(joinSecretFile),
+  secret: joinSecretFile === undefined ? null : await readOwnSecret(joinSecretFile, machine),
   waitSeconds: wait === undefined ? null : parseSeconds('--wait', wait),
 });
 
@@ -108,17 +127,16 @@ export function parseMaster(text: string): Ip {
   );
 }
 
-function stepsOf({ master, secret }: SlaveTerms, closed: boolean) {
-  const steps: (readonly [kind: string, what: string])[] = [];
-  if (master !== null) {
-    steps.push(['firewall.open', `open the ports of the cluster to ${master} only`]);
-  } else if (closed) {
-    steps.push(['firewall.open', 'open the ports of the cluster as before --master was given']);
-  }
-  if (master !== null || secret !== null) {
-    steps.push(['recruit.terms', 'save which master and join secret this server accepts']);
-  }
-  return [...steps, ['agent.enable', `start ${agentUnit}`] as const];
+async function readOwnSecret(
+  file: string,
+  { readSecretFile }: Context['machine'],
+): Promise<Secret> {
+  const [secret, ...others] = await readJoinSecrets(file, readSecretFile);
+  if (secret !== undefined && others.length === 0) return secret;
+  throw usageError(
+    `--join-secret-file: ${file} has ${others.length + 1} secrets`,
+    'give a slave a file with only its own secret',
+  );
 }
 
 /**
@@ -182,43 +200,3 @@ export async function awaitMembership(
     hint: 'run "krillmanager init" on the master, with this server in the list',
   });
 }
-
-export interface SlavePorts {
-  readonly local: HostFiles;
-  /**
-   * @param scope null: remove our rules; @param gone former peers, to remove from firewalld and ufw
-   */
-  readonly apply: (scope: FirewallScope | null, gone: readonly Ip[]) => Promise<void>;
-}
-
-/** Opens the cluster's ports to the master only, and remembers the previous rules. */
-export async function closeToOthers(master: Ip, { local, apply }: SlavePorts): Promise<void> {
-  const present = await readFirewallRecord(local);
-  const before = present?.before === undefined ? present : present.before;
-  await apply(
-    [master],
-    peersOf(present).filter((ip) => ip !== master),
-  );
-  await writeFirewallRecord(local, { scope: [master], keepOpen: false, before });
-}
-
-export const isClosedToOthers = async (local: HostFiles): Promise<boolean> =>
-  (await readFirewallRecord(local))?.before !== undefined;
-
-/** Restores the ports as they were before a master was named. */
-export async function openAgain({ local, apply }: SlavePorts): Promise<void> {
-  const present = await readFirewallRecord(local);
-  const before = present?.before;
-  if (before === undefined) return;
-  // The record comes first, because a running agent applies it.
-  if (before === null) await forgetFirewallRecord(local);
-  else await writeFirewallRecord(local, before);
-  const scope = before?.scope ?? null;
-  await apply(
-    scope,
-    peersOf(present).filter((ip) => !peersOf(before).includes(ip)),
-  );
-}
-
-const peersOf = (record: FirewallRecord | null): readonly Ip[] =>
-  record === null || record.scope === 'world' ? [] : record.scope;

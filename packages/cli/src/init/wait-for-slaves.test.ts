@@ -1,28 +1,26 @@
 import { describe, expect, test } from '@jest/globals';
-import { type IpFamily, type Ports, parseIp } from '@krillmanager/core';
+import { type Ports, parseIp } from '@krillmanager/core';
 import { waitForSlaves } from './wait-for-slaves.ts';
 
 const [self, slave] = [parseIp('fd55::1'), parseIp('fd55::2')];
 const desired = { self, nodes: [self, slave], slaveTimeoutSeconds: 10 };
 
-/** The answers of the slave's agent in turn: the address family of its glusterd, or none. */
+/** @param answers whether the slave's agent answers, in turn */
 async function wait(
-  answers: readonly (IpFamily | null)[],
+  answers: readonly boolean[],
   machineAnswers: boolean,
   peers: Ports['pool']['peers'] = async () => [],
   before = async () => {},
   foreign = async () => false,
   losesLargePackets = async () => false,
+  requireSecrets = () => {},
 ) {
   const left = [...answers];
   const said: string[] = [];
   let now = 0;
-  const recruit = async () => {
-    const family = left.shift() ?? null;
-    return family === null ? null : { unverified: { gluster: { family } } };
-  };
+  const plainFacts = async () => (left.shift() ? { unverified: {} } : null);
   const ports = {
-    agents: { recruit } as unknown as Ports['agents'],
+    agents: { plainFacts } as unknown as Ports['agents'],
     pool: { peers } as unknown as Ports['pool'],
     clock: {
       now: () => now,
@@ -36,6 +34,7 @@ async function wait(
   await waitForSlaves(desired, ports, {
     say,
     before,
+    requireSecrets,
     reaches,
     isForeign: foreign,
     losesLargePackets,
@@ -45,46 +44,49 @@ async function wait(
 
 describe('slaves are waited for', () => {
   test('not at all if their agents answer', async () => {
-    expect(await wait(['ipv6', 'ipv6'], true)).toEqual({ said: [], left: ['ipv6'] });
-  });
-
-  test('while a glusterd changes between IPv4 and IPv6', async () => {
-    const { said } = await wait(['ipv4', 'ipv4', 'ipv6'], false);
-    expect(said).toEqual(['Waiting for fd55::2: run "krillmanager --slave=1 init" there']);
+    expect(await wait([true, true], true)).toEqual({ said: [], left: [true] });
   });
 
   test('until their agents are started, if the machine answers', async () => {
-    expect((await wait([null, null, 'ipv6'], true)).said).toHaveLength(1);
+    expect((await wait([false, false, true], true)).said).toHaveLength(1);
   });
 
   test.each([[[true]], [[false, true]]])('not if the MTU is wrong: %j', async (losses) => {
     const lossy = async () => losses.shift() ?? false;
-    const waiting = wait([null], true, undefined, undefined, undefined, lossy);
+    const waiting = wait([false], true, undefined, undefined, undefined, lossy);
     await expect(waiting).rejects.toThrow('fd55::1 and fd55::2 lose full-size packets');
   });
 
   test('not if no machine answers', async () => {
-    await expect(wait([null], false)).rejects.toThrow('fd55::2 cannot be reached');
+    await expect(wait([false], false)).rejects.toThrow('fd55::2 cannot be reached');
   });
 
   test('not if glusterd on this server does not answer: the preflight reports that', async () => {
     const down = async () => Promise.reject(new Error('no answer'));
-    expect(await wait([null], true, down)).toEqual({ said: [], left: [null] });
+    expect(await wait([false], true, down)).toEqual({ said: [], left: [false] });
   });
 
   test('not when this server itself is not ready', async () => {
     const unready = async () => Promise.reject(new Error('Docker does not answer'));
-    const wrong = wait([null, 'ipv6'], true, async () => [], unready);
+    const wrong = wait([false, true], true, async () => [], unready);
     await expect(wrong).rejects.toThrow('Docker does not answer');
-    expect(await wait(['ipv6'], true, async () => [], unready)).toMatchObject({ said: [] });
+    expect(await wait([true], true, async () => [], unready)).toMatchObject({ said: [] });
   });
 
   test('not if it is in another cluster', async () => {
-    const foreign = wait([null], true, undefined, undefined, async () => true);
+    const foreign = wait([false], true, undefined, undefined, async () => true);
     await expect(foreign).rejects.toThrow('in another cluster: fd55::2');
   });
 
+  test('not if this command can get no join secret', async () => {
+    const lacksSecrets = () => {
+      throw new Error('needs a join secret');
+    };
+    const waiting = wait([false], true, undefined, undefined, undefined, undefined, lacksSecrets);
+    await expect(waiting).rejects.toThrow('needs a join secret');
+  });
+
   test('for the time of --wait-slaves', async () => {
-    await expect(wait([null], true)).rejects.toThrow('no agent answers on fd55::2');
+    await expect(wait([false], true)).rejects.toThrow('no agent answers on fd55::2');
   });
 });

@@ -1,8 +1,7 @@
 import {
+  agentPort,
   exitCodes,
-  familyOf,
   filterNodes,
-  glusterdPort,
   type Ip,
   isPeer,
   onChange,
@@ -14,7 +13,7 @@ import { type Desired, inOtherClusterHint } from '@krillmanager/plan';
 
 type Probe = (ip: Ip) => Promise<boolean>;
 
-/** Fails at once if a wait would be in vain. A glusterd that is down is found later. */
+/** Fails at once if a wait would be in vain. */
 async function requireJoinable(
   silent: readonly Ip[],
   reaches: Probe,
@@ -22,9 +21,9 @@ async function requireJoinable(
 ): Promise<void> {
   const gone = await filterNodes(silent, async (ip) => !(await reaches(ip)));
   if (gone.length > 0) {
-    const what = `${gone.join(', ')} cannot be reached: port ${glusterdPort} does not answer`;
+    const what = `${gone.join(', ')} cannot be reached: port ${agentPort} does not answer`;
     throw new UserError(what, {
-      hint: 'see whether the address is right, the server is up, glusterd runs, "open-cluster-ports" was run there, and its "--master" names this server',
+      hint: 'see whether the address is right, the server is up, "open-cluster-ports" was run there, and no other firewall closes that port',
     });
   }
   const refusing = await filterNodes(silent, foreign);
@@ -47,6 +46,8 @@ export interface Waiting {
   readonly say: (line: string) => void;
   /** Called once before the wait starts. @throws if the wait would be useless */
   readonly before: () => Promise<void>;
+  /** @throws if the command could not add these servers once they answer */
+  readonly requireSecrets: (newServers: readonly Ip[]) => void;
   readonly reaches: (ip: Ip, port: number) => Promise<boolean>;
   /** Whether the agent there belongs to another cluster. */
   readonly isForeign: Probe;
@@ -57,7 +58,7 @@ export interface Waiting {
 export async function waitForSlaves(
   { self, nodes, slaveTimeoutSeconds }: Pick<Desired, 'self' | 'nodes' | 'slaveTimeoutSeconds'>,
   { agents, clock, pool }: Pick<Ports, 'agents' | 'clock' | 'pool'>,
-  { say, before, reaches, isForeign, losesLargePackets }: Waiting,
+  { say, before, requireSecrets, reaches, isForeign, losesLargePackets }: Waiting,
 ): Promise<void> {
   // Only glusterd knows which nodes are new. If it does not answer, preflight reports this together
   // with all other findings.
@@ -65,28 +66,18 @@ export async function waitForSlaves(
   if (peers === null) return;
   const isStranger = (ip: Ip): boolean => !peers.some((peer) => isPeer(peer, ip));
   const strangers = nodes.filter((ip) => ip !== self && isStranger(ip));
-  // A glusterd that changes its address family restarts. Its short absence is not a finding.
-  const restarting = new Set<Ip>();
   const tell = onChange(say);
   let lossy: readonly Ip[] = [];
   const silent = async (): Promise<readonly Ip[]> => {
     lossy = await filterNodes(strangers, losesLargePackets);
     refuseLossy(self, lossy);
-    const found = await Promise.all(
-      strangers.map(async (ip) => ({ ip, facts: (await agents.recruit(ip))?.unverified ?? null })),
-    );
-    for (const { ip, facts } of found) {
-      if ((facts?.gluster?.family ?? familyOf(ip)) !== familyOf(ip)) restarting.add(ip);
-    }
-    const isReady = ({ ip, facts }: (typeof found)[number]): boolean =>
-      facts !== null && (restarting.has(ip) ? facts.gluster?.family === familyOf(ip) : true);
-    return found.filter((each) => !isReady(each)).map(({ ip }) => ip);
+    return filterNodes(strangers, async (ip) => (await agents.plainFacts(ip)) === null);
   };
   const first = await silent();
   if (first.length === 0) return;
   await before();
-  const unexplained = first.filter((ip) => !restarting.has(ip));
-  await requireJoinable(unexplained, (ip) => reaches(ip, glusterdPort), isForeign);
+  await requireJoinable(first, (ip) => reaches(ip, agentPort), isForeign);
+  requireSecrets(strangers);
   let missing: readonly Ip[] = [];
   await until(
     async () => {

@@ -2,7 +2,7 @@ export const examples = `
 "krillmanager help init" lists the options of init. They also work before the command.
 
 Examples:
-  open-cluster-ports --peers 10.0.0.1,10.0.0.3             on each server, naming the others
+  open-cluster-ports                                       on each server
   krillmanager init                                        on a terminal: asks for everything
   krillmanager --slave=1 init                              on each slave, first
   krillmanager --slave-ips=10.0.0.2,10.0.0.3 init          on the master

@@ -32,7 +32,7 @@ export async function knownSecrets(
     inBrick(onVolume.krillToken),
     files.read(onVolume.krillSecrets).then(valuesOf),
     inBrick(onVolume.krillSecrets).then(valuesOf),
-    local.read('/etc/krillmanager/join-secret'),
+    local.read(paths.joinSecret).then((text) => text?.split('\n') ?? null),
     readTerms(local).then((terms) => terms?.secret?.reveal() ?? null),
   ];
   const texts = await Promise.all(

@@ -16,6 +16,7 @@ import { requireOwnAddress } from '../configuration/present-settings.ts';
 import { fitItem } from '../render/fit-terminal.ts';
 import { awaitLeader } from './await-leader.ts';
 import type { Context } from './context.ts';
+import { askJoinSecrets, knownJoinSecrets } from './join-secrets.ts';
 import type { Stream } from './machine.ts';
 import { refuseReinstalled } from './refuse-reinstalled.ts';
 import { runPlan } from './run-plan.ts';
@@ -65,7 +66,7 @@ export async function changeCluster(given: Context, command: ClusterCommand): Pr
     for (const warning of scope.warnings?.(observed, desired) ?? []) say(`! ${warning}`);
   };
   if (options.dryRun) {
-    const observed = await lookAt(context, unlocked, scope);
+    const observed = await lookWithSecrets(context, unlocked, scope);
     check(observed, unlocked);
     const plan = scope.plan(observed, unlocked);
     context.print({ ...plan, ...command.planFields }, planText(plan, machine.stdout));
@@ -77,13 +78,14 @@ export async function changeCluster(given: Context, command: ClusterCommand): Pr
     const desired = await command.desired();
     const look = (): Promise<Observed> => lookAt(context, desired, scope);
     await command.before?.(desired, look);
+    const firstLooks = [await lookWithSecrets(context, desired, scope)];
     let confirmed: Promise<void> | undefined;
     const { done, left } = await converge({
       scope,
       desired,
-      observe: look,
+      observe: async () => firstLooks.pop() ?? look(),
       check: (observed) => check(observed, desired),
-      run: async (plan) => {
+      run: async (plan, { joinSecrets }) => {
         if (!options.json) machine.stderr.write(planText(plan, machine.stderr));
         confirmed ??= command.confirm?.();
         await confirmed;
@@ -93,6 +95,7 @@ export async function changeCluster(given: Context, command: ClusterCommand): Pr
         );
         await runPlan(context, plan, lock, {
           desired,
+          joinSecrets,
           ...(command.warn && { warn: command.warn }),
         });
       },
@@ -105,14 +108,26 @@ export async function changeCluster(given: Context, command: ClusterCommand): Pr
   }
 }
 
+async function lookWithSecrets(
+  context: Context,
+  desired: Desired,
+  scope: CommandScope,
+): Promise<Observed> {
+  const observed = await lookAt(context, desired, scope);
+  const hasAsked = await askJoinSecrets(context, scope.check(observed, desired));
+  return hasAsked ? lookAt(context, desired, scope) : observed;
+}
+
 const silentMs = 2000;
 
 /** Observes the whole cluster. Prints a notice if that takes long, e.g. if a server is down. */
 async function lookAt(
-  { machine, say }: Context,
-  { self, nodes, settings, joinSecret }: Desired,
+  context: Context,
+  { self, nodes, settings }: Desired,
   { lost, observesFinish, needsAgentsExcept }: CommandScope,
 ): Promise<Observed> {
+  const { machine, say } = context;
+  const joinSecrets = await knownJoinSecrets(context);
   const notice = setTimeout(() => {
     if (machine.stderr.isTTY) say('looking at the servers …');
   }, silentMs);
@@ -124,7 +139,7 @@ async function lookAt(
       ports: machine,
       self,
       nodes,
-      ...(joinSecret && { joinSecret }),
+      joinSecrets,
       ...(lost && { lost }),
       ...(observesFinish && { observesFinish }),
       ...(needsAgentsExcept && { needsAgentsExcept }),

@@ -4,7 +4,7 @@ import type { InstalledRelease } from '@krillmanager/host';
 import { templateRenderer } from '@krillmanager/host';
 import { type Desired, managerCountFor, volumeFor } from '@krillmanager/plan';
 
-type GivenFiles = 'adminToken' | 'krillSecrets' | 'joinSecret' | 'certificate' | 'acmeFiles';
+type GivenFiles = 'adminToken' | 'krillSecrets' | 'certificate' | 'acmeFiles';
 
 /** The cluster that has these settings, in this server's release. */
 export function desiredCluster(

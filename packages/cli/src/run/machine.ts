@@ -6,6 +6,7 @@ import { collectFacts, openMachine } from '@krillmanager/agent/machine/machine';
 import { auditAdapters } from '@krillmanager/audit/here/adapters';
 import { backupAdapters } from '@krillmanager/backup/adapters';
 import { backupJob } from '@krillmanager/backup/jobs';
+import { removalPorts, removedBackups } from '@krillmanager/backup/removal/removed-backups';
 import type { Role } from '@krillmanager/core';
 import {
   agentPort,
@@ -19,19 +20,15 @@ import {
   openDirectory,
   paths,
   rootOnly,
-  usualSettings,
 } from '@krillmanager/core';
 import {
   addressTowards,
-  applyClusterPorts,
   brickState,
   copyDurably,
-  type FirewallScope,
   installedRelease,
   leaveEvent,
   localStore,
   lockFile,
-  planClusterPorts,
   readSecretFile,
   readSmallFile,
   requireRoot,
@@ -145,12 +142,6 @@ function openParts(machine: Machine) {
       losesLargePackets: (ip: Ip) => losesLargePackets(ip),
       /** Whether the agent there belongs to another cluster. */
       isForeign: (ip: Ip) => isForeign(ip),
-      /** @param scope null: remove our rules; @param gone former peers */
-      openPorts: async (scope: FirewallScope | null, gone: readonly Ip[]): Promise<void> => {
-        await applyClusterPorts(
-          await planClusterPorts(scope, { ports: usualSettings.ports, gone }),
-        );
-      },
     },
 
     /** Krill's API and data directory, and the RRDP directory that this node serves. */
@@ -165,6 +156,7 @@ function openParts(machine: Machine) {
     presentData,
     ...auditAdapters(machine.containers),
     ...backupAdapters(machine),
+    backups: removedBackups(removalPorts(machine, machine.keys.fetchFrom)),
     backUp: (directory: string) => machine.jobs.run(backupJob, { directory }),
     krillData: openKrillData(paths.volume, machine.files, {
       shared: sharedFiles({ ...machine, bricks }),

@@ -13,7 +13,7 @@ export async function runPlan(
   context: Context,
   plan: Plan,
   lock: ClusterLock,
-  given: Pick<Execution, 'desired' | 'warn'>,
+  given: Pick<Execution, 'desired' | 'joinSecrets' | 'warn'>,
 ) {
   const { machine, options, say } = context;
   const log = machine.openLog();

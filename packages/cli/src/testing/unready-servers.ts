@@ -24,8 +24,11 @@ const copied = `systemctl stop glusterd
 const renewed = `systemctl stop glusterd && rm /var/lib/glusterd/glusterd.info && systemctl start glusterd
   rm -f /etc/machine-id /var/lib/dbus/machine-id && systemd-machine-id-setup`;
 
+export const secretFile = '/root/join-secret';
+export const startSlave = `krillmanager --slave=1 --join-secret-file=${secretFile} init`;
+
 /** The finding's own remedy, and then ready to join again. */
-const left = 'krillmanager leave --yes && krillmanager --slave=1 init';
+const left = `krillmanager leave --yes && ${startSlave}`;
 
 /** Each row breaks one server. The rows of one round do not hide each other. */
 export const unreadyServers = (
@@ -138,17 +141,16 @@ export const unreadyServers = (
     {
       what: 'a slave that waits for another master',
       on: 'h2',
-      make: `openssl rand -hex 32 > /root/secret; chmod 600 /root/secret
-        krillmanager --slave=1 --master=${ip('h3')} --join-secret-file=/root/secret init`,
-      mend: 'krillmanager --slave=1 init',
+      make: `${startSlave} --master=${ip('h3')}`,
+      mend: startSlave,
       finding: `${ip('h2')} accepts only the master ${ip('h3')}`,
     },
     {
-      what: 'and asks for a join secret',
-      on: 'h2',
-      make: 'true',
-      mend: 'true',
-      finding: `${ip('h2')} asks for a join secret`,
+      what: 'one with another join secret',
+      on: 'h3',
+      make: 'krillmanager --slave=1 init',
+      mend: startSlave,
+      finding: `lacks the join secret of ${ip('h3')}`,
     },
     {
       what: 'a copied server',

@@ -1,4 +1,4 @@
-import { parseConfiguration, parseIp, Secret, UserError } from '@krillmanager/core';
+import { parseConfiguration, parseIp, UserError } from '@krillmanager/core';
 import { reportError } from '../render/report-error.ts';
 import { fileOf, firstAnswers } from '../wizard/answers.ts';
 import { askPages } from '../wizard/ask-pages.ts';
@@ -61,7 +61,6 @@ const plain = (file: string): BackupOrigin => {
 
 const pages = pagesFor({
   members: [],
-  joinSecret: new Secret('0123456789abcdef'.repeat(2)),
   operator: parseIp('198.51.100.20'),
   backups: ['/var/backups/krillmanager/backup-20261223-030405.tgz'],
   readBackup: async (file) => {
@@ -78,14 +77,7 @@ const pages = pagesFor({
   isInitialised: false,
   resolve: async (name) => known[name] ?? [],
   isPrivate: process.env['PRIVATE'] !== undefined,
-  slaveState: async (ip, secret) => {
-    if (ip === '192.0.2.5') return secret.reveal().includes('right') ? 'answers' : 'otherSecret';
-    return ip === '192.0.2.9' ? 'silent' : 'answers';
-  },
-  readSecret: async (file) => {
-    if (file.startsWith('/root/')) return new Secret(`secret_${file.slice('/root/'.length)}`);
-    throw new UserError(`${file} cannot be read`, { hint: 'write it' });
-  },
+  isAnswering: async (ip) => ip !== '192.0.2.9',
   addressTowards: async () => parseIp('192.0.2.1'),
   certificateFault: async ({ tls }) =>
     tls.mode === 'own' && tls.key === '/wrong.key' ? 'it is not the key of the certificate' : null,

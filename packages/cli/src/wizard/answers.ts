@@ -16,8 +16,6 @@ export interface Answers {
   /** The service runs on this server only. */
   readonly isAlone: boolean;
   readonly others: readonly Ip[];
-  /** The file that the operator has named, because a waiting server has its secret. */
-  readonly join?: { readonly file: string; readonly secret: Secret };
   /** What Krill gets its data from; null for a new Krill. */
   readonly backup: BackupOrigin | null;
   /** Of the cluster that takes a backup. */

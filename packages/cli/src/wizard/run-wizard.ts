@@ -13,8 +13,8 @@ import {
   timeText,
   usageError,
 } from '@krillmanager/core';
-import { orWhenMissing, readGivenFile, readJoinSecret } from '@krillmanager/host';
-import { matchesJoinSecret, readKrillState } from '@krillmanager/plan';
+import { orWhenMissing, readGivenFile } from '@krillmanager/host';
+import { readKrillState } from '@krillmanager/plan';
 import { describeOthers } from '@krillmanager/restore/describe-others';
 import { readPair } from '@krillmanager/tls/certificates/read-pair';
 import { isTerminal } from '../ask.ts';
@@ -81,11 +81,8 @@ export async function runWizard({ machine, options, say }: Context): Promise<num
   const { settings } = await presentSettings(machine);
   const before = (await textIn(file)) ?? (settings && (await readAppliedText(settings, machine)));
   const present = before === null ? null : parse(file, before);
-  const secretFile = options.joinSecretFile ?? paths.joinSecret;
-  const hasSecret = options.joinSecretFile !== undefined || (await textIn(secretFile)) !== null;
-  const joinSecret = hasSecret ? await readJoinSecret(secretFile) : machine.randomToken();
   const members = settings?.nodes ?? [];
-  const around = { ...(await look(machine, options, members)), joinSecret };
+  const around = await look(machine, options, members);
   const pages = pagesFor(around);
   const told = await toldServers(options, present, around);
   say(fitTerminal(welcome));
@@ -105,15 +102,11 @@ export async function runWizard({ machine, options, say }: Context): Promise<num
     const { backup } = answers;
     if (backup !== null) say(fitTerminal(restoreFollows(backup, machine.clock.now())));
     const files = filesOf(answers);
-    const context = contextOf(machine, {
-      ...others,
-      slaveIps,
-      ...(answers.join && { joinSecretFile: answers.join.file }),
-    });
+    const context = contextOf(machine, { ...others, slaveIps });
     const code = await applyDraft(
       context,
       { name: file, text },
-      { file, awaitsData: backup !== null, files, ...(!answers.isAlone && { joinSecret }) },
+      { file, awaitsData: backup !== null, files },
     );
     if (code === null) continue;
     if (backup !== null) await bringData(context, backup);
@@ -169,12 +162,12 @@ async function shown(file: string, text: string): Promise<string> {
 
 const repeating = (
   file: string,
-  { joinSecretFile = paths.joinSecret, advertise, useLetsEncryptStaging }: Options,
+  { advertise, useLetsEncryptStaging }: Options,
   { isAlone, others, backup }: Answers,
 ): string =>
   [
     'krillmanager',
-    ...(isAlone ? [] : [`--slave-ips=${others.join()}`, `--join-secret-file=${joinSecretFile}`]),
+    ...(isAlone ? [] : [`--slave-ips=${others.join()}`]),
     ...(advertise === undefined ? [] : [`--advertise=${advertise}`]),
     ...(useLetsEncryptStaging ? ['--use-lets-encrypt-staging'] : []),
     ...(file === paths.configuration ? [] : [`--config=${file}`]),
@@ -203,7 +196,7 @@ async function look(
   machine: CommandMachine,
   options: Options,
   members: readonly Ip[],
-): Promise<Omit<Surroundings, 'joinSecret'>> {
+): Promise<Surroundings> {
   const addresses = machine.addresses();
   const { agents, network } = machine;
   const name = await network.hostName().catch(() => '');
@@ -220,13 +213,8 @@ async function look(
       machine.withWorkDirectory((work) => readOrigin(resolve(file), work, machine)),
     resolve: network.resolve,
     isPrivate: options.private === true,
-    slaveState: async (ip, secret) => {
-      const facts = (await agents.recruit(ip))?.unverified;
-      // A node of a cluster must not be prepared anew. It refuses the request.
-      if (facts === undefined) return (await network.isForeign(ip)) ? 'answers' : 'silent';
-      return matchesJoinSecret(facts, secret, machine) ? 'answers' : 'otherSecret';
-    },
-    readSecret: readJoinSecret,
+    // A node of another cluster refuses the request. It must not be prepared anew.
+    isAnswering: async (ip) => (await agents.plainFacts(ip)) !== null || network.isForeign(ip),
     addressTowards: (ip) =>
       ownClusterAddress(
         options.advertise ?? ownListed([members], addresses),

@@ -126,19 +126,15 @@ test(
 );
 
 test(
-  'the secret of a waiting slave is asked for and checked, and the other slave gets it',
+  'only the slave that does not wait yet gets the command, which has no secret',
   async () => {
     start(250, { SLAVES: '192.0.2.5,192.0.2.9' });
-    await terminal.shows('required by 192.0.2.5.');
-    await terminal.answer('File with the join secret');
-    await terminal.shows('join-secret cannot be read');
-    await terminal.answer('', `${eraseLine}/root/wrong`);
-    await terminal.shows('the secret on 192.0.2.5 is another one');
-    await terminal.answer('', `${eraseLine}/root/right`);
     await terminal.shows('Press Enter');
     terminal.press('interrupt');
     await terminal.end();
-    expect(terminal.text).toMatch(/same package on 192.0.2.9, and.*echo secret_right \|/s);
+    expect(terminal.text).toMatch(
+      /same package on 192.0.2.9, and.*&& krillmanager --slave=1 init/s,
+    );
   },
   timeoutMs,
 );

@@ -1,7 +1,7 @@
 /** Paths on a node. They are the same on every node, and the documentation names them. */
 export const paths = {
   configuration: '/etc/krillmanager/krillmanager.yaml',
-  /** Where the manual and the wizard keep it. `init` reads it only if an option names it. */
+  /** Where the manual keeps it. `init` reads it only if an option names it. */
   joinSecret: '/etc/krillmanager/join-secret',
   release: '/opt/krillmanager/current',
   releases: '/opt/krillmanager',

@@ -2,10 +2,9 @@ import { answersOf } from '../base/answers-of.ts';
 import type { Ip } from '../base/ip.ts';
 import type { Unverified } from '../base/unverified.ts';
 import type { Membership, PeerReport, ServerPair, ServingReport } from '../status/agent-answers.ts';
+import type { SealedEnrolment } from '../status/enrolment.ts';
 import type { NodeFacts } from '../status/node-facts.ts';
 import type { Answers, NodeStatus } from '../status/node-status.ts';
-import type { TrustOffer } from '../status/storage-trust.ts';
-import type { PoolRecord } from './storage-pool.ts';
 
 /** The agents of all servers; null if an agent does not connect within 2 s, or is late. */
 export interface Agents extends PlainAgents {
@@ -18,14 +17,8 @@ export interface Agents extends PlainAgents {
 export interface PlainAgents {
   plainFacts(ip: Ip, timeoutMs?: number): Promise<Unverified<NodeFacts> | null>;
   plainStatus(ip: Ip): Promise<Unverified<NodeStatus> | null>;
-  /**
-   * Returns the server's facts. If it is in no cluster, it also learns the address family of its
-   * master, and the names of these nodes. With a pool, it takes the place of its lost member with
-   * this address.
-   */
-  recruit(ip: Ip, nodes?: readonly Ip[], pool?: PoolRecord): Promise<Unverified<NodeFacts> | null>;
-  /** Tells a server that is in no cluster whom its GlusterFS shall trust. It may refuse. */
-  offerTrust(ip: Ip, offer: TrustOffer): Promise<Unverified<NodeFacts> | null>;
+  /** Returns the server's facts afterwards. They show whether it has obeyed. */
+  enrol(ip: Ip, request: SealedEnrolment): Promise<Unverified<NodeFacts> | null>;
 }
 
 /** What only agents ask each other. */

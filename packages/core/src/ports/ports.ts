@@ -15,6 +15,13 @@ import type { Swarm } from './swarm.ts';
 /** Proves that the sender knows the secret: HMAC-SHA-256 (RFC 2104) in hex. */
 export type SealText = (secret: Secret, text: string) => string;
 
+/** Paths on that node. */
+export interface NodeBackups {
+  /** This cluster's, under their usual names on the node's own disk. */
+  readonly automatic: readonly string[];
+  readonly others: readonly string[];
+}
+
 /** The files and containers that `init` is about to publish, and what they are made of. */
 export interface DesiredServing {
   readonly serving: ServingSpec;
@@ -61,6 +68,18 @@ export interface Ports {
     /** Lets a node with a data brick take over the key store of one without. @throws Error if it stays */
     readonly handOver: (node: Ip) => Promise<void>;
   };
+  /** Those of a node that is being removed. Both throw an Error with the reason. */
+  readonly backups: {
+    readonly listOn: (node: Ip) => Promise<NodeBackups>;
+    /** Makes a new backup here, and deletes those of these files that the cluster then can spare. */
+    readonly deleteOn: (
+      node: Ip,
+      files: readonly string[],
+      remaining: Pick<ClusterSettings, 'nodes' | 'backup'>,
+    ) => Promise<void>;
+  };
+  /** Prepares this server, which is in no cluster yet, for these nodes: its ports, names and glusterd. */
+  readonly prepareForNodes: (self: Ip, nodes: readonly Ip[]) => Promise<void>;
   /** From now on, a local directory stands in for the volume. */
   readonly becomeMirror: () => Promise<void>;
   readonly clock: Clock;

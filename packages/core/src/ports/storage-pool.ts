@@ -1,4 +1,5 @@
 import { hostName, type Ip, type IpFamily, ipOfHost } from '../base/ip.ts';
+import type { PoolRecord } from '../status/enrolment.ts';
 import type { StorageTrust } from '../status/storage-trust.ts';
 
 /** A directory on a node that holds one copy of the volume. */
@@ -32,13 +33,6 @@ export interface PoolPeer {
   /** "Peer in Cluster" is `member`. Any state before it is `joining`, any other is `rejected`. */
   readonly state: 'joining' | 'member' | 'rejected';
   readonly connected: boolean;
-}
-
-/** What each member of a pool records about the others, and the identity of the lost one. */
-export interface PoolRecord {
-  /** The version of the pool's protocol; null if it is not recorded. */
-  readonly opVersion: number | null;
-  readonly members: readonly { readonly ip: Ip; readonly uuid: string }[];
 }
 
 /** The peer is a member, by its address or its km- host name. It may be down. */

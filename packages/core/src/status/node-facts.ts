@@ -55,7 +55,7 @@ export const factsSchema = recordOf(() => ({
   named: ips,
   /** IPv4 routes without the default route; absent if the agent's release does not report them. */
   routes: extra<readonly RouteFacts[]>(),
-  /** Absent if any master may add this server, or if it already is a member. */
+  /** Absent unless this server waits for a master. */
   recruit: extra<RecruitFacts>(),
 }));
 
@@ -68,8 +68,8 @@ export interface RouteFacts {
 /** Which master may add a server that is not a member yet. */
 export interface RecruitFacts {
   readonly master: Ip | null;
-  /** Proves the server's join secret to a master that has the same; null if none is required. */
-  readonly proof: string | null;
+  /** Proves the server's join secret to a master that has the same. */
+  readonly proof: string;
 }
 
 export interface DiskFacts {

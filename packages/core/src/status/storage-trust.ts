@@ -1,4 +1,3 @@
-import { canonicalJson } from '../base/canonical-json.ts';
 import type { Ip } from '../base/ip.ts';
 import { field, type RecordOf, recordOf } from '../base/record-schema.ts';
 
@@ -27,19 +26,9 @@ export interface StorageTlsFacts {
   readonly serial: number | null;
 }
 
-/** A master's list for a server that is in no cluster. The seal proves the join secret. */
-export interface TrustOffer {
-  readonly trust: StorageTrust;
-  readonly seal?: string;
-}
-
 /** A node's next certificate. It comes over the volume, which only nodes can write. */
 export type KeyOffer = RecordOf<typeof keyOfferSchema>;
 export const keyOfferSchema = recordOf(() => ({ renewal: field.text, certificate: field.text }));
-
-/** The list has the server's own certificate, which is new each time that it begins to wait. */
-export const trustText = (trust: StorageTrust): string =>
-  canonicalJson({ purpose: 'krillmanager trust 1', trust });
 
 export const newerTrust = (
   one: StorageTrust | null = null,

@@ -53,6 +53,7 @@ export const factsOf = (ip: Ip, change: Partial<NodeFacts> = {}): NodeFacts => (
   memoryBytes: 8 * 2 ** 30,
   takenPorts: [],
   named: [],
+  ...(!change.cluster && { recruit: { master: null, proof: 'p' } }),
   ...change,
 });
 

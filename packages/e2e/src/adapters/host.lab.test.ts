@@ -304,8 +304,13 @@ describe('open-cluster-ports', () => {
       const output = { stdout: write, stderr: write };
       return { code: await runOpenClusterPorts(${JSON.stringify(argv)}, output), said };`);
 
-  test('opens to the world, loudly; for peers only, it keeps others out; and again', async () => {
-    expect(await command()).toMatchObject({ code: 0, said: expect.stringContaining('WORLD') });
+  test('keeps strangers out, unless they are peers, or it is told --world', async () => {
+    expect(await command()).toMatchObject({ code: 0, said: expect.not.stringContaining('!') });
+    expect(await reaches(24007)).toBe(false);
+    expect(await command('--world')).toMatchObject({
+      code: 0,
+      said: expect.stringContaining('WORLD'),
+    });
     expect(await reaches(24007)).toBe(true);
     expect(await command('--peers', '10.0.0.9')).toMatchObject({ code: 0 });
     expect(await reaches(24007)).toBe(false);

@@ -12,6 +12,7 @@ import {
 } from '@krillmanager/testkit/relying-party';
 import { runProgram } from '@krillmanager/testkit/run-program';
 import { eventually } from '@krillmanager/testkit/until';
+import { withJoinSecret, writeJoinSecret } from './join-secret.ts';
 import { smallTestbed } from './small-testbed.ts';
 
 const root = fileURLToPath(new URL('../../../..', import.meta.url));
@@ -86,8 +87,10 @@ export class Cluster {
       env: { ...process.env, LAB_DIR: dir, LAB_NET: net, LAB_NET6: net6 },
       timeoutMs: quickstartTimeoutMs,
     });
-    if (finished.code === 0) return finished.stdout;
-    throw new Error(`quickstart: ${finished.code}\n${finished.stderr}\n${finished.stdout}`);
+    if (finished.code !== 0)
+      throw new Error(`quickstart: ${finished.code}\n${finished.stderr}\n${finished.stdout}`);
+    for (let at = 1; at <= nodes; at += 1) await this.lab.sh(`h${at}`, writeJoinSecret);
+    return finished.stdout;
   }
 
   /** Starts hosts with our package and a master's configuration. The caller runs "init". */
@@ -100,8 +103,7 @@ export class Cluster {
     const file =
       'mkdir -p /etc/krillmanager; cat > /etc/krillmanager/krillmanager.yaml; sync -f /etc';
     await this.lab.sh(master, file, { stdin: configuration });
-    const peers = hosts.map((host) => this.ip(host)).join();
-    for (const host of hosts) await this.lab.sh(host, `open-cluster-ports --peers=${peers}`);
+    for (const host of hosts) await this.lab.sh(host, 'open-cluster-ports');
   }
 
   /** New hosts become a healthy cluster, which validators can use. */
@@ -227,13 +229,13 @@ export class Cluster {
 
   initArgv(slaves: readonly LabHost[], options: readonly string[] = []): readonly string[] {
     const list = slaves.map((host) => this.ip(host)).join(',') || 'none';
-    return ['krillmanager', `--slave-ips=${list}`, 'init', ...options];
+    return ['krillmanager', `--slave-ips=${list}`, withJoinSecret, 'init', ...options];
   }
 
   /** Prepares another server with our package and its agent, as an operator would. */
   async prepareSlave(host: LabHost): Promise<void> {
     await this.install(host);
-    await this.lab.exec(host, ['krillmanager', '--slave=1', 'init']);
+    await this.lab.exec(host, ['krillmanager', '--slave=1', withJoinSecret, 'init']);
   }
 
   /** The archive that hosts get. Null: that of this checkout. */
@@ -243,6 +245,7 @@ export class Cluster {
     await this.lab.push(host, this.release ?? ownRelease(), '/root/release.tar.gz');
     await this.lab.sh(host, 'mkdir /root/release; tar -xzf /root/release.tar.gz -C /root/release');
     await this.lab.sh(host, '/root/release/*/install; rm -r /root/release*');
+    await this.lab.sh(host, writeJoinSecret);
   }
 
   /** Copies the files that a validator must trust from a node. */

@@ -3,6 +3,7 @@ import { minuteMs } from '@krillmanager/core';
 import type { LabHost } from '@krillmanager/testkit/lab';
 import { eventually } from '@krillmanager/testkit/until';
 import { Cluster } from '../harness/cluster.ts';
+import { withJoinSecret } from '../harness/join-secret.ts';
 import { smallTestbed } from '../harness/small-testbed.ts';
 
 const cluster = new Cluster({
@@ -73,7 +74,7 @@ test('init admits a new server at its address', async () => {
   await lab.wipe(faulty);
   await lab.boot(faulty);
   await cluster.prepareSlave(faulty);
-  expect(await command('init --yes 2>&1')).toContain('end the shut-out');
+  expect(await command(`init --yes ${withJoinSecret} 2>&1`)).toContain('end the shut-out');
   await cluster.awaitWhole();
   expect(await command('events')).toMatch(/shut-out: the disk of.*krillmanager drain.*readmit: /s);
 });

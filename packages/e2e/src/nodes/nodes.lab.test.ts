@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { minuteMs, paths } from '@krillmanager/core';
+import { glusterdPort, minuteMs, paths } from '@krillmanager/core';
+import { tcpReaches } from '@krillmanager/host';
 import { newKey } from '@krillmanager/krill-data/testing/sample-keys';
 import type { LabHost } from '@krillmanager/testkit/lab';
 import { eventually } from '@krillmanager/testkit/until';
@@ -33,7 +34,6 @@ describe('another list of nodes', () => {
 
   test('takes new servers in, and they serve', async () => {
     await lab.up(5);
-    for (const host of ['h1', 'h2', 'h3'] as const) await lab.sh(host, openTo(5));
     await Promise.all(newcomers.map((host) => cluster.prepareSlave(host)));
     expect(await cluster.initWith(['h2', 'h3', 'h4', 'h5'])).toContain('5 nodes');
     for (const host of newcomers) {
@@ -50,10 +50,14 @@ describe('another list of nodes', () => {
   });
 
   test('removes nobody without consent', async () => {
+    await lab.sh(
+      'h2',
+      'krillmanager backup; krillmanager backup /var/backups/krillmanager/mine.tgz',
+    );
     const argv = cluster.initArgv(['h3', 'h4', 'h5']);
     const { code, stderr } = await lab.tryExec('h1', argv);
     expect(code).toBe(3);
-    expect(stderr).toContain('evict 10.93.0.2: it stops serving and forgets the cluster');
+    expect(stderr).toMatch(/evict 10.93.0.2: it stops serving.* It loses \w+ backups? in/s);
     expect((await cluster.status('h1')).nodes).toHaveLength(5);
   });
 
@@ -64,7 +68,13 @@ describe('another list of nodes', () => {
       // As a key from before a restore, which only this node's store has.
       const { id, text } = newKey();
       await lab.sh('h2', `cd ${paths.keyStore}/* && cat >${id}`, { stdin: text });
-      await cluster.initWith(['h3', 'h4', 'h5'], '--yes');
+      const removal = cluster.initArgv(['h3', 'h4', 'h5'], ['--yes']);
+      const { code, stderr } = await lab.tryExec('h1', removal, { timeoutMs: 10 * minuteMs });
+      expect([code, stderr]).toEqual([
+        0,
+        expect.stringContaining(`keeps ${paths.backups}/mine.tgz.`),
+      ]);
+      expect(await lab.sh('h2', `ls ${paths.backups}`)).toBe('mine.tgz\n');
       await cluster.awaitHealthy();
       expect(await lab.sh('h1', `cat ${paths.keyStore}/*/${id}`)).toBe(text);
       expect(await lab.sh('h2', `ls ${paths.keyStore}`)).toBe('');
@@ -90,6 +100,10 @@ describe('another list of nodes', () => {
             .join() === 'inactive,brick-ids.json',
         minuteMs,
       );
+      expect(await tcpReaches(cluster.ip('h2'), glusterdPort)).toBe(false);
+      await expect(cluster.initWith(['h2', 'h3', 'h4', 'h5'])).rejects.toThrow(
+        '10.93.0.2 does not wait for a master',
+      );
       const { vrps } = await cluster.validate('h4', 'fort', 'rsync');
       expect(vrps).toEqual(published);
     },
@@ -111,6 +125,3 @@ const krillTask = async (): Promise<string> => {
   const argv = ['docker', 'service', 'ps', '-f', 'desired-state=running', '--format', format];
   return (await lab.exec('h1', [...argv, 'krillmanager-krill'])).trim();
 };
-
-const openTo = (count: number): string =>
-  `open-cluster-ports --peers=${Array.from({ length: count }, (_, at) => `10.93.0.${at + 1}`).join()}`;

@@ -6,6 +6,7 @@ import { eventually } from '@krillmanager/testkit/until';
 import { addRoas, expectRoas, sessionAt } from '../clients/added-roas.ts';
 import { whileAsking } from '../clients/undisturbed.ts';
 import { Cluster } from '../harness/cluster.ts';
+import { withJoinSecret } from '../harness/join-secret.ts';
 import { inStep, killCommand } from '../harness/kill-command.ts';
 import { smallTestbed } from '../harness/small-testbed.ts';
 
@@ -38,8 +39,7 @@ async function renew(host: LabHost): Promise<void> {
   await lab.wipe(host);
   await lab.boot(host);
   await cluster.prepareSlave(host);
-  const peers = all.map((each) => cluster.ip(each)).join();
-  await lab.exec(host, ['open-cluster-ports', `--peers=${peers}`]);
+  await lab.exec(host, ['open-cluster-ports']);
 }
 
 /** On this host's brick, Krill's data and its former data share a file. */
@@ -108,7 +108,9 @@ test.each(isFull ? replacements : replacements.slice(0, 2))(
     const adding = addRoas(cluster, living, origin);
     origin += 1;
     const argv =
-      by === dead ? ['krillmanager', '--yes', 'init'] : cluster.initArgv([beside, by], ['--yes']);
+      by === dead
+        ? ['krillmanager', '--yes', withJoinSecret, 'init']
+        : cluster.initArgv([beside, by], ['--yes']);
     let tookMs = 0;
     const { requests, failures } = await whileAsking(cluster, living, async () => {
       await lab.kill(dead);

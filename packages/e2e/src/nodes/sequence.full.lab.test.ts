@@ -14,6 +14,7 @@ import { eventually } from '@krillmanager/testkit/until';
 import { everyValidation } from '../clients/every-validation.ts';
 import { krillsCodes } from '../clients/undisturbed.ts';
 import { Cluster } from '../harness/cluster.ts';
+import { withJoinSecret } from '../harness/join-secret.ts';
 import { smallTestbed } from '../harness/small-testbed.ts';
 
 const place = { dir: '/var/tmp/krillmanager-lab-sequence', net: '10.65.0', net6: 'fd65::' };
@@ -155,7 +156,7 @@ describe('nodes come and go', () => {
     const { nodes, krill } = await cluster.status('h1');
     const slaves = nodes.filter(({ role }) => role === 'slave').map(({ ip }) => ip);
     const lost = cluster.hostOf(slaves.find((ip) => ip !== krill.node) ?? '');
-    await lab.exec(removed, ['krillmanager', '--slave=1', 'init']);
+    await lab.exec(removed, ['krillmanager', '--slave=1', withJoinSecret, 'init']);
     await lab.kill(lost);
     const staying = slaves.map((ip) => cluster.hostOf(ip)).filter((host) => host !== lost);
     await lab.exec('h1', cluster.initArgv([...staying, removed], ['--yes']), {

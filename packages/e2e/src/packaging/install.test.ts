@@ -63,11 +63,11 @@ function install(calls: string) {
   return runProgram('bash', [join(dir, 'install')], { env, timeoutMs: 20_000 });
 }
 
-test('its last hint has the commands of the manual, with the join secret', async () => {
+test('its last hint has the commands of the manual', async () => {
   const { stdout } = await install('say_what_next');
   const manual = readFileSync(new URL('../../../../docs/install.md', import.meta.url), 'utf8');
-  const commands = stdout.match(/(openssl|krillmanager --slave).*/g) ?? [];
-  expect(commands).toEqual(Array(3).fill(expect.stringContaining(paths.joinSecret)));
+  const commands = stdout.match(/krillmanager --slave.*/g) ?? [];
+  expect(commands).toHaveLength(2);
   for (const command of commands)
     expect(manual).toContain(command.replace('<address>,<address>', '10.0.0.2,10.0.0.3'));
 });

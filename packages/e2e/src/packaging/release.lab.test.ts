@@ -125,9 +125,7 @@ describe('the install script', () => {
   });
 
   test('says what comes next: on a new server, and on a member', async () => {
-    expect(await h1(install)).toMatch(
-      /\nOn each slave, first:\s+krillmanager --slave=1 \S+ init\n/,
-    );
+    expect(await h1(install)).toMatch(/\nOn each slave, first:\s+krillmanager --slave=1 init\n/);
     const memory = '/var/lib/krillmanager/local';
     await h1(`mkdir -p ${memory}; echo '{}' >${memory}/settings.json`);
     const words = await h1(install);

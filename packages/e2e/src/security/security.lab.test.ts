@@ -3,6 +3,7 @@ import { minuteMs, paths } from '@krillmanager/core';
 import type { LabHost } from '@krillmanager/testkit/lab';
 import { eventually } from '@krillmanager/testkit/until';
 import { Cluster, type StatusJson } from '../harness/cluster.ts';
+import { withJoinSecret } from '../harness/join-secret.ts';
 import { blocksOf } from '../harness/manual.ts';
 import { smallTestbed } from '../harness/small-testbed.ts';
 import { withstandsImpostors } from './impostors.ts';
@@ -12,13 +13,9 @@ const place = { dir: '/var/tmp/krillmanager-lab-security', net: '10.92.0', net6:
 const cluster = new Cluster(place);
 const { lab } = cluster;
 const nodes: readonly LabHost[] = ['h1', 'h2', 'h3'];
-const withSecret = `--join-secret-file=${paths.joinSecret}`;
 const long = { timeoutMs: 10 * minuteMs };
 
 jest.setTimeout(20 * minuteMs);
-
-const writeSecret = (host: LabHost, secret: string) =>
-  lab.sh(host, `echo ${secret.repeat(8)} | install -D -m 600 /dev/stdin ${paths.joinSecret}`);
 
 const probes = async (from: LabHost, to: LabHost): Promise<boolean> =>
   (await lab.tryExec(from, ['gluster', '--timeout=10', 'peer', 'probe', cluster.ip(to)])).code ===
@@ -60,28 +57,49 @@ describe('before a server is a node', () => {
     expect(await since('network-pre.target')).toBeGreaterThanOrEqual(loaded);
   });
 
-  test('with a join secret it takes no stranger, even one that skips the checks', async () => {
-    for (const host of nodes) await writeSecret(host, 'ours');
+  test('it changes nothing for a stranger, even one that skips the checks', async () => {
     for (const host of nodes.slice(1))
-      await lab.exec(host, ['krillmanager', '--slave=1', withSecret, 'init']);
-    expect(await probes('h4', 'h2')).toBe(false);
-    const agent = `http://${cluster.ip('h2')}:9655`;
-    const offer = `curl -s ${agent}/facts |
-      jq -c '{ serial: 1, tls: false, certificates: { "${cluster.ip('h4')}": [.storageTls.certificate] } }' |
-      curl -sG --data-urlencode trust@- ${agent}/recruit | jq -c '.storageTls | [.isOn, .serial]'`;
-    expect((await lab.sh('h4', offer)).trim()).toBe('[true,null]');
+      await lab.exec(host, ['krillmanager', '--slave=1', withJoinSecret, 'init']);
+    const [node, stranger] = [cluster.ip('h2'), cluster.ip('h4')];
+    const trust = { serial: 1, tls: false, certificates: {} };
+    const enrolment = JSON.stringify({ node, nodes: [node, stranger], trust });
+    const query = new URLSearchParams({ enrolment, seal: '0'.repeat(64), nodes: stranger });
+    const facts = await lab.exec('h4', ['curl', '-s', `http://${node}:9655/recruit?${query}`]);
+    expect(JSON.parse(facts)).toMatchObject({
+      named: [],
+      storageTls: { isOn: true, serial: null },
+    });
     expect(await probes('h4', 'h2')).toBe(false);
   });
 });
 
 describe('a new cluster', () => {
   beforeAll(async () => {
-    await cluster.init(withSecret);
+    await cluster.init();
     await cluster.awaitHealthy();
   });
 
-  test('leaves the packet filter alone where open-cluster-ports has not run', async () => {
-    expect(await tablesOf('h3')).not.toContain('krillmanager');
+  test('restricts its internal ports where open-cluster-ports has not run', async () => {
+    const reaches = async (from: LabHost, host: LabHost, port: number) =>
+      (
+        await lab.tryExec(from, [
+          'timeout',
+          '1',
+          'bash',
+          '-c',
+          `</dev/tcp/${cluster.ip(host)}/${port}`,
+        ])
+      ).code !== 124;
+    for (const host of ['h1', 'h3'] as const) {
+      for (const port of [2377, 3000, 9654, 24_007])
+        expect([port, await reaches('h4', host, port), await reaches('h2', host, port)]).toEqual([
+          port,
+          false,
+          true,
+        ]);
+      for (const port of [22, 443, 9655]) expect(await reaches('h4', host, port)).toBe(true);
+      expect(await lab.sh(host, `jq -c .scope ${paths.told}/firewall.json`)).toBe('[]\n');
+    }
   });
 
   test('sends no key in clear, and gives none to an ordinary user', async () => {
@@ -146,7 +164,10 @@ describe('a new cluster', () => {
       'h4',
       `systemctl stop krillmanager-agent; cp -aT /root/stolen ${paths.storageTls}`,
     );
+    // Only GlusterFS's own check is left.
+    await lab.sh('h3', 'open-cluster-ports --world');
     expect(await isHeard('h4', 'h3')).toBe(false);
+    await lab.sh('h3', 'open-cluster-ports');
   });
 
   test('has other secrets after the page about a theft, and all its ROAs', async () => {

@@ -44,7 +44,10 @@ async function ended(shown: Terminal, code = 0): Promise<string> {
 }
 
 /** Answers the pages after the servers, up to the question about the plan. */
-async function answerPages(shown: Terminal, { isPrivate = false } = {}): Promise<void> {
+async function answerPages(
+  shown: Terminal,
+  { isPrivate = false, secrets = [] as readonly (readonly [string, string])[] } = {},
+): Promise<void> {
   await shown.answer('Krill:');
   await shown.answer('Repository:');
   await shown.answer('Name of your CA', 'example');
@@ -63,6 +66,7 @@ async function answerPages(shown: Terminal, { isPrivate = false } = {}): Promise
   await shown.shows('outage of:');
   shown.press('down');
   shown.press('enter');
+  for (const [question, line] of secrets) await shown.answer(question, line);
   await shown.shows('Go on with this plan?');
 }
 
@@ -123,10 +127,17 @@ describe('the three commands that form a cluster', () => {
   const initWith = (...slaves: readonly LabHost[]): string =>
     `krillmanager --slave-ips=${slaves.map((host) => cluster.ip(host)).join()} init`;
 
+  const printed = new Map<LabHost, string>();
+  const pasteFrom = (host: LabHost, from = host) =>
+    [`Join secret of ${cluster.ip(host)}:`, String(printed.get(from))] as const;
+
   async function startSlave(host: LabHost): Promise<void> {
-    expect(await ended(type(host, 'open-cluster-ports'))).toContain('open to the WORLD');
+    expect(await ended(type(host, 'open-cluster-ports'))).toMatch(/^✓ open to the future nodes/);
     const screen = await ended(type(host, 'krillmanager --slave=1 init'));
-    expect(screen).toMatch(/^Slave initialized.*It has no join secret/);
+    const [, line = ''] =
+      /^Slave initialized\s+(Join secret: [\da-f]{32})\s[^!]*$/.exec(screen) ?? [];
+    expect([line, screen]).toEqual([expect.stringContaining('Join secret'), screen]);
+    printed.set(host, line);
   }
 
   async function expectNodes(...hosts: readonly LabHost[]): Promise<void> {
@@ -157,23 +168,20 @@ describe('the three commands that form a cluster', () => {
     expect(await ended(type('h1', initWith('h1', 'h2')), 2)).toContain('this server itself');
   });
 
-  test('the wizard asks for the join secret of a slave, and takes --private', async () => {
-    const secret = `echo ${'0123456789abcdef'.repeat(2)} | install -m 600 /dev/stdin /root/secret`;
-    await lab.sh('h1', secret);
-    await lab.sh('h4', `${secret}; krillmanager --slave=1 --join-secret-file=/root/secret init`);
-    const shown = type('h1', `${initWith('h2', 'h4')} --private --wizard`);
-    await shown.answer('File with the join secret', '/root/secret');
-    // A secret that does not reach the checks would end in their error, and not in a plan.
-    await answerPages(shown, { isPrivate: true });
+  test('the wizard asks again after a wrong join secret, and takes --private', async () => {
+    const shown = type('h1', `${initWith('h2', 'h3')} --private --wizard`);
+    const again = ['has another one', pasteFrom('h2')[1]] as const;
+    const secrets = [pasteFrom('h2', 'h3'), again, pasteFrom('h3')];
+    await answerPages(shown, { isPrivate: true, secrets });
     shown.press('interrupt');
     expect(await ended(shown, 3)).toContain('mode: private');
   });
 
   test('the master asks for all but the servers, and forms the cluster', async () => {
     const shown = type('h1', initWith('h2', 'h3'));
-    await answerPages(shown);
+    await answerPages(shown, { secrets: [pasteFrom('h2'), pasteFrom('h3')] });
     shown.press('enter');
-    expect(await ended(shown)).toContain('Nothing proves');
+    expect(await ended(shown)).not.toContain(pasteFrom('h2')[1].slice(-32));
     await expectNodes('h1', 'h2', 'h3');
   });
 
@@ -185,7 +193,11 @@ describe('the three commands that form a cluster', () => {
 
   test('a longer list adds a server', async () => {
     await startSlave('h4');
-    await ended(type('h1', initWith('h2', 'h3', 'h4')));
+    const line = initWith('h2', 'h3', 'h4');
+    expect(await ended(type('h1', `${line} --no-input`), 1)).toContain('lacks the join secret');
+    const shown = type('h1', line);
+    await shown.answer(...pasteFrom('h4'));
+    await ended(shown);
     await expectNodes('h1', 'h2', 'h3', 'h4');
   });
 

@@ -80,14 +80,18 @@ const shortest = 32;
 const option = '--join-secret-file';
 
 /**
- * The secret by which a slave recognises its master.
+ * The secrets by which a master and its slaves recognise each other, one on each line.
  * @throws UserError (usage)
  */
-export async function readJoinSecret(file: string): Promise<Secret> {
-  const text = (await readSecretFile(option, file)).trim();
-  if (/^[\x21-\x7e]+$/.test(text) && text.length >= shortest) return new Secret(text);
+export async function readJoinSecrets(
+  file: string,
+  read = readSecretFile,
+): Promise<readonly Secret[]> {
+  const lines = (await read(option, file)).trim().split(/\s*\n\s*/);
+  if (lines.every((line) => /^[\x21-\x7e]+$/.test(line) && line.length >= shortest))
+    return lines.map((line) => new Secret(line));
   throw usageError(
-    `${option}: ${file} holds no secret`,
-    `write one line of ${shortest} characters or more: openssl rand -hex 32 > ${file}`,
+    `${option}: ${file} ${lines.length > 1 ? 'has a line that is' : 'holds'} no secret`,
+    `a secret is one word of ${shortest} characters or more: openssl rand -hex 32 > ${file}`,
   );
 }

@@ -10,22 +10,31 @@ import {
 } from '@krillmanager/core';
 import type { Scope } from './nft-ruleset.ts';
 
-/** The operator's choice with `open-cluster-ports`. Without it, the agent changes no firewall. */
+/** The operator's choice with `open-cluster-ports`. */
 export interface FirewallRecord {
+  /** Who reaches the internal ports while this server is in no cluster. "world" needs `keepOpen`. */
   readonly scope: Scope;
-  /** The ports stay open to the world even if this server is a member. */
+  /** The ports stay open to the world, even if this server is a member. */
   readonly keepOpen: boolean;
-  /** The record before a slave named its master, for when it names none; null: there was none. */
-  readonly before?: FirewallRecord | null;
+  /** That command never ran. So we only restrict our own ports, and open none in another firewall. */
+  readonly isDefault?: true;
 }
+
+/** It is stored, because 1.6.0 keeps the rules current only if there is a record. */
+export const defaultFirewallRecord: FirewallRecord = {
+  scope: [],
+  keepOpen: false,
+  isDefault: true,
+};
+
+/** The servers that a record admits before this one is a member. */
+export const peersOf = ({ scope }: FirewallRecord): readonly Ip[] =>
+  scope === 'world' ? [] : scope;
 
 const recordFile = `${paths.told}/firewall.json`;
 const appliedFile = `${paths.told}/firewall-applied.json`;
 
 type Files = Pick<HostFiles, 'read' | 'write'>;
-
-export const readFirewallRecord = async (files: Files): Promise<FirewallRecord | null> =>
-  (await readFirewallCall(files)).record;
 
 interface WrittenRecord extends FirewallRecord {
   /** Absent in records of older releases. */
@@ -42,16 +51,10 @@ export async function readFirewallCall(files: Files) {
 
 /** Call it after applying the record. A member's agent then notices the changed ports. */
 export async function writeFirewallRecord(files: Files, record: FirewallRecord): Promise<void> {
-  const { scope } = record;
-  const letIn = [...(await readLetIn(files)), ...(scope === 'world' ? [] : scope)];
-  await writeLetIn(files, [...new Set(letIn)]);
+  await addLetIn(files, peersOf(record));
   const written: WrittenRecord = { ...record, call: randomUUID() };
   await files.write(recordFile, JSON.stringify(written), readableToAll);
 }
-
-/** From now on, the agent changes no firewall. */
-export const forgetFirewallRecord = (files: Pick<HostFiles, 'remove'>): Promise<void> =>
-  files.remove(recordFile);
 
 /** Addresses that ufw or firewalld admits. They are stored, because the rules stay. */
 export async function readLetIn(files: Files): Promise<readonly Ip[]> {
@@ -62,6 +65,9 @@ export async function readLetIn(files: Files): Promise<readonly Ip[]> {
 export const writeLetIn = (files: Files, scope: Scope): Promise<void> =>
   files.write(appliedFile, JSON.stringify(scope === 'world' ? [] : scope), readableToAll);
 
+export const addLetIn = async (files: Files, peers: readonly Ip[]): Promise<void> =>
+  writeLetIn(files, [...new Set([...(await readLetIn(files)), ...peers])]);
+
 export interface FirewallWish {
   readonly ports: ServedPorts;
   /** Load balancers and monitoring systems, which may reach the port for PROXY protocol. */
@@ -70,4 +76,6 @@ export interface FirewallWish {
   readonly gone: readonly Ip[];
   /** Former members of the cluster, which may reach the agent's cluster port. */
   readonly former?: readonly Ip[];
+  /** Leaves ufw and firewalld as they are. */
+  readonly isOwnTableOnly?: boolean;
 }

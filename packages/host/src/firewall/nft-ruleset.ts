@@ -16,7 +16,7 @@ export type Scope = 'world' | readonly Ip[];
 export const formerMembersPort: PortRange = { protocol: 'tcp', first: clusterPort };
 
 /** Works even if there is no table: a missing table cannot be deleted, so it is created first. */
-export const withoutTable = deletionRules('inet krillmanager');
+const withoutTable = deletionRules('inet krillmanager');
 
 /**
  * The product's table for `nft -f -`. It replaces the whole table, so it can be loaded repeatedly.

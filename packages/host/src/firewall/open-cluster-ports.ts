@@ -17,14 +17,7 @@ import type { FirewallWish } from './firewall-record.ts';
 import { admittedShare } from './foreign/admitted-share.ts';
 import type { Packet } from './foreign/match-packet.ts';
 import { type ForeignFirewalls, readForeignFirewalls } from './foreign/read-firewalls.ts';
-import {
-  formerMembersPort,
-  nftRuleset,
-  rangeText,
-  type Scope,
-  withoutTable,
-  worldPorts,
-} from './nft-ruleset.ts';
+import { formerMembersPort, nftRuleset, rangeText, type Scope, worldPorts } from './nft-ruleset.ts';
 
 /** The changes for this machine, as a value that can also be printed. */
 export interface FirewallPlan {
@@ -36,16 +29,11 @@ export interface FirewallPlan {
   readonly closed: readonly string[];
 }
 
-/** @param scope null: removes all rules for the ports between servers */
-export async function planClusterPorts(
-  scope: Scope | null,
-  wish: FirewallWish,
-): Promise<FirewallPlan> {
-  const commands = await commandsHere(scope ?? [], wish);
-  const closed =
-    commands.length > 0 ? [] : await stillClosed(await closedHere(), scope ?? [], wish);
-  const ruleset =
-    scope === null ? withoutTable : nftRuleset(scope, wish.ports, wish.networks, wish.former);
+export async function planClusterPorts(scope: Scope, wish: FirewallWish): Promise<FirewallPlan> {
+  const ruleset = nftRuleset(scope, wish.ports, wish.networks, wish.former);
+  if (wish.isOwnTableOnly) return { ruleset, commands: [], closed: [] };
+  const commands = await commandsHere(scope, wish);
+  const closed = commands.length > 0 ? [] : await stillClosed(await closedHere(), scope, wish);
   return { ruleset, commands, closed };
 }
 
@@ -61,9 +49,7 @@ const bootFile = `${paths.told}/firewall.nft`;
 /** @throws UserError if a program is missing or fails. */
 export async function applyClusterPorts({ ruleset, commands }: FirewallPlan): Promise<void> {
   await runCommand(['nft', '-f', '-'], { input: ruleset });
-  const files = hostFiles();
-  if (ruleset === withoutTable) await files.remove(bootFile);
-  else await files.write(bootFile, ruleset, readableToAll);
+  await hostFiles().write(bootFile, ruleset, readableToAll);
   for (const command of commands) await runCommand(command);
 }
 

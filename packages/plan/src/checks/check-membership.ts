@@ -124,7 +124,7 @@ export function checkReinstalledSelf(observed: Observed): readonly UserError[] {
   return finding(
     `this server, ${self}, is a node of the cluster on ${names}, but has lost its records, as after a reinstallation`,
     {
-      hint: `to replace that node, run "krillmanager --slave=1 init" here, then "krillmanager init" on ${manager}, both with your --join-secret-file. Keep the bricks there: they have Krill's keys`,
+      hint: `to replace that node, run "krillmanager --slave=1 init" here, then "krillmanager init" on ${manager}. Keep the bricks there: they have Krill's keys`,
     },
   );
 }

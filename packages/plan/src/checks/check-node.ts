@@ -3,7 +3,8 @@
  * returns errors with a remedy, or an empty list if it has passed.
  */
 
-import { finding, type GlusterFacts, UserError } from '@krillmanager/core';
+import { finding, type GlusterFacts } from '@krillmanager/core';
+import { checkEnrolment } from './check-enrolment.ts';
 import { type CheckNode, checkForeignMembership, checkFounder } from './check-membership.ts';
 import { checkServer } from './check-node-server.ts';
 
@@ -14,7 +15,7 @@ export const checkNode: CheckNode = (ip, facts, observed, desired) => {
   if (releaseErrors.length > 0) return releaseErrors;
   const checks: readonly CheckNode[] = [
     checkForeignMembership,
-    checkRecruitment,
+    checkEnrolment,
     // The server that founds a cluster must not share its Swarm or storage pool with outsiders.
     checkFounder,
     checkServer,
@@ -68,28 +69,3 @@ const poolMajor = ({ version, opVersion }: GlusterFacts): number =>
   opVersion === undefined ? majorOf(version) : Math.floor(opVersion / 10_000);
 
 const majorOf = (version: string): number => Number.parseInt(version, 10);
-
-/**
- * A new server may restrict, in `recruit`, which server (the master) may add it, and with which
- * join secret. If either differs, `init` would wait for it in vain.
- */
-const checkRecruitment: CheckNode = (ip, { recruit }, { self, wrongSecret }, { joinSecret }) => {
-  const errors: UserError[] = [];
-  const master = recruit?.master ?? self;
-  if (master !== self) {
-    errors.push(
-      new UserError(`${ip} accepts only the master ${master}, and this server is ${self}`, {
-        hint: `run "krillmanager --slave=1 --master=${self} init" on ${ip}, or this command on ${master}`,
-      }),
-    );
-  }
-  if (wrongSecret.includes(ip)) {
-    const problem = joinSecret === undefined ? 'asks for a join secret' : 'has another join secret';
-    errors.push(
-      new UserError(`${ip} ${problem}`, {
-        hint: `use the same --join-secret-file=FILE with this command and with "krillmanager --slave=1 init" on ${ip}`,
-      }),
-    );
-  }
-  return errors;
-};

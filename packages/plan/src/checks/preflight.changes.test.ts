@@ -8,6 +8,7 @@ import {
   desired,
   except,
   formed,
+  joinSecret,
   peer,
   thirdIsDead,
   untouched,
@@ -15,8 +16,11 @@ import {
 } from '../testing/observations.ts';
 import { preflight, preflightHere } from './preflight.ts';
 
-const said = (observed: Observed, wanted: Desired) =>
-  preflight(observed, wanted).map(({ message }) => message);
+/** All new servers have proved their join secret. */
+function said(observed: Observed, wanted: Desired) {
+  const joinSecrets = new Map(wanted.nodes.map((ip) => [ip, joinSecret]));
+  return preflight({ ...observed, joinSecrets }, wanted).map(({ message }) => message);
+}
 
 const h4 = parseIp('10.55.0.4');
 

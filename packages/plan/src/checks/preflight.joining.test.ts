@@ -3,7 +3,7 @@ import { type GlusterFacts, type Ip, type NodeFacts, parseIp } from '@krillmanag
 import { cluster, factsOf, h1, h2, h3, nodes } from '@krillmanager/core/testing/three-nodes';
 import { planInit } from '../plans/plan-init.ts';
 import type { Observed } from '../state/observed.ts';
-import { desired, formed, untouched } from '../testing/observations.ts';
+import { desired, formed, joinSecret, untouched } from '../testing/observations.ts';
 import { preflight } from './preflight.ts';
 
 type Changes = readonly (readonly [Ip, Partial<NodeFacts>])[];
@@ -25,16 +25,22 @@ const told = (observed: Observed): string =>
 const identity = (uuid: string): Partial<NodeFacts> => ({
   gluster: { ...(factsOf(h1).gluster as GlusterFacts), uuid },
 });
-const recruit = (master: Ip | null, proof: string | null = null): Partial<NodeFacts> => ({
-  recruit: { master, proof },
+const recruit = (master: Ip | null): Partial<NodeFacts> => ({
+  recruit: { master, proof: 'p' },
 });
+const { recruit: _, ...unprepared } = factsOf(h2);
 const [inside, outside] = [parseIp('192.168.7.2'), parseIp('192.168.7.3')];
 const bridge = parseIp('172.17.0.1');
 
 describe('a new cluster is refused if', () => {
   test.each<readonly [string, Changes, Partial<Observed>]>([
     ['a slave accepts another master', [[h2, recruit(h3)]], {}],
-    ['a slave has another join secret', [[h2, recruit(h1, 'p')]], { wrongSecret: [h2] }],
+    ['a slave has another join secret', [], { joinSecrets: new Map([[h3, joinSecret]]) }],
+    [
+      'a server waits for no master',
+      [],
+      { facts: new Map([...untouched.facts, [h2, unprepared]]) },
+    ],
     ['two slaves are copies of one server', [h2, h3].map((ip) => [ip, identity('a')]), {}],
     ['a slave has the machine ID of another', [h2, h3].map((ip) => [ip, { machineId: 'a' }]), {}],
     ['all are copies of one server', [h1, h2, h3].map((ip) => [ip, identity('a')]), {}],
@@ -73,8 +79,8 @@ test('existing members may share a machine ID', () => {
 
 describe('a new cluster is allowed if', () => {
   test.each<readonly [string, Changes]>([
-    ['slaves wait for this master, and know our secret', [[h2, recruit(h1, 'p')]]],
-    ['slaves wait for anybody who knows our secret', [[h2, recruit(null, 'p')]]],
+    ['slaves wait for this master, and know our secret', [[h2, recruit(h1)]]],
+    ['slaves wait for anybody who knows our secret', [[h2, recruit(null)]]],
     ['servers have identities of their own', [h1, h2, h3].map((ip) => [ip, identity(`id-${ip}`)])],
     [
       "Docker's bridge lies over a network in which the others have a smaller one",

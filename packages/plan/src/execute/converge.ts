@@ -21,7 +21,7 @@ export interface Convergence {
   readonly observe: () => Promise<Observed>;
   /** Throws if a server is not ready. */
   readonly check: (observed: Observed) => void;
-  readonly run: (plan: Plan) => Promise<void>;
+  readonly run: (plan: Plan, observed: Observed) => Promise<void>;
 }
 
 export interface Converged {
@@ -31,8 +31,13 @@ export interface Converged {
   readonly left: Plan;
 }
 
-/** Steps that only wait, or speed up what happens anyway, e.g. glusterd starting its bricks. */
+/**
+ * Steps that only wait, or speed up what happens anyway, e.g. glusterd starting its bricks. An
+ * enrolment is planned until its server has joined.
+ */
 const waitingKinds: readonly Step['kind'][] = [
+  'firewall.open',
+  'node.enrol',
   'krill.await',
   'member.await',
   'peers.await',
@@ -63,7 +68,7 @@ export async function converge(convergence: Convergence): Promise<Converged> {
   check(observed);
   let plan = scope.plan(observed, desired);
   for (let round = 1; plan.steps.length > 0 && round <= maxPlans; round += 1) {
-    await run(plan);
+    await run(plan, observed);
     for (const change of changesOf(plan)) executedChanges.add(change);
     stepCount += plan.steps.length;
     const wasUnreadable = isVolumeUnreadable(observed);

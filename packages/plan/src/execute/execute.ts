@@ -4,9 +4,8 @@
  */
 
 import { allEnded, exitCodes, messageOf, onChange, rethrowAs, UserError } from '@krillmanager/core';
-import type { Desired } from '../state/desired.ts';
 import { describe, handlerOf } from '../steps/handlers.ts';
-import type { Plan, Step, StepPorts } from '../steps/step.ts';
+import type { Plan, Step, StepContext } from '../steps/step.ts';
 
 interface NumberedStep {
   readonly step: Step;
@@ -26,9 +25,7 @@ export type StepEvent =
       readonly tookMs: number;
     } & NumberedStep);
 
-export interface Execution {
-  readonly ports: StepPorts;
-  readonly desired: Desired;
+export interface Execution extends Pick<StepContext, 'ports' | 'desired' | 'joinSecrets'> {
   readonly emit: (event: StepEvent) => void;
   readonly warn?: (step: Step, what: string) => void;
   /** If it returns true, the run ends before the next step, or when a step waits. */
@@ -75,7 +72,7 @@ function groupConcurrentSteps(
 }
 
 async function executeStep(entry: NumberedStep, execution: Execution): Promise<void> {
-  const { ports, desired, emit, interrupted } = execution;
+  const { ports, desired, joinSecrets, emit, interrupted } = execution;
   const startedMs = ports.clock.now();
   const tookMs = (): number => ports.clock.now() - startedMs;
   // Ctrl-C takes effect inside a step only when the step sleeps or reports progress.
@@ -93,6 +90,7 @@ async function executeStep(entry: NumberedStep, execution: Execution): Promise<v
     await handlerOf(entry.step).apply(entry.step, {
       ports: { ...ports, clock: { now: () => ports.clock.now(), sleep } },
       desired,
+      ...(joinSecrets && { joinSecrets }),
       warn: (what) => execution.warn?.(entry.step, what),
       progress: (what) => {
         endIfInterrupted();

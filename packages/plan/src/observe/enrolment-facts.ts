@@ -9,9 +9,11 @@
 
 import {
   type Agents,
-  canonicalJson,
   type Ip,
   type NodeFacts,
+  proofText,
+  type SealText,
+  type Secret,
   type Unverified,
 } from '@krillmanager/core';
 
@@ -41,9 +43,10 @@ export const fetchEnrolmentFacts = async (
 ): Promise<NodeFacts | null> =>
   (await agents.facts(ip)) ?? acceptFromOutsider(await agents.plainFacts(ip));
 
-/** The text that a new server seals in its reply. It binds the seal to its time and certificate. */
-export function recruitText(facts: Pick<NodeFacts, 'hostname' | 'clockMs' | 'storageTls'>): string {
-  const { hostname, clockMs, storageTls } = facts;
-  const certificate = storageTls?.certificate;
-  return canonicalJson({ purpose: 'krillmanager recruit 1', hostname, clockMs, certificate });
-}
+/** The one of these join secrets that a waiting server has proved to know. */
+export const provenSecret = (
+  facts: NodeFacts,
+  secrets: readonly Secret[],
+  seal: SealText,
+): Secret | undefined =>
+  secrets.find((secret) => seal(secret, proofText(facts)) === facts.recruit?.proof);

@@ -39,7 +39,7 @@ import {
   type Observed,
   type ObservedFinish,
 } from '../state/observed.ts';
-import { isWaitingSlave, recruitText } from './enrolment-facts.ts';
+import { isWaitingSlave, provenSecret } from './enrolment-facts.ts';
 import { agentRetryMs, fetchPeerFacts, isAddressReused, isImpostor } from './peer-facts.ts';
 import { readVolumeContents } from './read-volume-contents.ts';
 import { lacksQuorum } from './readable-volume.ts';
@@ -51,7 +51,7 @@ export interface Observation {
   readonly self: Ip;
   /** The configured nodes. */
   readonly nodes: readonly Ip[];
-  readonly joinSecret?: Secret;
+  readonly joinSecrets?: readonly Secret[];
   /**
    * The servers that are lost for good. Unlike other leaving nodes, they get no extra time to
    * answer. Setting this field, even to an empty list, marks the run as a recovery.
@@ -85,9 +85,16 @@ export async function observe(observation: Observation): Promise<Observed> {
     ]),
     skewMs: new Map(genuine.replies.map(({ ip, skewMs }) => [ip, skewMs])),
     status: genuine.status,
-    wrongSecret: genuine.replies
-      .filter(({ facts }) => !matchesJoinSecret(facts, observation.joinSecret, ports))
-      .map(({ ip }) => ip),
+    joinSecrets: new Map(
+      genuine.replies.flatMap(({ ip, facts }) => {
+        const secret = provenSecret(facts, observation.joinSecrets ?? [], ports.seal);
+        return secret ? [[ip, secret] as const] : [];
+      }),
+    ),
+    leavingBackups: await answersOf(
+      nodeGroups.leaving.filter((ip) => genuine.status.has(ip)),
+      async (ip) => (await ports.backups.listOn(ip).catch(() => null))?.automatic ?? null,
+    ),
     agentEnabled: local.agentEnabled,
     named: local.namedNodes,
     swarm,
@@ -249,20 +256,6 @@ async function observeFinish({ files, local, isAcmeDue }: Ports): Promise<Observ
     // If this cannot be read, plan an ACME order. It reports the cause without failing `init`.
     isAcmeDue: await isAcmeDue().catch(() => true),
   };
-}
-
-/** Whether the server has proved that it has the same join secret, or requires none. */
-export function matchesJoinSecret(
-  facts: NodeFacts,
-  secret: Secret | undefined,
-  { seal }: Pick<Ports, 'seal'>,
-): boolean {
-  const proof = facts.recruit?.proof ?? null;
-  const requiresSecret = proof !== null;
-  if (!requiresSecret) return true;
-  if (secret === undefined) return false;
-  const expectedProof = seal(secret, recruitText(facts));
-  return proof === expectedProof;
 }
 
 /** An error handler for Swarm queries. It adds a remedy if the Swarm is known to lack a leader. */

@@ -17,6 +17,9 @@ about('the plan for untouched servers', () => {
   test('forms the cluster, from the agent to the served files', () => {
     expect(planInit(untouched, desired).steps.map(brief)).toEqual([
       'agent.enable 1',
+      'firewall.open 1',
+      'node.enrol 2',
+      'node.enrol 3',
       'names.assign',
       'pool.probe 2',
       'pool.probe 3',

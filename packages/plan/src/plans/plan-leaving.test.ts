@@ -60,6 +60,8 @@ describe('a node whose agent does not answer is removed by force, and the operat
   });
 
   test('that it does not answer, if neither glusterd nor Swarm sees it', () => {
-    expect(said({ ...formed, ...thirdIsDead })[1]).toMatch(/by force: it does not answer$/);
+    expect(said({ ...formed, ...thirdIsDead })[1]).toMatch(
+      /by force: it does not answer, so its disk keeps/,
+    );
   });
 });

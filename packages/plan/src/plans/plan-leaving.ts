@@ -47,7 +47,14 @@ function planNodeRemoval(observed: Observed, node: Ip): readonly Step[] {
   const steps: Step[] = [];
   const swarmNode = swarmNodeOf(observed, node);
   const isAgentReachable = observed.facts.has(node);
-  if (isAgentReachable) steps.push({ kind: 'node.evict', node, destructive: true });
+  const backups = observed.leavingBackups?.get(node) ?? [];
+  if (isAgentReachable)
+    steps.push({
+      kind: 'node.evict',
+      node,
+      ...(backups.length > 0 && { backups }),
+      destructive: true,
+    });
   if (swarmNode !== null) {
     steps.push({ kind: 'swarm.remove', node, nodeId: swarmNode.id, destructive: true });
   }

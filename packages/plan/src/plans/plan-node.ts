@@ -5,7 +5,7 @@ import type { Desired } from '../state/desired.ts';
 import { isVolumeUnreadable, leavingNodes, type Observed } from '../state/observed.ts';
 import type { Step } from '../steps/step.ts';
 
-/** Starts this server's agent, puts all nodes into /etc/hosts, and sets glusterd's IP version. */
+/** Starts this server's agent, enrols new servers, names all nodes, and sets glusterd's IP version. */
 export function planNode(observed: Observed, desired: Desired): readonly Step[] {
   const { self, nodes } = desired;
   const steps: Step[] = [];
@@ -13,6 +13,9 @@ export function planNode(observed: Observed, desired: Desired): readonly Step[] 
   if (!observed.agentEnabled || !isAgentAnswering) {
     steps.push({ kind: 'agent.enable', node: self });
   }
+  if (observed.facts.get(self)?.cluster === null) steps.push({ kind: 'firewall.open', node: self });
+  for (const node of nodes.filter((ip) => observed.joinSecrets.has(ip)))
+    steps.push({ kind: 'node.enrol', node });
   if (!nodes.every((ip) => observed.named.includes(ip))) {
     // Leaving nodes keep their names until they are gone, because glusterd may call them again.
     const nodesToName = [...nodes, ...leavingNodes(observed, desired)];

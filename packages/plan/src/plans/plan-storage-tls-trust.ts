@@ -86,12 +86,6 @@ function listRecipients(observed: Observed, desired: Desired): readonly Ip[] {
   return reachableNodes(observed, desired.nodes).filter((ip) => ip !== desired.self);
 }
 
-/** Newcomers that have not proved their certificate with the join secret. They cause a warning. */
-function unprovenNewcomers(observed: Observed, desired: Desired): readonly Ip[] {
-  if (desired.joinSecret === undefined) return [];
-  return newcomers(observed, desired).filter((ip) => !observed.facts.get(ip)?.recruit?.proof);
-}
-
 /** Distributes the trust list, which also turns TLS on for nodes that do not use the volume yet. */
 function planTrustList(observed: Observed, desired: Desired): readonly Step[] {
   const currentList = currentTrustList(observed);
@@ -106,8 +100,7 @@ function planTrustList(observed: Observed, desired: Desired): readonly Step[] {
     (ip) => hasTlsOff(observed, ip) && !usesVolumeAlready(observed, desired, ip),
   );
   if (isListChanged || isRecipientBehind || mustTurnTlsOn) {
-    const unproven = unprovenNewcomers(observed, desired);
-    return [{ kind: 'trust.set', certificates, awaited: recipients, unproven, isOn: true }];
+    return [{ kind: 'trust.set', certificates, awaited: recipients, isOn: true }];
   }
   return [];
 }
@@ -127,5 +120,5 @@ export function planTrustRevocation(observed: Observed, desired: Desired): reado
   if (liveLeavingNodes(observed, desired).length === 0 || !usesTls(observed, desired)) return [];
   const awaitedNodes = reachableNodes(observed, nodes).filter((ip) => ip !== self);
   const certificates = buildTrustList(observed, nodes);
-  return [{ kind: 'trust.set', certificates, awaited: awaitedNodes, unproven: [], isOn: true }];
+  return [{ kind: 'trust.set', certificates, awaited: awaitedNodes, isOn: true }];
 }

@@ -63,7 +63,7 @@ export function planTlsSwitch(observed: Observed, desired: Desired): readonly St
     : krillSpec(release, clusterOf(observed, desired).id, settings);
   return [
     // All nodes get each other's certificates while TLS is off. Only the next step turns it on.
-    { kind: 'trust.set', certificates, awaited: awaitedNodes, unproven: [], isOn: false },
+    { kind: 'trust.set', certificates, awaited: awaitedNodes, isOn: false },
     { kind: 'tls.switch', nodes, krill, destructive: true },
     ...(krill === null ? [] : [{ kind: 'krill.await', mode: settings.krill.mode } as const]),
   ];

@@ -26,8 +26,6 @@ export interface Desired {
   readonly adminToken?: Secret;
   /** The text of `krill.secretsFile`; absent: the one on the volume stays. */
   readonly krillSecrets?: Secret;
-  /** The secret that slaves require from their master, if the operator gives one. */
-  readonly joinSecret?: Secret;
   readonly certificate?: GivenCertificate;
   readonly acmeFiles?: AcmeFiles;
   /** The file that `init` applies. Its comments may be secret. */

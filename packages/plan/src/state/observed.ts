@@ -66,8 +66,10 @@ export interface Observed {
   /** How far the other nodes' clocks were ahead of this one when they answered, in milliseconds. */
   readonly skewMs: ReadonlyMap<Ip, number>;
   readonly status: ReadonlyMap<Ip, NodeStatus>;
-  /** Servers that require another join secret than the given one, or any if none is given. */
-  readonly wrongSecret: readonly Ip[];
+  /** Of the leaving nodes that answer, their automatic backups. */
+  readonly leavingBackups?: ReadonlyMap<Ip, readonly string[]>;
+  /** The waiting servers that have proved one of the given join secrets, each with that secret. */
+  readonly joinSecrets: ReadonlyMap<Ip, Secret>;
   readonly agentEnabled: boolean;
   readonly named: readonly Ip[];
   readonly swarm: SwarmMembership;

@@ -19,6 +19,7 @@ const renewed: Observed = {
     ...[...formed.facts].filter(([ip]) => ip === h2),
     [h3, factsOf(h3)],
   ]),
+  joinSecrets: new Map([[h3, three.joinSecret]]),
   peers: [three.peer(h2), { ...three.peer(h3), state: 'rejected' }],
 };
 
@@ -28,6 +29,7 @@ describe('a new server with the address of a lost one', () => {
   test('takes its place in the Swarm, the pool and among the bricks', () => {
     expect(preflight(renewed, desired)).toEqual([]);
     expect(steps.map(brief)).toEqual([
+      'node.enrol 3',
       'node.replace 3',
       'pool.readmit 3',
       'peers.await 2',
@@ -49,14 +51,14 @@ describe('a new server with the address of a lost one', () => {
       const status = new Map([...observed.status].map(([ip, each]) => [ip, { ...each, shutOut }]));
       return planInit({ ...observed, status }, desired).steps.map(brief);
     };
-    expect(stepsFor(renewed).slice(1, 3)).toEqual(['node.readmit 3', 'pool.readmit 3']);
+    expect(stepsFor(renewed).slice(2, 4)).toEqual(['node.readmit 3', 'pool.readmit 3']);
     expect(stepsFor(formed)).toEqual([]);
   });
 
   test('gets the identity by which the pool knows the lost one', () => {
     const others = [h2, h3].map((ip) => ({ ip, uuid: `uuid-${ip}` }));
     const members = [{ ip: h1, uuid: identity.uuid }, ...others];
-    expect(steps[1]).toMatchObject({ pool: { opVersion: identity.opVersion, members } });
+    expect(steps[2]).toMatchObject({ pool: { opVersion: identity.opVersion, members } });
   });
 
   test('needs only one confirmation', () => {
@@ -68,7 +70,8 @@ describe('a new server with the address of a lost one', () => {
     const joined = { ...renewed, peers: formed.peers, swarmNodes: formed.swarmNodes.slice(0, 2) };
     const members = except(three.contents.members, h3, null);
     const seen = { ...joined, contents: { ...three.contents, members } };
-    expect(planInit(seen, desired).steps.map(brief).slice(0, 2)).toEqual([
+    expect(planInit(seen, desired).steps.map(brief).slice(0, 3)).toEqual([
+      'node.enrol 3',
       'volume.resetBrick',
       'join.open',
     ]);

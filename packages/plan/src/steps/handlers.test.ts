@@ -21,15 +21,22 @@ const lines: { readonly [K in Step['kind']]: readonly [Extract<Step, { kind: K }
     { kind: 'agent.enable', node: h1 },
     'start the agent on 10.55.0.1, now and at every boot',
   ],
+  'firewall.open': [
+    { kind: 'firewall.open', node: h1 },
+    'restrict the internal ports of 10.55.0.1 to the nodes',
+  ],
+  'node.enrol': [
+    { kind: 'node.enrol', node: h2 },
+    'enrol 10.55.0.2 with its join secret: it admits the other nodes',
+  ],
   'trust.set': [
     {
       kind: 'trust.set',
       certificates: { [h1]: [], [h2]: [] },
       awaited: [h2],
-      unproven: [h2],
       isOn: true,
     },
-    'let GlusterFS trust the keys of 2 nodes, and no others. Nothing proves that of 10.55.0.2, which has no join secret',
+    'let GlusterFS trust the keys of 2 nodes, and no others',
   ],
   'trust.renew': [{ kind: 'trust.renew', nodes }, 'give GlusterFS a new key on each of 3 nodes'],
   'tls.waive': [{ kind: 'tls.waive', nodes: [h2] }, 'let GlusterFS on 10.55.0.2 work without TLS'],
@@ -235,7 +242,7 @@ const lines: { readonly [K in Step['kind']]: readonly [Extract<Step, { kind: K }
   ],
   'pool.detach': [
     { kind: 'pool.detach', node: h2, host: 'km-10-55-0-2', silent: 'down', destructive: true },
-    'take 10.55.0.2 out of the storage pool by force: it does not answer',
+    "take 10.55.0.2 out of the storage pool by force: it does not answer, so its disk keeps Krill's keys and any backups",
   ],
   'member.forget': [{ kind: 'member.forget', node: h2 }, 'forget 10.55.0.2 on the volume'],
   'swarm.activate': [

@@ -5,8 +5,7 @@
  * the Swarm's join token there. The server's agent joins with it, and writes its Swarm node id to
  * its member record on the volume. `join.close` then revokes the token.
  *
- * The operator may give both sides a join secret. A seal is an HMAC with that secret, by which the
- * cluster and the new server authenticate each other.
+ * The token has a seal for each new server: an HMAC with that server's join secret.
  *
  * Invariant: a Swarm node is promoted or labelled only by the id in its member record.
  */
@@ -34,8 +33,8 @@ import {
   UserError,
   until,
 } from '@krillmanager/core';
-import type { Desired } from '../state/desired.ts';
-import type { Handlers } from './step.ts';
+import { sendEnrolment } from './send-enrolment.ts';
+import type { Handlers, StepContext } from './step.ts';
 
 export type JoinStep = Readonly<
   | { kind: 'join.open'; managers: readonly Ip[]; nodes: readonly Ip[] }
@@ -55,11 +54,11 @@ export const joinHandlers: Handlers<JoinStep> = {
   'join.open': {
     describe: ({ nodes }) =>
       `share the join token with ${count(nodes.length, 'node')} over the volume`,
-    apply: async ({ managers, nodes }, { ports, desired }) => {
-      const { swarm, files } = ports;
+    apply: async ({ managers, nodes }, context) => {
+      const { swarm, files } = context.ports;
       const token = (await swarm.joinToken()).reveal();
       const unsealedMaterial: JoinMaterial = { managers, nodes, token };
-      const seals = await sealsFor(unsealedMaterial, ports, desired);
+      const seals = await sealsFor(unsealedMaterial, context);
       const material: JoinMaterial = { ...unsealedMaterial, ...(seals && { seals }) };
       await files.write(onVolume.joinMaterial, JSON.stringify(material), rootOnly);
     },
@@ -110,15 +109,13 @@ export const joinHandlers: Handlers<JoinStep> = {
   },
   'pool.readmit': {
     describe: ({ node }) => `give the new server ${node} its place in the storage pool`,
-    apply: async (
-      { node, pool: record },
-      { ports: { pool, agents, clock, local }, desired, progress },
-    ) => {
+    apply: async ({ node, pool: record }, context) => {
+      const { ports, progress } = context;
+      const { pool, clock, local } = ports;
       await endBar(node, local);
-      // `recruit` tells the server's agent to take the lost node's place in the pool. It answers
-      // when its glusterd, which restarts twice, is ready.
+      // The server's agent answers when its glusterd, which restarts twice, is ready.
       const hasRejoined = async (): Promise<boolean> =>
-        (await agents.recruit(node, desired.nodes, record)) !== null &&
+        (await sendEnrolment(node, context, { pool: record })) !== null &&
         isMember(await pool.peers(), node);
       await until(hasRejoined, {
         clock,
@@ -159,16 +156,15 @@ async function endBar(node: Ip, local: Ports['local']): Promise<void> {
 }
 
 async function sealsFor(
-  { managers, nodes, token }: JoinMaterial,
-  { files, seal }: Ports,
-  { joinSecret, release }: Desired,
+  { managers, token }: JoinMaterial,
+  { ports: { files, seal }, desired, joinSecrets = new Map() }: StepContext,
 ): Promise<JoinMaterial['seals']> {
   const cluster = await readRecord(files, onVolume.cluster, clusterSchema);
-  if (joinSecret === undefined || cluster === null) return undefined;
-  const images = Object.values(release.images);
-  const seals = nodes.map((node) => {
+  if (cluster === null) return undefined;
+  const images = Object.values(desired.release.images);
+  const seals = [...joinSecrets].map(([node, secret]) => {
     const text = sealedText({ cluster, node, images, managers, token });
-    return [node, seal(joinSecret, text)] as const;
+    return [node, seal(secret, text)] as const;
   });
   return Object.fromEntries(seals);
 }

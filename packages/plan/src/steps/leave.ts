@@ -12,9 +12,7 @@ import {
   type Ip,
   krillLabel,
   memberSchema,
-  messageOf,
   onVolume,
-  paths,
   readableToAll,
   readRecord,
   timeoutsMs,
@@ -22,6 +20,7 @@ import {
 } from '@krillmanager/core';
 import { fetchEnrolmentFacts } from '../observe/enrolment-facts.ts';
 import { recordedNodeId } from './join.ts';
+import { describeBackups, removeKeyCopies } from './remove-key-copies.ts';
 import type { Ask, Handlers } from './step.ts';
 
 export type LeaveStep = Readonly<
@@ -31,7 +30,8 @@ export type LeaveStep = Readonly<
   /** Unlike `krill.vacate`, it does not wait for Krill, which may need the upgrade to start. */
   | { kind: 'krill.keepOff'; node: Ip }
   | { kind: 'swarm.demote'; node: Ip }
-  | { kind: 'node.evict'; node: Ip; destructive: true }
+  /** `backups` are the paths of its automatic backups. */
+  | { kind: 'node.evict'; node: Ip; backups?: readonly string[]; destructive: true }
   | { kind: 'swarm.remove'; node: Ip; nodeId: string; destructive: true }
   | ({ kind: 'pool.detach' } & PoolMember)
   | { kind: 'member.forget'; node: Ip }
@@ -50,9 +50,6 @@ interface PoolMember {
 /** Shown to the operator before a running server is removed by force. */
 const stillRunningWarning =
   'it is up, but its agent does not answer; it goes on serving old data until its agent runs again';
-
-const keyStoreWarning = (node: Ip, error: unknown): string =>
-  `${node} may keep private keys in ${paths.keyStore}: ${messageOf(error)}. Delete that directory once "krillmanager backup" has succeeded`;
 
 const askRemoval: Ask = (nodes) => ({
   title: `Removing ${nodes.join(', ')} from the cluster`,
@@ -108,12 +105,14 @@ export const leaveHandlers: Handlers<LeaveStep> = {
       ports.swarm.setRole(await recordedNodeId(ports, node), 'worker'),
   },
   'node.evict': {
-    describe: ({ node }) => `evict ${node}: it stops serving and forgets the cluster`,
+    describe: ({ node, backups }) =>
+      `evict ${node}: it stops serving and forgets the cluster${backups ? `. ${describeBackups(backups)}` : ''}`,
     ask: askRemoval,
-    apply: async ({ node }, { ports: { files, agents, clock, keys }, warn }) => {
+    apply: async ({ node, backups = [] }, context) => {
+      const { files, agents, clock } = context.ports;
       // An agent that has left already has closed its port.
       if ((await fetchEnrolmentFacts(agents, node))?.cluster !== null)
-        await keys.handOver(node).catch((error: unknown) => warn?.(keyStoreWarning(node, error)));
+        await removeKeyCopies(node, backups, context);
       await files.write(onVolume.evicted(node), '{}', readableToAll);
       const hasLeft = async (): Promise<boolean> => {
         const facts = await fetchEnrolmentFacts(agents, node);
@@ -134,7 +133,7 @@ export const leaveHandlers: Handlers<LeaveStep> = {
   },
   'pool.detach': {
     describe: ({ node, silent }) =>
-      `take ${node} out of the storage pool${silent ? ` by force: ${silent === 'up' ? stillRunningWarning : 'it does not answer'}` : ''}`,
+      `take ${node} out of the storage pool${silent ? ` by force: ${silent === 'up' ? stillRunningWarning : "it does not answer, so its disk keeps Krill's keys and any backups"}` : ''}`,
     ask: askRemoval,
     // `detach` always uses force, so `silent` changes only what the operator is told.
     apply: ({ host }, { ports: { pool } }) => pool.detach(host),

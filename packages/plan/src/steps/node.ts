@@ -1,7 +1,7 @@
 /**
  * The steps that set up a node's agent and host names, and take the node out of service or back in.
  * The agent is our daemon on each server. Most of these steps ask it for something, and then poll
- * its reports (`facts`, `status`). `agents.recruit` asks it to prepare its server for joining.
+ * its reports (`facts`, `status`).
  */
 
 import {
@@ -18,10 +18,14 @@ import {
   until,
 } from '@krillmanager/core';
 import { fetchEnrolmentFacts } from '../observe/enrolment-facts.ts';
+import { nodesToAdmit, sendEnrolment } from './send-enrolment.ts';
 import type { Handlers } from './step.ts';
 
 export type NodeStep = Readonly<
   | { kind: 'agent.enable'; node: Ip }
+  /** For the founder of a cluster, before any of its services listens. */
+  | { kind: 'firewall.open'; node: Ip }
+  | { kind: 'node.enrol'; node: Ip }
   | { kind: 'names.assign'; nodes: readonly Ip[] }
   | { kind: 'glusterd.speak'; node: Ip; family: IpFamily }
   | { kind: 'peers.await'; node: Ip; nodes: readonly Ip[] }
@@ -41,21 +45,39 @@ export const nodeHandlers: Handlers<NodeStep> = {
     describe: ({ node }) => `start the agent on ${node}, now and at every boot`,
     apply: ({ node }, { ports }) => startAgent(ports, node, `on ${node}`),
   },
-  'names.assign': {
-    describe: ({ nodes }) => `name ${count(nodes.length, 'node')} in /etc/hosts`,
-    apply: async ({ nodes }, { ports: { names, agents }, desired: { self } }) => {
-      await names.assign(nodes);
-      // Nodes that do not answer learn the names later, from their pool.
-      const others = nodes.filter((ip) => ip !== self);
-      await Promise.all(others.map((ip) => agents.recruit(ip, nodes)));
+  'firewall.open': {
+    describe: ({ node }) => `restrict the internal ports of ${node} to the nodes`,
+    apply: async ({ node }, context) =>
+      context.ports.prepareForNodes(node, await nodesToAdmit(context)),
+  },
+  'node.enrol': {
+    describe: ({ node }) => `enrol ${node} with its join secret: it admits the other nodes`,
+    concurrentWith: ['node.enrol'],
+    apply: ({ node }, context) => {
+      const hasObeyed = async (): Promise<boolean> => {
+        const named = (await sendEnrolment(node, context))?.named ?? [];
+        return context.desired.nodes.every((ip) => named.includes(ip));
+      };
+      return until(hasObeyed, {
+        clock: context.ports.clock,
+        timeoutMs: timeoutsMs.trust,
+        what: `${node} to accept this master`,
+        hint: `see "journalctl -u ${agentUnit}" there. If it has --master, this server must send from that address`,
+        failing: context.progress,
+      });
     },
   },
-  // The request needs no argument: the agent sets glusterd to the IP version by which it is called.
+  // The other nodes learn the names from their enrolment, their pool or the volume.
+  'names.assign': {
+    describe: ({ nodes }) => `name ${count(nodes.length, 'node')} in /etc/hosts`,
+    apply: ({ nodes }, { ports: { names } }) => names.assign(nodes),
+  },
+  // It only waits: the enrolment sets this on a new server, and the agent on a member.
   'glusterd.speak': {
     describe: ({ node, family }) =>
       `set GlusterFS on ${node} to ${family === 'ipv6' ? 'IPv6' : 'IPv4'}`,
     apply: ({ node, family }, { ports: { agents, clock } }) =>
-      until(async () => (await agents.recruit(node))?.unverified.gluster?.family === family, {
+      until(async () => (await fetchEnrolmentFacts(agents, node))?.gluster?.family === family, {
         clock,
         timeoutMs: timeoutsMs.names,
         what: `glusterd on ${node} to change between IPv4 and IPv6`,

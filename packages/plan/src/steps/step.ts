@@ -6,6 +6,7 @@
 
 import type { Ip, Ports } from '@krillmanager/core';
 import type { Desired } from '../state/desired.ts';
+import type { Observed } from '../state/observed.ts';
 import type { ClusterStep } from './cluster.ts';
 import type { CustomSettingsStep } from './custom-settings.ts';
 import type { DataStep } from './data.ts';
@@ -41,6 +42,8 @@ export interface StepContext {
   /** The adapters to Docker, GlusterFS, the volume, the agents and this server. */
   readonly ports: StepPorts;
   readonly desired: Desired;
+  /** Of the waiting servers, as the plan's observation has found them. */
+  readonly joinSecrets?: Observed['joinSecrets'];
   /** Shows a line to the operator if it differs from the last one. */
   readonly progress: (what: string | undefined) => void;
   /** Reports a failure that does not end the plan. */

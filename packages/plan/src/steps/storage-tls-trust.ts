@@ -18,10 +18,9 @@ import {
   type StorageTrust,
   timeoutsMs,
   trustSchema,
-  trustText,
   until,
 } from '@krillmanager/core';
-import { fetchEnrolmentFacts } from '../observe/enrolment-facts.ts';
+import { sendEnrolment } from './send-enrolment.ts';
 import type { StepContext } from './step.ts';
 
 export async function readCurrentTrust({ ports }: StepContext): Promise<StorageTrust | null> {
@@ -52,30 +51,14 @@ export async function distributeTrust(
     await ports.files.write(onVolume.storageTrust, JSON.stringify(trust), rootOnly);
   }
   await ports.storageTls.adopt(trust);
-  const deliver = async (ip: Ip): Promise<NodeFacts | null> => {
-    const facts = await fetchEnrolmentFacts(ports.agents, ip);
-    const isNewServer = facts?.cluster === null;
-    return isNewServer ? sendTrust(ip, trust, context) : facts;
-  };
   await awaitTlsState(awaitedNodes, context, {
     what: 'to take the list of keys',
-    poll: deliver,
+    poll: (ip) => sendEnrolment(ip, context, { trust }),
     isDone: (tls) => tls.serial === serial,
   });
 }
 
-/**
- * Sends the list to a new server's agent. The seal is an HMAC with the optional join secret.
- * @returns the facts in its reply, which cannot be authenticated yet, or null if there are none
- */
-async function sendTrust(
-  ip: Ip,
-  trust: StorageTrust,
-  { ports, desired: { joinSecret } }: StepContext,
-) {
-  const seal = joinSecret && ports.seal(joinSecret, trustText(trust));
-  return (await ports.agents.offerTrust(ip, { trust, ...(seal && { seal }) }))?.unverified ?? null;
-}
+const withoutTls: StorageTrust = { serial: 0, tls: false, certificates: {} };
 
 export async function turnTlsOff(nodes: readonly Ip[], context: StepContext): Promise<void> {
   const { self } = context.desired;
@@ -83,21 +66,9 @@ export async function turnTlsOff(nodes: readonly Ip[], context: StepContext): Pr
   const otherNodes = nodes.filter((ip) => ip !== self);
   await awaitTlsState(otherNodes, context, {
     what: 'to work without TLS',
-    poll: (ip) => requestTlsOff(ip, context),
+    poll: (ip) => sendEnrolment(ip, context, { trust: withoutTls }),
     isDone: ({ isOn }) => !isOn,
   });
-}
-
-/**
- * Asks a new server to turn TLS off, by sending it a trust list with `tls: false`. Its agent
- * ignores a list that lacks its own certificate, so that is fetched first.
- */
-async function requestTlsOff(ip: Ip, context: StepContext): Promise<NodeFacts | null> {
-  const { ports, desired } = context;
-  const certificate = (await fetchEnrolmentFacts(ports.agents, ip))?.storageTls?.certificate;
-  if (certificate == null) return null;
-  const certificates = { [desired.self]: [], [ip]: [certificate] };
-  return sendTrust(ip, { serial: 0, tls: false, certificates }, context);
 }
 
 interface TlsWait {
@@ -130,7 +101,7 @@ export async function awaitTlsState(
     clock,
     timeoutMs,
     what: `all servers ${what}`,
-    hint: `see "journalctl -u ${agentUnit}" there. A new server obeys the first master that has asked, until "krillmanager --slave=1 init" is run there again. If a majority of the bricks have moved while a node was down, remove it and add it again`,
+    hint: `see "journalctl -u ${agentUnit}" there. If a majority of the bricks have moved while a node was down, remove it and add it again`,
     failing: progress,
   });
 }

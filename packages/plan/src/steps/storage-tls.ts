@@ -28,11 +28,6 @@ export type StorageTlsStep = Readonly<
       certificates: NodeCertificateList;
       /** The other servers that must have the list before anything else happens. */
       awaited: readonly Ip[];
-      /**
-       * New servers that have not proved their certificate with the join secret. Only for a
-       * warning.
-       */
-      unproven: readonly Ip[];
       /** False before a switch: the nodes have the list, and do not use it yet. */
       isOn: boolean;
     }
@@ -47,8 +42,8 @@ export type StorageTlsStep = Readonly<
 
 export const storageTlsHandlers: Handlers<StorageTlsStep> = {
   'trust.set': {
-    describe: ({ certificates, unproven }) =>
-      `let GlusterFS trust the keys of ${count(Object.keys(certificates).length, 'node')}, and no others${unproven.length === 0 ? '' : `. Nothing proves that of ${unproven.join(', ')}, which has no join secret`}`,
+    describe: ({ certificates }) =>
+      `let GlusterFS trust the keys of ${count(Object.keys(certificates).length, 'node')}, and no others`,
     apply: async ({ certificates, awaited, isOn }, context) => {
       const { ports, desired } = context;
       const ownCertificate = await ports.storageTls.prepare();

@@ -49,6 +49,8 @@ export const desired: Desired = {
   slaveTimeoutSeconds: 600,
 };
 
+export const joinSecret = new Secret('join');
+
 /** Three servers with the package installed and an agent on each but the first. */
 export const untouched: Observed = {
   self: h1,
@@ -56,7 +58,7 @@ export const untouched: Observed = {
   facts: new Map(nodes.map((ip) => [ip, factsOf(ip)])),
   skewMs: new Map(),
   status: new Map(),
-  wrongSecret: [],
+  joinSecrets: new Map([h2, h3].map((ip) => [ip, joinSecret])),
   agentEnabled: false,
   named: [],
   swarm: inNoSwarm,
@@ -146,7 +148,7 @@ export const formed: Observed = {
   skewMs: new Map(),
   facts: new Map(nodes.map((ip) => [ip, memberFacts(ip)])),
   status: new Map(nodes.map((ip) => [ip, statusOf(ip)])),
-  wrongSecret: [],
+  joinSecrets: new Map(),
   agentEnabled: true,
   named: nodes,
   swarm: {

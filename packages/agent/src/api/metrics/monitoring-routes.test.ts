@@ -62,7 +62,7 @@ function scene(found: Partial<MetricSources> = {}) {
     },
     publish,
   );
-  return (path: '/metrics' | '/targets') => routes[path]?.(null, new URLSearchParams());
+  return (path: '/metrics' | '/targets') => routes[path]?.(new URLSearchParams());
 }
 
 test('a node shows what it serves, its parts and the other nodes', async () => {

@@ -25,63 +25,24 @@ const rows: readonly Row[] = [
     { do: 'wait', for: 'the volume to answer: reading settings.json: EIO' },
   ],
   [
-    'added to a pool by an unexpected master',
-    { ...slave, mount: unmounted, volume: null, pool, joinTerms: { master: h2, seal: null } },
-    {
-      do: 'refuse',
-      because:
-        '10.55.0.1 added this server to a storage pool, but it accepts only the master 10.55.0.2',
-    },
-  ],
-  [
     'a join secret, and nobody has proved to know it',
-    { ...slave, pool, swarm: inNoSwarm, joinTerms: { master: null, seal: 'missing' } },
+    { ...slave, pool, swarm: inNoSwarm, joinSeal: 'missing' },
     {
       do: 'wait',
-      for: 'the master to prove that it has the join secret. If this lasts, give the master --join-secret-file',
+      for: 'the master to prove that it has the join secret',
     },
   ],
   [
     'a join secret that the master does not know',
-    { ...slave, pool, swarm: inNoSwarm, joinTerms: { master: null, seal: 'wrong' } },
+    { ...slave, pool, swarm: inNoSwarm, joinSeal: 'wrong' },
     { do: 'refuse', because: 'the master has another join secret than this server' },
   ],
   [
     'a join secret that the master knows',
-    { ...slave, pool, swarm: inNoSwarm, joinTerms: { master: null, seal: 'right' } },
+    { ...slave, pool, swarm: inNoSwarm, joinSeal: 'right' },
     { do: 'cacheSettings', cluster, settings },
   ],
-  [
-    'a join token whose managers lack the expected master',
-    {
-      ...slave,
-      pool: null,
-      swarm: inNoSwarm,
-      volume: volume({ join: { managers: [h1], nodes: [h1, h2], token: 't' } }),
-      joinTerms: { master: h2, seal: 'right' },
-    },
-    {
-      do: 'refuse',
-      because: 'the managers are 10.55.0.1, but this server accepts only the master 10.55.0.2',
-    },
-  ],
   ['alone', { ...slave, ...alone }, { do: 'wait', for: 'the master to create the volume' }],
-  [
-    'alone, and a master asks over IPv6',
-    { ...slave, ...alone, recruitedOver: 'ipv6' },
-    { do: 'setAddressFamily', family: 'ipv6' },
-  ],
-  [
-    'alone, set to IPv6, and a master asks over IPv4',
-    { ...slave, ...alone, family: 'ipv6', recruitedOver: 'ipv4' },
-    { do: 'setAddressFamily', family: 'ipv4' },
-  ],
-  [
-    'in a pool: a request over IPv6 changes nothing',
-    { ...slave, mount: unmounted, volume: null, pool, recruitedOver: 'ipv6' },
-    { do: 'mount' },
-  ],
-  ['a member asked over IPv6', { recruitedOver: 'ipv6' }, { do: 'rest' }],
   [
     "a member whose glusterd lost its setting, as by Debian's upgrade",
     { family: 'ipv6' },

@@ -7,14 +7,15 @@
  * that runs `init`.
  */
 
-import { familyOf, type Ip, type IpFamily, ipOfHost, ownAddress } from '@krillmanager/core';
+import { familyOf, type Ip, ipOfHost, ownAddress } from '@krillmanager/core';
 import { selfOf } from '@krillmanager/tasks';
 import type { Action } from '../action.ts';
 import type { View } from '../view.ts';
 
 export function nextGlusterSetup(view: View): Action | null {
-  const family = wantedFamily(view);
-  if (family !== null && family !== view.family) return { do: 'setAddressFamily', family };
+  const self = selfOf(view);
+  if (self !== null && familyOf(self) !== view.family)
+    return { do: 'setAddressFamily', family: familyOf(self) };
   const mustFollowClusterToTls = view.storageTls?.isDue;
   if (mustFollowClusterToTls) return { do: 'changeToTls' };
   const hostsEntries = changedHostsEntries(view);
@@ -45,17 +46,6 @@ export function nextTrust({ storageTls, volume, addresses }: View): Action | nul
   const isOfferDue = renewal !== undefined && renewal !== answeredRenewal;
   if (!isOfferDue || self === null) return null;
   return { do: 'offerKey', as: self, renewal };
-}
-
-/**
- * The address family for glusterd. A member uses that of its own address. A standalone server uses
- * the one over which the master contacted it. Null means no change.
- */
-function wantedFamily({ memory, addresses, pool, recruitedOver }: View): IpFamily | null {
-  const self = selfOf({ memory, addresses });
-  if (self !== null) return familyOf(self);
-  const isStandalone = pool !== null && pool.peers.length === 0 && !pool.volumeExists;
-  return isStandalone ? recruitedOver : null;
 }
 
 /** The present and the missing addresses of /etc/hosts, or an empty list if none is missing. */

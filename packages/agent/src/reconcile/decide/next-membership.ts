@@ -5,20 +5,19 @@
  * `volume` has the records on the shared volume, and `memory` their cache on the local disk.
  *
  * Invariant: a member never takes the settings of another cluster. A new server takes them only
- * from a master (the server that runs `init`) that meets its join terms: an address, a secret, or
- * both. A mirror takes whatever its local directory has.
+ * from a master (the server that runs `init`) that has proved its join secret.
+ * A mirror takes whatever its local directory has.
  */
 
 import { type ClusterRecord, type ClusterSettings, type Ip, ownAddress } from '@krillmanager/core';
 import type { Action } from '../action.ts';
 import type { View, VolumeView } from '../view.ts';
 import { nextGlusterSetup, nextMount, nextTrust } from './next-membership-gluster.ts';
-import { checkJoinTerms, refuseForeignPool } from './next-membership-terms.ts';
 import { nextSwarmJoin } from './next-swarm-join.ts';
 
 export function nextMembership(view: View): Action {
   if (view.role === 'mirror') return nextAsMirror(view);
-  return refuseForeignPool(view) ?? nextGlusterSetup(view) ?? nextMount(view) ?? nextOnVolume(view);
+  return nextGlusterSetup(view) ?? nextMount(view) ?? nextOnVolume(view);
 }
 
 function nextOnVolume(view: View): Action {
@@ -33,7 +32,16 @@ function nextOnVolume(view: View): Action {
       because: `the volume belongs to cluster ${volume.cluster.id}, but this node to ${memory.cluster.id}`,
     };
   }
-  return checkJoinTerms(view) ?? nextInCluster(view, volume, volume.cluster);
+  return requireJoinSeal(view) ?? nextInCluster(view, volume, volume.cluster);
+}
+
+/** Without TLS, nothing else authenticates the volume. The founder needs no seal: it has made the Swarm. */
+function requireJoinSeal({ joinSeal, swarm }: View): Action | null {
+  const isInSwarm = swarm !== null && swarm.state !== 'inactive';
+  if (joinSeal === null || joinSeal === 'right' || isInSwarm) return null;
+  return joinSeal === 'wrong'
+    ? { do: 'refuse', because: 'the master has another join secret than this server' }
+    : { do: 'wait', for: 'the master to prove that it has the join secret' };
 }
 
 /** A mirror has neither GlusterFS nor Swarm. Its `volume` is a local directory. */

@@ -14,12 +14,11 @@ export const settled: View = {
   nowMs: 200_000,
   release: serving.release,
   hostsFileIps: [h1, h2],
-  joinTerms: null,
+  joinSeal: null,
   standing: { is: 'unchanged' },
   krillBlockedBy: null,
   family: 'ipv4',
   storageTls: null,
-  recruitedOver: null,
   pool: null,
   volume: {
     ...volumeRecords,

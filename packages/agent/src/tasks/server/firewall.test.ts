@@ -1,13 +1,19 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { type Ip, parseIp, usualSettings } from '@krillmanager/core';
-import { type FirewallScope, writeFirewallRecord } from '@krillmanager/host';
+import {
+  type FirewallScope,
+  type FirewallWish,
+  readFirewallCall,
+  writeFirewallRecord,
+} from '@krillmanager/host';
 import type { NodeView } from '@krillmanager/tasks';
 import { tryTasks } from '../testing/try-tasks.ts';
 import { keepFirewall } from './firewall.ts';
 
 const [a, b, other] = ['10.0.0.1', '10.0.0.2', '10.0.0.9'].map(parseIp) as [Ip, Ip, Ip];
 const member = {
-  memory: { settings: { ...usualSettings, nodes: [a, b] } },
+  memory: { settings: { ...usualSettings, nodes: [a, b] }, left: null },
+  role: 'member',
   volume: { admitted: [] },
   addresses: [a],
   pool: null,
@@ -17,6 +23,7 @@ let written: Map<string, string>;
 /** The scope that the machine admits, and the addresses that its firewall must forget. */
 let open: FirewallScope;
 let forgotten: readonly Ip[];
+let changesUfw: boolean;
 let keeper: ReturnType<typeof tryTasks>;
 
 const files = {
@@ -24,7 +31,8 @@ const files = {
   write: async (path: string, text: string) => void written.set(path, text),
 };
 const filter = {
-  apply: async (scope: FirewallScope, { gone }: { readonly gone: readonly Ip[] }) => {
+  apply: async (scope: FirewallScope, { gone, isOwnTableOnly }: FirewallWish) => {
+    changesUfw = !isOwnTableOnly;
     open = scope;
     forgotten = gone;
   },
@@ -39,6 +47,7 @@ async function openClusterPorts(scope: FirewallScope): Promise<void> {
 
 beforeEach(() => {
   written = new Map();
+  open = 'world';
   keeper = tryTasks(keepFirewall, { local: files, firewall: filter });
 });
 
@@ -63,4 +72,30 @@ test('a member that has lost its own address for a moment opens nothing', async 
   await keeper.look(member);
   await keeper.look({ ...member, addresses: [] });
   expect(open).toEqual([a, b]);
+});
+
+test('without the command, a member restricts its ports in its own table, and stores a record', async () => {
+  for (const _ of ['without a record', 'with its own']) {
+    await keeper.look(member);
+    expect([open, changesUfw]).toEqual([[a, b], false]);
+  }
+  expect((await readFirewallCall(files)).record).toMatchObject({ scope: [], keepOpen: false });
+  await openClusterPorts([]);
+  await keeper.look(member);
+  expect([open, changesUfw]).toEqual([[a, b], true]);
+});
+
+test('without the command, a mirror changes no firewall', async () => {
+  await keeper.look({ ...member, role: 'mirror' });
+  expect([open, written.size]).toEqual(['world', 0]);
+});
+
+test('a removed server admits its pool until it is detached, and then nobody', async () => {
+  await openClusterPorts([]);
+  const pool = { peers: [{ hosts: ['km-10-0-0-2'] }] };
+  const leaving = { ...member, volume: null, pool, memory: { settings: null, left: 'c1' } };
+  await keeper.look(leaving as unknown as NodeView);
+  expect(open).toEqual([b]);
+  await keeper.look({ ...leaving, memory: { settings: null, left: null } } as unknown as NodeView);
+  expect(open).toEqual([]);
 });

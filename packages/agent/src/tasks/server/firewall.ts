@@ -14,10 +14,14 @@ import {
   usualSettings,
 } from '@krillmanager/core';
 import {
+  defaultFirewallRecord,
   type FirewallRecord,
   type FirewallScope,
+  localStore,
+  peersOf,
   readFirewallCall,
   readLetIn,
+  writeFirewallRecord,
   writeLetIn,
 } from '@krillmanager/host';
 import type { Task } from '@krillmanager/tasks';
@@ -38,16 +42,20 @@ export function keepFirewall({
   let admitted: readonly Ip[] = [];
   let pool: readonly Ip[] = [];
 
-  const findWantedRules = async ({ memory: { settings }, volume, pool: poolView }: View) => {
+  const findWantedRules = async ({ memory, volume, role, pool: poolView }: View) => {
+    const { settings, left } = memory;
     pool = poolView?.peers.flatMap(addressesOf) ?? pool;
     admitted = volume?.admitted ?? admitted;
     const { record, call } = await readFirewallCall(local);
     // The nodes count even while the node's own address is missing, e.g. because a link is down.
-    // A member's ports are open to no other addresses.
-    const scope = wantedScope(record, { nodes: settings?.nodes ?? null, admitted, pool });
+    const members = settings && role === 'member' ? [...settings.nodes, ...admitted] : null;
+    // A server that leaves hears from its pool when it is detached.
+    const expected = left === null ? await localStore(local).enrolled() : pool;
+    const scope = wantedScope(record, { members, expected });
     const effectiveSettings = settings ?? usualSettings;
     return {
       scope,
+      record,
       call,
       nodes: settings?.nodes,
       ports: servedPorts(effectiveSettings),
@@ -64,8 +72,9 @@ export function keepFirewall({
     retryMs: minuteMs,
     run: async (view) => {
       const wantedRules = await findWantedRules(view);
-      const { scope, ports, networks } = wantedRules;
+      const { scope, record, ports, networks } = wantedRules;
       if (scope === null) return;
+      if (record === null) await writeFirewallRecord(local, defaultFirewallRecord);
       if (JSON.stringify(wantedRules) === appliedRules && (await firewall.isLoaded())) return;
       appliedRules = null;
       const addressesToRevoke = (await readLetIn(local)).filter(
@@ -78,10 +87,12 @@ export function keepFirewall({
         networks,
         gone: addressesToRevoke,
         former: formerNodes,
+        isOwnTableOnly: record?.isDefault ?? record === null,
       });
       await writeLetIn(local, scope);
       appliedRules = JSON.stringify(wantedRules);
-      say(`cluster ports are open to ${scope === 'world' ? 'the world' : scope.join(', ')}`);
+      const admittedText = scope === 'world' ? 'the world' : scope.join(', ') || 'nobody';
+      say(`cluster ports are open to ${admittedText}`);
     },
     explain: failsAs(
       'firewall-fails',
@@ -103,29 +114,21 @@ async function rememberNodes(local: HostFiles, nodes: readonly Ip[]): Promise<re
 }
 
 interface ClusterAddresses {
-  /** The nodes of this server's cluster; null if it is in none. */
-  readonly nodes: readonly Ip[] | null;
-  /** The pool that this server joined before it became a member. */
-  readonly pool: readonly Ip[];
-  /** Addresses that may reach the volume, including servers that are joining. */
-  readonly admitted: readonly Ip[];
+  /** The nodes of this server's cluster, and the servers that are joining; null if it is in none. */
+  readonly members: readonly Ip[] | null;
+  /** The nodes of the cluster that it is about to join, or still leaving. */
+  readonly expected: readonly Ip[];
 }
 
 /**
- * The addresses that may reach the ports between servers. Before this server is a member, these are
- * the operator's choice and the servers that the master adds. Afterwards they are the cluster's
- * nodes. Null: the operator never configured it, so nothing changes.
+ * The addresses that may reach the ports between servers. Null leaves the firewall alone: this server
+ * runs none of our internal services, and `open-cluster-ports` never ran.
  */
 export function wantedScope(
   record: FirewallRecord | null,
-  { nodes, admitted, pool }: ClusterAddresses,
+  { members, expected }: ClusterAddresses,
 ): FirewallScope | null {
-  if (record === null || record.keepOpen) return record?.scope ?? null;
-  const { scope } = record;
-  if (nodes === null) {
-    // GlusterFS accepts a server's brick only if all servers are connected to each other.
-    const isPoolTrusted = scope !== 'world' && pool.some((ip) => scope.includes(ip));
-    return isPoolTrusted ? [...new Set([...scope, ...pool])].sort() : scope;
-  }
-  return [...new Set([...nodes, ...admitted])].sort();
+  if (record?.keepOpen) return 'world';
+  const addresses = members ?? (record && [...peersOf(record), ...expected]);
+  return addresses && [...new Set(addresses)].sort();
 }

@@ -1,10 +1,7 @@
-import type { Ip, Secret } from '@krillmanager/core';
+import type { Ip } from '@krillmanager/core';
 import type { Answers } from '../answers.ts';
 import type { Page } from '../ask-pages.ts';
 import type { BackupOrigin } from '../read-origin.ts';
-
-/** `answers`: the checks of `init` decide whether it can join. */
-export type SlaveState = 'silent' | 'otherSecret' | 'answers';
 
 /** What the pages need to know of this server and others. */
 export interface Surroundings {
@@ -22,16 +19,12 @@ export interface Surroundings {
   /** @throws UserError if it is no backup, or damaged */
   readonly readBackup: (file: string) => Promise<BackupOrigin>;
   readonly resolve: (name: string) => Promise<readonly string[]>;
-  /** For new servers. The wizard shows it, and saves it with the configuration. */
-  readonly joinSecret: Secret;
   /** The address from which the operator has logged in; null if that is not known. */
   readonly operator: Ip | null;
   /** --private has chosen the certificates. */
   readonly isPrivate: boolean;
-  /** What a new server would make of a master with this secret. */
-  readonly slaveState: (ip: Ip, secret: Secret) => Promise<SlaveState>;
-  /** @throws UserError if the file has no secret, or others can read it */
-  readonly readSecret: (file: string) => Promise<Secret>;
+  /** Whether an agent runs there. The checks of `init` decide whether that server can join. */
+  readonly isAnswering: (ip: Ip) => Promise<boolean>;
   /** This server's address, as others reach it. */
   readonly addressTowards: (ip: Ip) => Promise<Ip>;
   /** Why clients or NGINX would refuse this certificate. */

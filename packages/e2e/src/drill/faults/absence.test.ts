@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
 import type { StatusJson } from '../../harness/cluster.ts';
+import { withJoinSecret } from '../../harness/join-secret.ts';
 import { checkHistory } from '../checks/check-history.ts';
 import type { Entry } from '../history.ts';
 import { problemsIn } from '../remedies.ts';
@@ -52,7 +53,7 @@ test('the absent node stays off after a power cut of all', async () => {
 
 test.each([
   [false, 'boot h1'],
-  [true, 'kill h1,wipe h1,boot h1,prepare h1,h3 krillmanager init --yes'],
+  [true, `kill h1,wipe h1,boot h1,prepare h1,h3 krillmanager init --yes ${withJoinSecret}`],
 ])('the absent node returns (replaced: %s) by: %s', async (isReplaced, expected) => {
   const calls: string[] = [];
   const call = (name: string) => async (subject: string) => calls.push(`${name} ${subject}`);

@@ -1,3 +1,4 @@
+import { withJoinSecret } from '../../harness/join-secret.ts';
 import { firstManager } from '../layout.ts';
 import type { Fault } from './faults.ts';
 
@@ -23,7 +24,10 @@ export const replacement: Fault = {
     await lab.wipe(host);
     await lab.boot(host);
     await cluster.prepareSlave(host);
-    const running = command(firstManager(others, layout), 'krillmanager init --yes');
+    const running = command(
+      firstManager(others, layout),
+      `krillmanager init --yes ${withJoinSecret}`,
+    );
     return () => running;
   },
 };

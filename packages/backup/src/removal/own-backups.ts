@@ -1,0 +1,68 @@
+/**
+ * The backups on this node, as its removal sees them.
+ *
+ * Invariant: only a backup that the rotation would delete some day counts as automatic. It has its usual
+ * name and directory, is of this cluster, and lies on this server's own disk. All others are the operator's.
+ */
+import { statfs } from 'node:fs/promises';
+import { join } from 'node:path';
+import { paths } from '@krillmanager/core';
+import { recallMembership, runCommand } from '@krillmanager/host';
+import { backupList, parseBackupList } from '../archive/backup-list.ts';
+import { irreplaceableBackups } from '../retention/kept-backup.ts';
+import { backupsIn } from '../retention/list-backups.ts';
+import type { OwnBackups } from './own-backups-record.ts';
+
+export type OwnBackupsMachine = Parameters<typeof irreplaceableBackups>[0];
+
+/** From statfs(2): ext2 to ext4, XFS, Btrfs, ZFS, F2FS, overlayfs and tmpfs. Any other may be a share. */
+const localFileSystems = [
+  0xef53, 0x58465342, 0x9123683e, 0x2fc12fc1, 0xf2f52010, 0x794c7630, 0x01021994,
+];
+
+const isOnOwnDisk = async (directory: string): Promise<boolean> =>
+  localFileSystems.includes((await statfs(directory)).type);
+
+export async function findOwnBackups(
+  machine: OwnBackupsMachine,
+  { usualDirectory = paths.backups as string, isLocal = isOnOwnDisk } = {},
+): Promise<OwnBackups> {
+  const { cluster, settings } = await recallMembership(machine.local);
+  const keptNames = await irreplaceableBackups(machine, settings);
+  const automatic: OwnBackups['automatic'][number][] = [];
+  const others: string[] = [];
+  for (const directory of new Set([settings.backup.directory, usualDirectory])) {
+    const usualNames = (await backupsIn(machine, directory)).map(({ name }) => name);
+    for (const name of (await machine.local.list(directory)).filter(mayHaveKeys)) {
+      const file = join(directory, name);
+      const isRotated =
+        usualNames.includes(name) && !keptNames.includes(name) && (await isLocal(directory));
+      const list = isRotated ? await readList(file) : null;
+      if (list?.cluster !== cluster.id) others.push(file);
+      else automatic.push({ file, keyIds: Object.keys(list.files).flatMap(keyIdIn) });
+    }
+  }
+  return { automatic, others };
+}
+
+/** `outvoted` has the data of a brick that was given up. */
+const mayHaveKeys = (name: string): boolean => /\.tgz$|\.tar(\.\w+)?$|^outvoted$/.test(name);
+
+const keyIdIn = (path: string): readonly string[] =>
+  /\/keys\/([\dA-F]{40})$/i.exec(path)?.slice(1) ?? [];
+
+/** Null if it is no backup. The list is the first file, so this reads little of the archive. */
+const readList = (file: string) =>
+  runCommand(['tar', '--extract', '--to-stdout', '--occurrence', `--file=${file}`, backupList])
+    .then(({ stdout }) => parseBackupList(stdout, file))
+    .catch(() => null);
+
+/** Another node names the files, so they are checked again. */
+export async function deleteOwnBackups(
+  files: readonly string[],
+  machine: OwnBackupsMachine,
+  places?: Parameters<typeof findOwnBackups>[1],
+): Promise<void> {
+  for (const { file } of (await findOwnBackups(machine, places)).automatic)
+    if (files.includes(file)) await machine.local.remove(file);
+}

@@ -1,0 +1,100 @@
+/**
+ * Deletes the automatic backups of a node that is being removed, because they have Krill's keys.
+ *
+ * Invariant: a backup is deleted only after this node has made a newer, complete one, and only if each of
+ * its keys is in that backup or intact in the key store of a remaining node.
+ */
+import { basename } from 'node:path';
+import { json, text } from 'node:stream/consumers';
+import { count, field, hourMs, type Ip, type Ports, schemaOf } from '@krillmanager/core';
+import { type AskingMachine, askNode } from '@krillmanager/peers/cluster-port/ask-agent';
+import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
+import type { Jobs } from '@krillmanager/tasks';
+import { backupJob, deleteOwnBackupsJob, ownBackupsJob } from '../jobs.ts';
+import { isComplete, timeOfBackup } from '../retention/list-backups.ts';
+import { type OwnBackups, ownBackupsSchema } from './own-backups-record.ts';
+
+const path = '/own-backups';
+const filesSchema = schemaOf(() => field.texts);
+
+/** On the cluster port. */
+export const ownBackupRoutes = (jobs: Jobs): Readonly<Record<string, Route>> => ({
+  [path]: async (_query, response) =>
+    void response.end(JSON.stringify(await jobs.run(ownBackupsJob, null))),
+  [`POST ${path}/delete`]: async (_query, response) => {
+    const files = await json(response.req);
+    if (!filesSchema(files)) throw new Error('a list of files is needed');
+    await jobs.run(deleteOwnBackupsJob, files);
+    response.end();
+  },
+});
+
+export interface RemovalPorts {
+  readonly listOn: (node: Ip) => Promise<OwnBackups>;
+  readonly deleteOn: (node: Ip, files: readonly string[]) => Promise<unknown>;
+  /** @returns all of this node's backups afterwards */
+  readonly backUp: (directory: string) => Promise<OwnBackups>;
+  /** Those of these keys that are intact in that node's store, by their ids. */
+  readonly fetchKeys: (node: Ip, ids: readonly string[]) => Promise<ReadonlyMap<string, string>>;
+}
+
+export function removalPorts(
+  machine: AskingMachine & { readonly jobs: Jobs },
+  fetchKeys: RemovalPorts['fetchKeys'],
+): RemovalPorts {
+  const ask = async (node: Ip, route: string, body?: readonly string[]): Promise<string> => {
+    const answer = await askNode(machine, node, route, hourMs, JSON.stringify(body));
+    if (answer.statusCode === 200) return text(answer);
+    throw new Error((await text(answer)) || `status ${answer.statusCode}`);
+  };
+  return {
+    fetchKeys,
+    listOn: async (node) => {
+      const backups: unknown = JSON.parse(await ask(node, path));
+      if (ownBackupsSchema(backups)) return backups;
+      throw new Error('it has sent no list of backups');
+    },
+    deleteOn: (node, files) => ask(node, `${path}/delete`, files),
+    backUp: async (directory) => {
+      if ((await machine.jobs.run(backupJob, { directory })) === 'busy')
+        throw new Error('another backup is being made');
+      return machine.jobs.run(ownBackupsJob, null);
+    },
+  };
+}
+
+export const removedBackups = (ports: RemovalPorts): Ports['backups'] => ({
+  listOn: async (node) => {
+    const { automatic, others } = await ports.listOn(node);
+    return { automatic: automatic.map(({ file }) => file), others };
+  },
+  deleteOn: async (node, confirmedFiles, { nodes, backup }) => {
+    const newest = (await ports.backUp(backup.directory)).automatic
+      .toSorted((one, other) => timeOf(one).localeCompare(timeOf(other)))
+      .at(-1);
+    if (newest === undefined || !isComplete(newest.file))
+      throw new Error('this server has no complete backup on its own disk');
+    const { automatic } = await ports.listOn(node);
+    if (automatic.some(({ file }) => file === newest.file))
+      throw new Error('it shares that directory with this server');
+    const candidates = automatic.filter(
+      (each) => confirmedFiles.includes(each.file) && timeOf(each) < timeOf(newest),
+    );
+    const lackedIds = new Set(candidates.flatMap(({ keyIds }) => keyIds)).difference(
+      new Set(newest.keyIds),
+    );
+    for (const other of nodes) {
+      const copies = await ports.fetchKeys(other, [...lackedIds]).catch(() => new Map());
+      for (const id of copies.keys()) lackedIds.delete(id);
+    }
+    const replaced = candidates.filter(({ keyIds }) => !keyIds.some((id) => lackedIds.has(id)));
+    await ports.deleteOn(
+      node,
+      replaced.map(({ file }) => file),
+    );
+    if (lackedIds.size > 0)
+      throw new Error(`no remaining node has ${count(lackedIds.size, 'former key')} in them`);
+  },
+});
+
+const timeOf = ({ file }: { readonly file: string }): string => timeOfBackup(basename(file));

@@ -1,0 +1,38 @@
+/** A removed server may stay switched on, or go back to its provider. So it should keep none of Krill's keys. */
+
+import { count, type Ip, messageOf, paths } from '@krillmanager/core';
+import type { StepContext } from './step.ts';
+
+const directoryOf = (file: string): string => file.slice(0, file.lastIndexOf('/'));
+
+export const describeBackups = (files: readonly string[]): string =>
+  `It loses ${count(files.length, 'backup')} in ${[...new Set(files.map(directoryOf))].join(' and ')}, after a new one was made here`;
+
+/** A failure does not stop the removal. What stays is named in a warning. */
+export async function removeKeyCopies(
+  node: Ip,
+  confirmedBackups: readonly string[],
+  { ports: { keys, backups }, desired: { settings }, progress, warn }: StepContext,
+): Promise<void> {
+  // First, because the remaining stores then have the former keys that old backups contain.
+  await keys.handOver(node).catch((error: unknown) => warn?.(keyStoreWarning(node, error)));
+  let reason = '';
+  if (confirmedBackups.length > 0) {
+    progress('making a backup');
+    await backups.deleteOn(node, confirmedBackups, settings).catch((error: unknown) => {
+      reason = ` (${messageOf(error)})`;
+    });
+  }
+  const keptFiles = await backups.listOn(node).then(
+    ({ automatic, others }) => [...automatic, ...others],
+    () => [`any backups in ${settings.backup.directory}`],
+  );
+  if (keptFiles.length > 0)
+    warn?.(
+      `${node} keeps ${keptFiles.join(', ')}${reason}. Backups have private keys: move them, or wipe that disk`,
+    );
+  if (settings.backup.remote) warn?.(`the backups of ${node} in ${settings.backup.remote} stay`);
+}
+
+const keyStoreWarning = (node: Ip, error: unknown): string =>
+  `${node} may keep private keys in ${paths.keyStore}: ${messageOf(error)}. Delete that directory once "krillmanager backup" has succeeded`;
