@@ -1,4 +1,5 @@
 import { BlockList } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import {
   type Clock,
   familyOf,
@@ -9,13 +10,15 @@ import {
   parseIp,
 } from '@krillmanager/core';
 import { localStore } from '@krillmanager/host';
-import { sharedAnswer } from '@krillmanager/peers/limit-answers';
+import { lastIfLate, sharedAnswer } from '@krillmanager/peers/limit-answers';
 import type { Caller } from './caller.ts';
 import { addressOf } from './caller.ts';
-import type { Admits } from './serve.ts';
+import type { Admits, IsKnown } from './serve.ts';
 
 const openPaths = ['/live', '/ready'];
 const cacheMs = 1000;
+/** A stalled disk must not delay the answer to a load balancer. */
+const readTimeoutMs = 150;
 
 interface AccessSources {
   readonly local: HostFiles;
@@ -24,21 +27,38 @@ interface AccessSources {
   readonly admitted: () => readonly Ip[];
 }
 
-/** Any caller may ask whether this node is ready. Only known addresses may read its status. */
-export function admitKnown({ local, clock, addresses, admitted }: AccessSources): Admits {
+function accessListReader({ local, clock, addresses, admitted }: AccessSources) {
   const readMemory = sharedAnswer(() => localStore(local).recall(), clock, cacheMs);
-  const readAccessList = async (): Promise<AccessList> => {
+  return async (): Promise<AccessList> => {
     const { cluster, settings } = await readMemory();
     // Without a list of nodes it cannot tell them from others.
-    if (settings === null) return { cluster: null, servers: [], networks: [] };
+    if (settings === null) return { cluster: null, servers: addresses(), networks: [] };
     const servers = [...settings.nodes, ...admitted(), ...addresses()];
     return { cluster: cluster?.id ?? null, servers, networks: knownNetworks(settings.access) };
   };
+}
+
+/** Any caller may ask whether this node is ready. Only known addresses may read its status. */
+export function admitKnown(sources: AccessSources): Admits {
+  const readAccessList = accessListReader(sources);
   return async (path, caller) => {
     if (openPaths.includes(path)) return true;
     // If the agent's memory is damaged, other nodes must still be able to show that.
     const accessList = await readAccessList().catch(() => null);
     return accessList === null || mayAsk(caller, accessList);
+  };
+}
+
+/** Who gets more than the verdict on the open paths. Without a list, only this server does. */
+export function knownCallers(sources: AccessSources): IsKnown {
+  const readAccessList = accessListReader(sources);
+  const ownOnly = (): AccessList => ({ cluster: null, servers: sources.addresses(), networks: [] });
+  const readRecentList = lastIfLate(() => readAccessList().catch(ownOnly), readTimeoutMs);
+  return async (caller) => {
+    if (isListed(caller, ownOnly())) return true;
+    // The first read has no former list to fall back on.
+    const timeout = sleep(2 * readTimeoutMs, null, { ref: false });
+    return isListed(caller, (await Promise.race([readRecentList(), timeout])) ?? ownOnly());
   };
 }
 
@@ -51,12 +71,15 @@ export interface AccessList {
   readonly networks: readonly string[];
 }
 
+export const mayAsk = (caller: Caller, accessList: AccessList): boolean =>
+  accessList.cluster === null || isListed(caller, accessList);
+
 /**
  * If the cluster removed a server while it was off, no list contains it. It must still be able to
  * ask whether it is a member. It knows the cluster's full id, which no other machine gets.
  */
-export function mayAsk(caller: Caller, { cluster, servers, networks }: AccessList): boolean {
-  if (cluster === null || caller.cluster === cluster) return true;
+function isListed(caller: Caller, { cluster, servers, networks }: AccessList): boolean {
+  if (caller.cluster === cluster) return true;
   const ip = addressOf(caller);
   if (ip === null) return false;
   if (isLoopback(ip)) return true;

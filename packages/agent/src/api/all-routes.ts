@@ -9,7 +9,7 @@ import { keptContext } from '@krillmanager/tls/certificates/kept-context';
 import { krillImagePath, krillImageRoute } from '@krillmanager/trial/try-image';
 import { historySchema } from '../status/history.ts';
 import { readSyncHealth } from '../status/serving-watch.ts';
-import { admitKnown } from './admit-known.ts';
+import { admitKnown, knownCallers } from './admit-known.ts';
 import type { AgentParts } from './agent-parts.ts';
 import { agentRoutes, decisiveRoutes } from './agent-routes.ts';
 import { readDrainSafety } from './agent-status.ts';
@@ -63,17 +63,17 @@ export function routesByCaller(parts: AgentParts) {
 }
 
 /** They do not listen yet. The server for peers belongs to the cluster's link. */
-export const agentServers = (
+export function agentServers(
   { machine, state }: AgentParts,
   routes: ReturnType<typeof routesByCaller>,
-) => ({
-  plain: httpServer(
-    routes.plain,
-    admitKnown({ ...machine, admitted: () => state.tick?.view?.volume?.admitted ?? [] }),
-  ),
-  local: httpServer(routes.local),
-  root: httpServer(routes.root),
-});
+) {
+  const access = { ...machine, admitted: () => state.tick?.view?.volume?.admitted ?? [] };
+  return {
+    plain: httpServer(routes.plain, admitKnown(access), knownCallers(access)),
+    local: httpServer(routes.local),
+    root: httpServer(routes.root),
+  };
+}
 
 const nodeRoutes = ({ machine, release, state, readings, wakeUp, link, status }: AgentParts) =>
   agentRoutes({

@@ -1,5 +1,7 @@
 import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
+import type { AddressInfo } from 'node:net';
 import { describe, expect, test } from '@jest/globals';
 import { fault } from '@krillmanager/core';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
@@ -7,6 +9,7 @@ import { settled } from '../reconcile/testing/settled-node.ts';
 import type { View } from '../reconcile/view.ts';
 import type { Serving } from '../status/status-sources.ts';
 import { type ReadyPorts, readyRoute } from './ready-route.ts';
+import { type Answer, httpServer } from './serve.ts';
 
 const never = () => new Promise<never>(() => undefined);
 const served = (httpProblem: string | null): Serving => ({
@@ -64,6 +67,7 @@ test.each<readonly [string, Partial<ReadyPorts>, number, readonly RegExp[]]>([
   expect(await routeWith(change)()).toEqual({
     status,
     body: { ready: status === 200, problems: problems.map((each) => expect.stringMatching(each)) },
+    publicBody: { ready: status === 200 },
   });
 });
 
@@ -76,10 +80,44 @@ test.each([
   expect(await routeWith(change, 'preferred')()).toMatchObject({ status, body: { ready: true } });
 });
 
-test('/ready, which every client may read, does not contain the id of the cluster', async () => {
+test('/ready does not contain the id of the cluster', async () => {
   const problems = ['the volume belongs to cluster 8a9c2a2e-6a3c-4a11-9a53-2b9b6a4b8f11'];
   expect(await routeWith({ status: async () => ({ problems }) })()).toMatchObject({
     body: { problems: ['the volume belongs to cluster 8a9c2a2e…'] },
+  });
+});
+
+describe('over HTTP', () => {
+  const troubled = { status: never, faults: () => [silent], isCutOff: () => true };
+
+  async function ask(change: Partial<ReadyPorts>, query: string, isKnown: boolean) {
+    const route = routeWith(change, query) as () => Promise<Answer>;
+    await using server = httpServer({ '/ready': route }, undefined, () => isKnown);
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const { port } = server.address() as AddressInfo;
+    const response = await fetch(`http://127.0.0.1:${port}/ready`);
+    return [response.status, await response.json()];
+  }
+
+  test.each([
+    ['', 200],
+    ['preferred', 503],
+  ])('/ready?%s gives a stranger the same status, and only the verdict', async (query, status) => {
+    const problems = [expect.stringContaining('the volume does not answer')];
+    expect(await ask(troubled, query, true)).toEqual([
+      status,
+      { ready: true, cutOff: true, problems },
+    ]);
+    expect(await ask(troubled, query, false)).toEqual([status, { ready: true }]);
+  });
+
+  test('a stranger does not get the text of an error', async () => {
+    const serving = { look: () => Promise.reject(new Error('/secret/path')), last: () => null };
+    expect(await ask({ serving }, '', true)).toEqual([500, { error: 'Error: /secret/path' }]);
+    expect(await ask({ serving }, '', false)).toEqual([
+      500,
+      { error: expect.not.stringContaining('secret') },
+    ]);
   });
 });
 

@@ -97,8 +97,9 @@ const reasons = (sample: Serving | null): readonly string[] =>
 const answer = (ready: boolean, problems: readonly string[], flags = {}): Answer => ({
   status: ready ? 200 : 503,
   body: { ready, ...flags, problems: problems.map(withPlainErrors).map(shortIds) },
+  publicBody: { ready },
 });
 
-/** Any machine can read these texts, and the cluster's full id gives access to more. */
+/** Load balancers log these texts, and the cluster's full id gives access from any address. */
 const shortIds = (text: string): string =>
   text.replaceAll(/\b([\da-f]{8})-[\da-f]{4}-[\da-f-]{22}\b/g, '$1…');

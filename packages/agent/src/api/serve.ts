@@ -10,6 +10,8 @@ export interface Answer {
   readonly status: number;
   /** A text or a stream if there is a `type`, else a value that is sent as JSON. */
   readonly body: unknown;
+  /** What a caller that is not known gets in place of `body`. */
+  readonly publicBody?: unknown;
   /** The media type of a text or a stream. */
   readonly type?: string;
   readonly headers?: Readonly<Record<string, string>>;
@@ -28,17 +30,25 @@ const maxHeaderSize = 96 * 1024;
 
 export type Admits = (path: string, caller: Caller) => boolean | Promise<boolean>;
 
+/** It never fails, and does not wait long. */
+export type IsKnown = (caller: Caller) => boolean | Promise<boolean>;
+
 /**
  * The agent's plain-HTTP port for people, load balancers and enrolment. It needs no Host header, does not
  * redirect or cache, and accepts no body. Only a sealed /recruit changes anything.
  */
-export function httpServer(routes: Routes, admits: Admits = () => true): Server {
+export function httpServer(
+  routes: Routes,
+  admits: Admits = () => true,
+  isKnown: IsKnown = () => true,
+): Server {
   const server = createServer(
     { requestTimeout: 10_000, headersTimeout: 5000, requireHostHeader: false, maxHeaderSize },
     (request, response) => {
       request.resume();
       void routeRequest(request, routes, admits)
-        .catch((error: unknown): Answer => ({ status: 500, body: { error: String(error) } }))
+        .catch(answerToError)
+        .then((result) => answerFor(callerOf(request), result, isKnown))
         .then((result) => send(response, result, request.method === 'HEAD'))
         .catch(() => response.destroy());
     },
@@ -47,6 +57,22 @@ export function httpServer(routes: Routes, admits: Admits = () => true): Server 
   limitConnections(server);
   return server;
 }
+
+const callerOf = ({ socket, headers }: IncomingMessage): Caller => ({
+  address: socket.remoteAddress,
+  cluster: headers[clusterHeader]?.toString(),
+});
+
+const answerToError = (error: unknown): Answer => ({
+  status: 500,
+  body: { error: String(error) },
+  publicBody: { error: 'the agent cannot answer; ask on its own server for the reason' },
+});
+
+const answerFor = async (caller: Caller, answer: Answer, isKnown: IsKnown): Promise<Answer> =>
+  answer.publicBody === undefined || (await isKnown(caller))
+    ? answer
+    : { ...answer, body: answer.publicBody };
 
 /**
  * Above the limit, the address with most connections loses its newest. Otherwise one client could keep
@@ -68,8 +94,8 @@ async function routeRequest(
   routes: Routes,
   admits: Admits,
 ): Promise<Answer> {
-  const { method = 'GET', url = '/', headers, socket } = request;
-  const caller = { address: socket.remoteAddress, cluster: headers[clusterHeader]?.toString() };
+  const { method = 'GET', url = '/' } = request;
+  const caller = callerOf(request);
   if (!allowedMethods.includes(method))
     return { status: 405, body: { error: `use ${allowedMethods.join(', ')}` } };
   const [path = '/', query] = url.split('?');

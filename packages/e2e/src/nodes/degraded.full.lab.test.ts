@@ -56,8 +56,8 @@ test('a stalled node can be drained, and no other one', async () => {
   await publishRoa(65_002);
   await expect(command(`drain ${cluster.ip(healthy)}`)).rejects.toThrow('the cluster relies on');
   expect(await command(`drain ${cluster.ip(faulty)}`)).toContain('you may switch it off now');
-  const ready = await fetch(`http://${cluster.ip(faulty)}:9655/ready`);
-  expect([ready.status, await ready.text()]).toEqual([503, expect.stringContaining('drained')]);
+  const ready = `curl -s -w '%{http_code}' http://${cluster.ip(faulty)}:9655/ready`;
+  expect(await lab.sh(healthy, ready)).toMatch(/drained.*503$/s);
 });
 
 test('it stays out without its agent, also after undrain and the restart of a healthy agent', async () => {

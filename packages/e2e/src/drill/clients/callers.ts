@@ -38,8 +38,11 @@ export async function startCallers(
     if (status !== 200) throw new Error(`Krill answers ${status} to DELETE: ${body}`);
   };
 
+  // Without the cluster's id, /ready does not say that a node steps aside.
+  const { id } = (await cluster.status('h1')).cluster;
+  const asKnownCaller = { timeoutMs: 2000, headers: { 'krillmanager-cluster': id } };
   const askReady = (host: LabHost) =>
-    askHttp(`http://${cluster.ip(host)}:${agentPort}/ready`, { timeoutMs: 2000 }).catch(() => null);
+    askHttp(`http://${cluster.ip(host)}:${agentPort}/ready`, asKnownCaller).catch(() => null);
   const isAside = async (host: LabHost): Promise<boolean> => {
     const answer = await askReady(host);
     return answer?.status === 503 && answer.body.includes('"aside":true');
