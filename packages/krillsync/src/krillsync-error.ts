@@ -6,18 +6,22 @@ export type Reason = 'certificate-untrusted' | 'certificate-name' | 'notificatio
 
 interface Details extends ErrorOptions {
   readonly reason?: Reason | undefined;
+  /** Of the HTTP answer that caused the error. */
+  readonly status?: number;
 }
 
 /** An error for the operator. Its message says what failed and where. */
 export class KrillsyncError extends Error {
   readonly fault: Fault;
   readonly reason: Reason | undefined;
+  readonly status: number | undefined;
 
   constructor(fault: Fault, message: string, options?: Details) {
     super(message, options);
     this.name = 'KrillsyncError';
     this.fault = fault;
     this.reason = options?.reason;
+    this.status = options?.status;
   }
 }
 
@@ -35,6 +39,16 @@ export class SourceMoved extends SourceError {}
 
 /** Another node and the source have a newer version, so this one is dropped. */
 export class Superseded extends SourceError {}
+
+/** No peer has given its state. It has the HTTP status of each, or undefined if there was none. */
+export class NoPeerAnswers extends SourceError {
+  readonly statuses: readonly (number | undefined)[];
+
+  constructor(message: string, failures: readonly unknown[]) {
+    super(message);
+    this.statuses = failures.map((failure) => Object(failure).status);
+  }
+}
 
 export const refuse = (message: string, options?: Details): SourceError =>
   new SourceError(message, options);

@@ -88,6 +88,8 @@ export const followLimits = {
   /** A peer has the volume if it has read it within this time. It does not during an update. */
   maxSourceAgeMs: 2 * healthFreshMs,
   maxAheadSeconds: 600,
+  /** `--hold-peer` waits this long for silent peers. `init` gives a node twice that time to serve. */
+  maxSilenceMs: 60_000,
 } as const;
 export const httpsPollMs = 30_000;
 export const barrierPollMs = 1000;

@@ -4,6 +4,7 @@ import type { Log, Progress } from './command/log.ts';
 import type { SourceLimits } from './limits.ts';
 import type { Version } from './rrdp/rrdp-root.ts';
 import type { NotificationUri } from './rrdp/uri.ts';
+import type { HoldPeers } from './source/hold-peers.ts';
 import type { Source } from './source/source.ts';
 import type { NextTree } from './tree/prepare-copy.ts';
 import type { ThreadPool } from './tree/thread-pool.ts';
@@ -44,10 +45,14 @@ export interface Setup {
   readonly gates?: readonly Gate[] | undefined;
   /** An update that removes more than this is held. */
   readonly maxRemoval?: RemovalRule | undefined;
+  /** They give a node without content the version against which `maxRemoval` is measured. */
+  readonly holdPeers?: HoldPeers | undefined;
+  /** Called before an update of a cluster's node that has no content to compare it with. */
+  readonly onEmpty?: (() => void) | undefined;
   /** The source is an interim version, so the hold goes on. */
   readonly isInterim?: boolean | undefined;
-  /** Called when clients get an interim version. The update then fails, because it is held. */
-  readonly onInterim?: ((version: Version) => void) | undefined;
+  /** Called when clients get an interim version, or that of a peer. The update may then be held. */
+  readonly onOtherVersion?: ((version: Version) => void) | undefined;
   /** If there are more trees, the oldest are removed early. */
   readonly maxTrees?: number | undefined;
   /** Percent of bytes and inodes. If less is free, old trees and files are removed early. */

@@ -9,7 +9,14 @@ import {
   statusOf,
   third,
 } from '../api/status-page/testing/example-cluster.ts';
-import { daySlots, type History, historySchema, recordObservation, slotMs } from './history.ts';
+import {
+  daySlots,
+  type History,
+  historySchema,
+  recordObservation,
+  servingSinceMsOf,
+  slotMs,
+} from './history.ts';
 
 const seen = (seenMs: number) => ({
   seenMs,
@@ -152,6 +159,15 @@ const notServing = {
   serving: { hash: 'h', healthy: false, ready: false },
   faults: [fault('nginx-fails', 'NGINX: ECONNREFUSED', '')],
 };
+
+test.each([
+  ['has never been empty', undefined, 5000],
+  ['was empty before it first served', '1970-01-01T00:00:04Z', 5000],
+  ['has lost its content since', '1970-01-01T00:00:09Z', 9000],
+  ['reports no time', 'soon', 5000],
+])('a node whose krillsync %s has served without a gap since then', (_what, emptyAt, sinceMs) => {
+  expect(servingSinceMsOf({ servingSinceMs: 5000 }, { emptyAt })).toBe(sinceMs);
+});
 
 test("a new node's services have no faults until they were healthy, or ten minutes have passed", () => {
   expect(timelineFrom(null, [notServing, {}, notServing])).toEqual(['', '', 'fault nginx-fails']);

@@ -119,6 +119,16 @@ export function recordObservation(
   };
 }
 
+/**
+ * Since when a node has served without a gap. One that lost its content may have published an update
+ * without comparing it, so it has no vote on a hold that began earlier.
+ * @param syncHealth krillsync's health.json
+ */
+export const servingSinceMsOf = (
+  { servingSinceMs = 0 }: Pick<NodeStatus, 'servingSinceMs'>,
+  syncHealth: Readonly<Record<string, unknown>>,
+): number => Math.max(servingSinceMs, Date.parse(String(syncHealth['emptyAt'])) || 0);
+
 const emptyHistory = (cluster: string, sinceMs: number): History => ({
   cluster,
   sinceMs,

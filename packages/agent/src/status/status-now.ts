@@ -13,6 +13,7 @@ import { listenerUids, readHeldUpdate, readRsyncVersion, within } from '@krillma
 import type { Machine } from '../machine/machine.ts';
 import { failureOf, isStuck, type Tick } from '../reconcile/loop.ts';
 import { nodeListAge } from '../reconcile/node-list-age.ts';
+import { servingSinceMsOf } from './history.ts';
 import { nodeStatus } from './node-status.ts';
 import { hasServices, readSyncHealth, type ServingWatch } from './serving-watch.ts';
 import type { StatusSources } from './status-sources.ts';
@@ -88,6 +89,7 @@ export async function statusNow(machine: Machine, findings: AgentFindings): Prom
     hostname: hostname(),
     rsync,
     ...parseServedRanges(syncHealth),
+    servingSinceMs: servingSinceMsOf(status, syncHealth),
     ...(containers !== null && { leadsSwarm: isLeader }),
     ...(isUnlisted && { runsUnlistedKrill: true }),
     ...(ca && { ca }),

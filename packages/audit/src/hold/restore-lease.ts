@@ -27,7 +27,7 @@ export async function withRestoreLease<T>(
   { files, clock, served }: LeasePorts,
   work: () => Promise<T>,
 ): Promise<T> {
-  // A new node holds nothing itself. The hold record on the volume shows that other nodes may.
+  // This node may lack content, or the hold. The hold record on the volume shows that other nodes may.
   const renew = async (): Promise<void> => {
     const isHeldHere = (await served.held()) !== null;
     if (!isHeldHere && (await files.read(onVolume.hold)) === null) return;

@@ -17,7 +17,8 @@ const toleranceMs = 5000;
  * Whether the other nodes have rightly published the update that this node holds.
  *
  * A node that was down sees many small removals as one large one, and holds what the others have
- * published. A node that joined during the hold publishes without comparing, so it has no vote.
+ * published. A node that joined or lost its content during the hold may have published without
+ * comparing, so it has no vote.
  *
  * A node that was down may also have missed both the addition and the removal, and a silent node may
  * hold. So without a majority of all nodes, one voter must have served the same version as this node.

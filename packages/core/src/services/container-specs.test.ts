@@ -35,7 +35,7 @@ describe('least privilege', () => {
     [
       krillsync,
       [`${paths.volume}/barrier`, paths.publish],
-      [`${paths.volume}/krill`, paths.heartbeats, installed],
+      [`${paths.volume}/krill`, paths.heartbeats, `${paths.serving}/peers`, installed],
     ],
     [nginx, [paths.accessLogs], [paths.serving, paths.publish]],
     [rsyncd, [paths.accessLogs], [paths.serving, paths.publish]],
@@ -122,7 +122,18 @@ describe('krillsync', () => {
     [{ enabled: false }, ''],
   ])('holds updates as the keys %j say', (keys, options) => {
     const { argv } = krillsyncSpec(release, { ...settings, hold: { ...settings.hold, ...keys } });
-    expect(argv.filter((word) => /^--(max-removal|hold)/.test(word)).join(' ')).toBe(options);
+    expect(argv.filter((word) => /^--(max-removal|hold-margin)/.test(word)).join(' ')).toBe(
+      options,
+    );
+  });
+
+  test.each([
+    ['one node', { nodes: settings.nodes.slice(0, 1) }],
+    ['no holds', { hold: { ...settings.hold, enabled: false } }],
+  ])('waits for no peer with %s', (_what, changes) => {
+    expect(krillsyncSpec(release, { ...settings, ...changes }).argv.join()).not.toContain(
+      '--hold-peer',
+    );
   });
 
   test('reads what Krill wrote and watches it', () => {
@@ -142,6 +153,9 @@ describe('krillsync', () => {
       '--max-removal=20',
       '--max-removal-least=10',
       '--hold-margin=14400',
+      ...settings.nodes.map((ip) => `--hold-peer=${ip}`),
+      '--hold-peer-uri=https://krill.krillmanager.internal:443/rrdp/',
+      '--ca-file=/peers/authority.pem',
       '--rrdp-max-deltas=300',
       '--gzip',
       '--watch',

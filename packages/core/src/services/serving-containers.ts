@@ -45,6 +45,25 @@ function holdOptions(settings: ClusterSettings): readonly string[] {
     ...(holdPassesRenewals(settings) && hasIndependentPublishers(settings)
       ? [`--hold-grace=${holdReviewSeconds}`]
       : []),
+    ...holdPeerOptions(settings),
+  ];
+}
+
+/** Where each node's NGINX gives its own RRDP files to the other nodes (docs/adr/0023). */
+const peerUri = ({ ports, uris }: ClusterSettings): string =>
+  `https://${krillTlsName}:${ports.https}${uris.rrdpPath}`;
+
+/** A directory without keys. A mount of the file alone would keep a TLS CA that was replaced. */
+const authorityMount = readable(`${paths.serving}/peers`, '/peers');
+const authorityOption = '--ca-file=/peers/authority.pem';
+
+/** A node without content begins with that of its peers, so that it holds what they hold. */
+function holdPeerOptions(settings: ClusterSettings): readonly string[] {
+  if (settings.nodes.length < 2) return [];
+  return [
+    ...settings.nodes.toSorted().map((ip) => `--hold-peer=${ip}`),
+    `--hold-peer-uri=${peerUri(settings)}`,
+    authorityOption,
   ];
 }
 
@@ -89,7 +108,9 @@ export const krillsyncSpec: MakeSpec = (release, settings) => ({
   user: `${krillsyncUid}:${krillsyncUid}`,
   capabilities: [],
   mounts: [
-    ...(settings.publication ? [originAuthority(settings).mount] : volumeMounts),
+    ...(settings.publication
+      ? [originAuthority(settings).mount]
+      : [...volumeMounts, authorityMount]),
     writable(paths.publish, '/publish'),
     readable(releaseDir(release)),
     tmpfs('/tmp'),
@@ -108,21 +129,17 @@ export const krillsyncSpec: MakeSpec = (release, settings) => ({
 /** krillsync without anything of the volume: Docker refuses to mount one that does not answer. */
 export function followerSpec(release: Release, settings: ClusterSettings): ContainerSpec {
   const baseSpec = krillsyncSpec(release, settings);
-  const volumeOption = /^--(source-uri-base|barrier-|max-removal|hold-|poll-)/;
+  const volumeOption = /^--(source-uri-base|barrier-|max-removal|hold-|poll-|ca-file)/;
   return {
     ...baseSpec,
     argv: [
       ...baseSpec.argv.filter((word) => !volumeOption.test(word)),
-      `--source-uri-base=https://${krillTlsName}:${settings.ports.https}${settings.uris.rrdpPath}`,
+      `--source-uri-base=${peerUri(settings)}`,
       ...settings.nodes.toSorted().map((ip) => `--peer=${ip}`),
-      '--ca-file=/authority.pem',
+      authorityOption,
       '--poll-interval=1',
     ],
-    mounts: [
-      ...baseSpec.mounts.filter((mount) => !volumeMounts.some((each) => each === mount)),
-      // Only the file, because keys are beside it. It does not change without the volume.
-      readable(`${paths.serving}/tls/authority.pem`, '/authority.pem'),
-    ],
+    mounts: baseSpec.mounts.filter((mount) => !volumeMounts.some((each) => each === mount)),
   };
 }
 

@@ -37,7 +37,7 @@ describe('the serving stack', () => {
   test('follows certificates, and the trust anchor of a test bed', () => {
     const followed = (change: Partial<ClusterSettings>) => spec(change).follows.map(({ to }) => to);
     const world = ['tls/server.pem', 'tls/server.key', 'tls/authority.pem'];
-    const certificates = [...world, 'tls/internal.pem', 'tls/internal.key'];
+    const certificates = [...world, 'tls/internal.pem', 'tls/internal.key', 'peers/authority.pem'];
     expect(followed({})).toEqual(certificates);
     expect(followed({ krill: { mode: 'third-party', ca: 'ca' } })).toEqual(world);
     expect(followed({ krill: { mode: 'testbed', cas: 1, roas: 1 } })).toEqual([

@@ -42,10 +42,11 @@ const certificates: readonly FollowedFile[] = [
   { from: onVolume.authority, to: 'tls/authority.pem', mode: 0o644 },
 ];
 
-/** The key pair that the cluster's authority issued for internal services (docs/adr/0023). */
-const internalPair: readonly FollowedFile[] = [
+/** NGINX's key pair for the other nodes (docs/adr/0023), and the TLS CA by which krillsync verifies theirs. */
+const peerFiles: readonly FollowedFile[] = [
   { from: onVolume.krillCertificate, to: 'tls/internal.pem', mode: 0o644 },
   { from: onVolume.krillKey, to: 'tls/internal.key', mode: 0o600 },
+  { from: onVolume.authority, to: 'peers/authority.pem', mode: 0o644 },
 ];
 
 const originAddresses: readonly FollowedFile[] = [
@@ -84,7 +85,7 @@ export function servingSpec(
     ],
     follows: [
       ...certificates,
-      ...(view.mirror ? originAddresses : view.repository ? internalPair : []),
+      ...(view.mirror ? originAddresses : view.repository ? peerFiles : []),
       ...(view.testbed ? trustAnchor : []),
       ...(view.acme ? thumbprint : []),
     ],

@@ -22,7 +22,7 @@ test('the follower has neither the volume nor a key, and holds nothing', () => {
   const sources = mounts.flatMap((mount) => (mount.type === 'bind' ? [mount.source] : []));
   expect(sources.filter((path) => path.startsWith(paths.volume))).toEqual([]);
   expect(sources.filter((path) => path.startsWith(paths.serving))).toEqual([
-    `${paths.serving}/tls/authority.pem`,
+    `${paths.serving}/peers`,
   ]);
   expect(argv.join(' ')).not.toMatch(/barrier|removal|hold/);
   expect(argv).toEqual(expect.arrayContaining(three.nodes.map((ip) => `--peer=${ip}`)));

@@ -52,7 +52,7 @@ export const statusSchema = recordOf(() => ({
   stopped: extra<true>(),
   /** Set during `krillmanager pause`. */
   pause: record(pauseSchema).optional(),
-  /** Since when it has served this cluster's repository; absent if the agent is of an earlier release. */
+  /** Since when it has had this cluster's repository without a gap; absent if the agent is of an earlier release. */
   servingSinceMs: extra<number>(),
   /** The serials that its krillsync remembers to have served; absent with an earlier release. */
   servedRanges: extra<readonly Readonly<{ session: string; from: number; to: number }>[]>(),

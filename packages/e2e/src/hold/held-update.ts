@@ -4,6 +4,7 @@ import type { LabHost } from '@krillmanager/testkit/lab';
 import { runningFort } from '@krillmanager/testkit/relying-party';
 import { eventually } from '@krillmanager/testkit/until';
 import type { Cluster } from '../harness/cluster.ts';
+import { describeNewNodes } from './new-nodes.ts';
 
 const timeoutMs = 60_000;
 /**
@@ -75,7 +76,17 @@ export function describeHeldUpdate(cluster: Cluster): void {
       await isHeld();
     });
 
+    test('is named by /ready to the node itself, and not to a stranger', async () => {
+      const ready = () => lab.sh('h1', 'curl -s localhost:9655/ready');
+      await eventually(ready, (body) => body.includes('is held'), timeoutMs);
+      const answer = await fetch(`http://${cluster.ip('h1')}:9655/ready`);
+      expect([answer.status, await answer.json()]).toEqual([200, { ready: true }]);
+    });
+
+    describeNewNodes(cluster, { vrps: () => before, serial: () => serial, expectHeld: isHeld });
+
     test('is shown by all nodes once it was accepted on one of them', async () => {
+      hosts = (await nodes()).map(({ ip }) => cluster.hostOf(ip));
       const accepted = await accept(hosts.at(-1) ?? 'h1', '--yes', '--json');
       expect(accepted).toMatchObject({
         code: 0,

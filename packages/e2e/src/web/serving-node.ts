@@ -46,7 +46,7 @@ export class ServingNode {
       tar -xzf /lab/checkout/dist/krillmanager-*.tar.gz -C /root/release --strip-components=1
       /root/release/install
       docker load -qi /opt/krillmanager/current/images.tar
-      install -d ${paths.serving}/tls ${paths.serving}/ta ${paths.accessLogs}
+      install -d ${paths.serving}/tls ${paths.serving}/ta ${paths.serving}/peers ${paths.accessLogs}
       cd ${paths.accessLogs}; for f in ${accessLogs.join(' ')}; do install -m 660 -o 33 -g 0 /dev/null $f; done
       install -d ${paths.heartbeats}
       install -d -o ${krillsyncUid} -g ${krillsyncUid} ${paths.publish} ${sourceDirectory} ${paths.volume}/${onVolume.barrier}
@@ -62,6 +62,7 @@ export class ServingNode {
       ['tls/server.pem', server] as const,
       ['tls/server.key', key] as const,
       ['tls/authority.pem', authority] as const,
+      ['peers/authority.pem', authority] as const,
       ['tls/internal.pem', krill.certificate] as const,
       ['tls/internal.key', krill.key] as const,
     ];

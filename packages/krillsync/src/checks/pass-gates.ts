@@ -6,12 +6,14 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
+import { refuse } from '../krillsync-error.ts';
 import type { Offer } from '../rrdp/notification.ts';
 import type { Setup } from '../setup.ts';
 import type { ReadyTree } from '../tree/build-tree.ts';
 import { removeTree } from '../tree/rsync-directory.ts';
 import { type VersionFiles, versionFiles } from '../update/rrdp-directory.ts';
 import type { State } from '../update/state.ts';
+import { hasBaseline } from './baseline.ts';
 import { enforceHold } from './enforce-hold.ts';
 import { describeHeld } from './hold.ts';
 import { exceedsShare, type RemovalRule } from './hold-rule.ts';
@@ -41,6 +43,9 @@ export async function passGates(
   const { rsync, gates = [] } = setup;
   const treePath = rsync && newTree && join(rsync.dir, newTree.name);
   try {
+    // The next attempt copies them from the peers.
+    if (setup.holdPeers && !hasBaseline(setup, served))
+      throw refuse('the served files are gone, so nothing shows what the update removes');
     const before = served && versionFiles(setup, served.notification);
     const warning = before && (await checkRemoval(setup, { before, after: files, state }));
     const hasFetchedNewFiles = files.staged.length > 0;

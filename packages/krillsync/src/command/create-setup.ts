@@ -43,6 +43,7 @@ export async function createSetup(
     cleanupAfterMs: options.cleanupAfter * 1000,
     pool: new ThreadPool(stop),
     ...(await sourceAndBarrier(options, userAgent, log)),
+    holdPeers: await openHoldPeers(options, userAgent, log),
     now: Date.now,
   };
 }
@@ -54,6 +55,13 @@ async function sourceAndBarrier(options: Options, userAgent: string, log: Log) {
   }
   const { followPeers } = await import('../source/follow-peers.ts');
   return followPeers(peers, { ...options, base: source.base, userAgent, log });
+}
+
+async function openHoldPeers(options: Options, userAgent: string, log: Log) {
+  const { holdPeer: nodes, holdPeerUri: base } = options;
+  if (nodes === undefined || base === undefined) return undefined;
+  const { holdPeers } = await import('../source/hold-peers.ts');
+  return holdPeers(nodes, { ...options, base, userAgent, log });
 }
 
 async function openSource(options: Options, userAgent: string): Promise<Source> {

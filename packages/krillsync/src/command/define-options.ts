@@ -144,6 +144,16 @@ export function defineOptions({ stdout, stderr, version }: Screen) {
       'with --hold-pass-renewals: publish only urgent renewals in the first seconds of a hold, to leave time for --accept (default: 0)',
       wholeNumber(0),
     )
+    .option(
+      '--hold-peer <address>',
+      'in a cluster: if nothing is served, begin with the content and the hold of the node with this address; may be repeated',
+      givenToo,
+    )
+    .option(
+      '--hold-peer-uri <base>',
+      "with --hold-peer: https URI of the nodes' RRDP files, which must end in a slash",
+      given,
+    )
     .option('--dry-run', 'print what an update would do, and do nothing')
     .option('--verify', 'check all served files against their hashes')
     .option('--repair', 'with --verify: repair what is damaged')

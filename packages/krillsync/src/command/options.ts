@@ -121,6 +121,7 @@ function deriveOptions(uri: string, flags: Flags): Options {
     rsyncDir: resolve(flags.rsyncDir ?? join(stateDir, 'rsync')),
   };
   checkPeers(flags, options.source);
+  checkHoldPeers(flags);
   const overlap = overlapOf(options);
   if (overlap !== undefined) throw usage(overlap);
   return {
@@ -136,14 +137,35 @@ function deriveOptions(uri: string, flags: Flags): Options {
 
 function checkPeers(flags: Flags, source: SourceChoice): void {
   if (flags.peer === undefined) return;
-  const badAddress = flags.peer.find((address) => isIP(address) === 0);
-  if (badAddress !== undefined) throw usage(`--peer takes an IP address, not ${badAddress}`);
+  requireAddresses('--peer', flags.peer);
   if (!flags.watch || flags.caFile === undefined || source.kind !== 'https') {
     throw usage('--peer needs --watch, --ca-file and one https source');
   }
   if (flags.barrierDir || flags.maxRemoval || flags.rrdpNotifyDelay || flags.insecure) {
     throw usage('--peer excludes --barrier-dir, --max-removal, --rrdp-notify-delay and --insecure');
   }
+}
+
+function checkHoldPeers(flags: Flags): void {
+  const { holdPeer, holdPeerUri, maxRemoval, watch, caFile } = flags;
+  if (holdPeer === undefined) {
+    if (holdPeerUri !== undefined) throw usage('--hold-peer-uri needs --hold-peer');
+    return;
+  }
+  requireAddresses('--hold-peer', holdPeer);
+  if (!holdPeerUri || !maxRemoval || !watch || !caFile) {
+    throw usage('--hold-peer needs --hold-peer-uri, --max-removal, --watch and --ca-file');
+  }
+  if (!/^https:\/\/[^@?#]+\/$/.test(holdPeerUri) || !URL.canParse(holdPeerUri)) {
+    throw usage(
+      `--hold-peer-uri ${withoutCredentials(holdPeerUri)} is not an https URI without a user that ends in a slash`,
+    );
+  }
+}
+
+function requireAddresses(option: string, words: readonly string[]): void {
+  const badAddress = words.find((word) => isIP(word) === 0);
+  if (badAddress !== undefined) throw usage(`${option} takes an IP address, not ${badAddress}`);
 }
 
 function createBarrier(flags: Flags): BarrierChoice | undefined {

@@ -47,6 +47,7 @@ export async function daemon(options: Options, io: KrillsyncIo): Promise<number>
           io.stdout.write(`${JSON.stringify(result)}\n`);
         }
       },
+      otherVersionServed: () => compressor?.ask(),
       failed: (fault, message) => {
         showStatus(message);
         metrics.failed(fault);

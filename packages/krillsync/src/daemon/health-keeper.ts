@@ -1,3 +1,4 @@
+import { makeDirectories } from '../durable.ts';
 import { type Fault, messageOf } from '../krillsync-error.ts';
 import type { Validity } from '../objects/next-update.ts';
 import type { Version } from '../rrdp/rrdp-root.ts';
@@ -6,7 +7,7 @@ import { currentTree } from '../tree/rsync-directory.ts';
 import type { UpdateResult } from '../update/apply-update.ts';
 import { readServed } from '../update/rrdp-directory.ts';
 import { readState } from '../update/state.ts';
-import { type Health, readServedRanges, writeHealth } from './health.ts';
+import { type Health, readLastingHealth, writeHealth } from './health.ts';
 import { withServedVersion } from './served-ranges.ts';
 
 export type HealthKeeper = ReturnType<typeof healthKeeper>;
@@ -18,12 +19,14 @@ export function healthKeeper(setup: Setup) {
   const served = readServed(setup.rrdpDir, notification, log)?.notification;
   const rangesWith = (ranges: Health['servedRanges'], version: Version | undefined) =>
     setup.maxRemoval && version ? withServedVersion(ranges, version) : [];
+  const { servedRanges: formerRanges, emptyAt } = readLastingHealth(stateDir);
   let health: Omit<Health, 'at' | 'barrier'> = {
     ok: true,
     session: served?.session ?? null,
     serial: served?.serial ?? null,
     since: served ? isoNow() : null,
-    servedRanges: rangesWith(readServedRanges(stateDir), served),
+    servedRanges: rangesWith(formerRanges, served),
+    emptyAt,
     error: null,
     fault: null,
     errorSince: null,
@@ -79,7 +82,13 @@ export function healthKeeper(setup: Setup) {
     noteSourceSeen: (): void => {
       health = { ...health, sourceSeenAt: isoNow() };
     },
-    noteInterim: (version: Version): void => {
+    noteEmpty: (): void => {
+      health = { ...health, emptyAt: isoNow() };
+      // The other nodes have to know it before this one serves anything.
+      makeDirectories(stateDir);
+      report();
+    },
+    noteOtherVersion: (version: Version): void => {
       const servedRanges = rangesWith(health.servedRanges, version);
       health = { ...health, ...version, servedRanges, since: isoNow() };
     },

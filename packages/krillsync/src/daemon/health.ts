@@ -18,6 +18,8 @@ export interface Health {
   readonly since: string | null;
   /** Oldest first. Empty without `--max-removal`. */
   readonly servedRanges: readonly ServedRange[];
+  /** When a node of a cluster last had no content to compare an update with. Undefined: never. */
+  readonly emptyAt?: string | undefined;
   readonly error: string | null;
   readonly fault: Fault | null;
   /** The beginning of the present series of errors. */
@@ -51,13 +53,16 @@ export function writeHealth(stateDir: string, health: Health): void {
   renameSync(tempFile, healthPath(stateDir));
 }
 
-/** Those of the previous process. */
-export function readServedRanges(stateDir: string): readonly ServedRange[] {
+/** The fields that a process takes over from the previous one. */
+export function readLastingHealth(stateDir: string): Pick<Health, 'servedRanges' | 'emptyAt'> {
   try {
-    const { servedRanges } = JSON.parse(readFileSync(healthPath(stateDir), 'utf8'));
-    return Array.isArray(servedRanges) ? servedRanges.filter(isServedRange) : [];
+    const { servedRanges, emptyAt } = JSON.parse(readFileSync(healthPath(stateDir), 'utf8'));
+    return {
+      servedRanges: Array.isArray(servedRanges) ? servedRanges.filter(isServedRange) : [],
+      emptyAt: typeof emptyAt === 'string' ? emptyAt : undefined,
+    };
   } catch {
-    return [];
+    return { servedRanges: [] };
   }
 }
 

@@ -1,4 +1,5 @@
 import { acceptedStamp, isHeld } from '../checks/hold-files.ts';
+import { NoPeerAnswers } from '../krillsync-error.ts';
 import { backOffMaxMs, verifyEveryMs } from '../limits.ts';
 import type { Setup } from '../setup.ts';
 import { switchDueAt } from '../tree/rsync-directory.ts';
@@ -10,7 +11,7 @@ import type { HealthKeeper } from './health-keeper.ts';
 interface SourceOptions {
   readonly pollMs: number;
   readonly monotonicMs: () => number;
-  readonly onInterim: NonNullable<Setup['onInterim']>;
+  readonly onOtherVersion: NonNullable<Setup['onOtherVersion']>;
   updated?(result: UpdateResult, seconds: number): void;
   seen?(): void;
 }
@@ -18,7 +19,7 @@ interface SourceOptions {
 /** Decides when an update is due: at a change of the source, and ever more rarely after a failure. */
 export function sourceChecks(setup: Setup, options: SourceOptions, health: HealthKeeper) {
   const { source, notification, stateDir, rsync, barrier, now } = setup;
-  const { pollMs, monotonicMs, onInterim } = options;
+  const { pollMs, monotonicMs, onOtherVersion } = options;
   let isFirst = true;
   let isAskedAgain = false;
   /** The stamp of the source's notification when the last update began. */
@@ -51,11 +52,23 @@ export function sourceChecks(setup: Setup, options: SourceOptions, health: Healt
     notBefore = monotonicMs() + backOffMs;
     backOffMs = Math.min(backOffMs * 2, Math.max(backOffMaxMs, pollMs));
     const start = performance.now();
-    const result = await update({ ...setup, thorough: isFirst, onInterim }).finally(() => {
-      // Each attempt builds a tree, and an acceptance would wait for its end.
-      const restMs = Math.min(backOffMaxMs, 5 * (performance.now() - start));
-      if (isHeld(stateDir)) notBefore = Math.max(notBefore, monotonicMs() + restMs);
+    const attempt = update({
+      ...setup,
+      thorough: isFirst,
+      onOtherVersion,
+      onEmpty: health.noteEmpty,
     });
+    const result = await attempt
+      .catch((error: unknown) => {
+        // Asking the peers is cheap, and clients get nothing here until one answers.
+        if (error instanceof NoPeerAnswers) backOffMs = pollMs;
+        throw error;
+      })
+      .finally(() => {
+        // Each attempt builds a tree, and an acceptance would wait for its end.
+        const restMs = Math.min(backOffMaxMs, 5 * (performance.now() - start));
+        if (isHeld(stateDir)) notBefore = Math.max(notBefore, monotonicMs() + restMs);
+      });
     isFirst = false;
     options.updated?.(result, (performance.now() - start) / 1000);
     restAfter(result);

@@ -19,6 +19,8 @@ export interface WatchOptions {
   /** Gets a function that starts a complete check at once. */
   onLookAgain?(ask: () => void): unknown;
   updated?(result: UpdateResult, seconds: number): void;
+  /** Clients get an interim version, or that of a peer. */
+  otherVersionServed?(): void;
   failed?(fault: Fault, message: string): void;
   validityFound?(validity: Validity | undefined): void;
   seen?(): void;
@@ -49,11 +51,12 @@ function createWatcher(setup: Setup, options: WatchOptions) {
   const { pollMs, monotonicMs = () => performance.now() } = options;
   const health = healthKeeper(setup);
   const served = servedChecks(setup, { ...options, monotonicMs }, health);
-  const onInterim = (version: Version): void => {
-    health.noteInterim(version);
+  const onOtherVersion = (version: Version): void => {
+    health.noteOtherVersion(version);
     served.forgetValidity();
+    options.otherVersionServed?.();
   };
-  const source = sourceChecks(setup, { ...options, monotonicMs, onInterim }, health);
+  const source = sourceChecks(setup, { ...options, monotonicMs, onOtherVersion }, health);
   const onFailure = (error: unknown): void => {
     const [fault, message] = [faultOf(error), messageOf(error)];
     options.failed?.(fault, message);

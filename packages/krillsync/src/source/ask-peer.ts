@@ -14,6 +14,8 @@ export interface PeerOptions extends Pick<HttpsOptions, 'caFile' | 'userAgent' |
   readonly base: string;
   readonly notification: NotificationUri;
   readonly stateDir: string;
+  /** Also takes the answer of a peer that does not read the volume. */
+  readonly acceptsAny?: boolean;
 }
 
 export interface PeerOffer extends PeerState {
@@ -22,7 +24,7 @@ export interface PeerOffer extends PeerState {
   readonly body: Buffer;
 }
 
-/** @returns a function that asks the peer, and throws unless it answers and reads the volume. */
+/** @returns a function that asks the peer, and throws if its answer cannot be used. */
 export function peerClient(address: string, options: PeerOptions): () => Promise<PeerOffer> {
   const { base, notification, stateDir, caFile, userAgent, localAddress } = options;
   // Without the environment, because no proxy is between the nodes.
@@ -62,7 +64,7 @@ export function peerClient(address: string, options: PeerOptions): () => Promise
   };
 
   return async () => {
-    const now = await requireVolume();
+    const now = options.acceptsAny ? Date.now() / 1000 : await requireVolume();
     await using file = await source.open(notification.fileName);
     const chunks: Buffer[] = [];
     for await (const chunk of file.chunks()) chunks.push(Buffer.from(chunk));

@@ -3,8 +3,10 @@
  * protects its clients:
  * - It copies only a peer that reads the volume. Followers would pass an old session to each other.
  * - It never goes back: not to a lower serial, and not to a session with an earlier notification.
- * - While peers hold an update, it copies the one that has let least pass. A new node has nothing
- *   to compare, and serves the held update.
+ * - While peers hold an update, it copies the one that has let least pass. A node that had
+ *   nothing to compare with may serve the held update.
+ *
+ * A node that has the volume but no content makes the same choice once, among all peers (hold-peers.ts).
  */
 import type { HeldVersion } from '../checks/hold-record.ts';
 import { refuse } from '../krillsync-error.ts';
@@ -18,7 +20,7 @@ export interface Served extends Version {
   readonly held: HeldVersion | undefined;
 }
 
-/** The answer of a peer that reads the volume. */
+/** The answer of a peer. */
 export interface PeerState extends Served {
   readonly address: string;
   /** Its clock, in seconds since 1970. */

@@ -6,13 +6,12 @@ import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { RrdpRepository } from '@krillmanager/testkit';
 import { fixedDelay } from '../barrier/barrier.ts';
 import { accept, readHeld, readParkedHold } from '../checks/hold-files.ts';
-import { watch } from '../daemon/watch.ts';
 import type { Setup } from '../setup.ts';
 import { expectServes, uri } from '../testing/first-publication.ts';
 import { makeCertificate } from '../testing/https-origin.ts';
 import { element, manifest } from '../testing/manifest.ts';
 import { type NodeOnDisk, notificationUri } from '../testing/node-on-disk.ts';
-import { PeerScene, reportHealth } from '../testing/peer-scene.ts';
+import { PeerScene, reportHealth, watchOnce } from '../testing/peer-scene.ts';
 import { krillsync, stateDirOf } from '../testing/run-command.ts';
 import { shownTime } from '../update/switch-over.ts';
 
@@ -24,17 +23,7 @@ let peer: NodeOnDisk;
 const maxRemoval = { percent: 20, least: 3 };
 const timeOf = (each: NodeOnDisk) => shownTime(each.setup());
 
-/** Starts the daemon, and stops it after one update. @returns its error, or "ok" */
-async function runOnce(changes: Partial<Setup>): Promise<string> {
-  const stop = new AbortController();
-  await watch(node.setup({ ...changes, stop: stop.signal }), {
-    pollMs: 10,
-    updated: () => stop.abort('ok'),
-    failed: (_fault, message) => stop.abort(message),
-  });
-  return stop.signal.reason;
-}
-
+const runOnce = (changes: Partial<Setup>) => watchOnce(node, changes);
 const follow = () => runOnce(scene.following(node));
 
 function removeMuch(): void {

@@ -2,7 +2,7 @@ import { isIP } from 'node:net';
 import os from 'node:os';
 import type { Barrier, Proposal } from '../barrier/barrier.ts';
 import { readParkedHold, writeParkedHold } from '../checks/hold-files.ts';
-import { messageOf, refuse, SourceError } from '../krillsync-error.ts';
+import { messageOf, NoPeerAnswers, SourceError } from '../krillsync-error.ts';
 import type { Version } from '../rrdp/rrdp-root.ts';
 import type { Setup } from '../setup.ts';
 import { readServed } from '../update/rrdp-directory.ts';
@@ -11,16 +11,21 @@ import { type PeerOffer, type PeerOptions, peerClient } from './ask-peer.ts';
 import { peerChooser, type Served } from './choose-peer.ts';
 import type { Source } from './source.ts';
 
-type FollowOptions = PeerOptions & Pick<Setup, 'rrdpDir' | 'log'>;
+export interface FollowOptions extends PeerOptions, Pick<Setup, 'rrdpDir' | 'log'> {
+  /** The addresses of all nodes, if not all of them are asked. */
+  readonly nodes?: readonly string[];
+}
+
+interface FollowedPeers extends Pick<Setup, 'source' | 'barrier' | 'followsPeers'> {
+  /** Whether a peer reported a hold when they were last asked. */
+  readonly isHeldByPeer: () => boolean;
+}
 
 /** The source and the barrier of a node without the volume. choose-peer.ts has the rules. */
-export function followPeers(
-  addresses: readonly string[],
-  options: FollowOptions,
-): Pick<Setup, 'source' | 'barrier' | 'followsPeers'> {
-  const { notification, stateDir } = options;
+export function followPeers(addresses: readonly string[], options: FollowOptions): FollowedPeers {
+  const { notification, stateDir, nodes = addresses } = options;
   const clients = addresses.map((address) =>
-    peerClient(address, { ...options, localAddress: () => ownAddressFor(address, addresses) }),
+    peerClient(address, { ...options, localAddress: () => ownAddressFor(address, nodes) }),
   );
   const choose = peerChooser();
   let offers: readonly PeerOffer[] = [];
@@ -34,10 +39,9 @@ export function followPeers(
     const answers = await Promise.allSettled(clients.map((ask) => ask()));
     offers = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
     if (offers.length === 0) {
-      const reasons = answers.flatMap((answer, at) =>
-        answer.status === 'rejected' ? [`${addresses[at]}: ${messageOf(answer.reason)}`] : [],
-      );
-      throw refuse(`no peer can be followed (${reasons.join('; ')})`);
+      const failures = answers.map((answer) => answer.status === 'rejected' && answer.reason);
+      const reasons = failures.map((failure, at) => `${addresses[at]}: ${messageOf(failure)}`);
+      throw new NoPeerAnswers(`no peer can be followed (${reasons.join('; ')})`, failures);
     }
     chosenOffer = choose(offers, readOwn(options));
     return chosenOffer;
@@ -83,7 +87,12 @@ export function followPeers(
       };
     },
   };
-  return { source, barrier: adoptFrom(() => chosenOffer, stateDir), followsPeers: true };
+  return {
+    source,
+    barrier: adoptFrom(() => chosenOffer, stateDir),
+    followsPeers: true,
+    isHeldByPeer: () => offers.some(({ held }) => held !== undefined),
+  };
 }
 
 /** Peers admit only the nodes' addresses. It is read anew, because a link that is down lists none. */

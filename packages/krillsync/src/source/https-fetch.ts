@@ -218,9 +218,9 @@ export class GrowsTooMuch extends SourceMoved {}
 
 function statusError(url: URL, status: number): KrillsyncError {
   const message = `${url.href} answers ${status}`;
-  if (status === 404 || status === 410) return new SourceMoved(message);
+  if (status === 404 || status === 410) return new SourceMoved(message, { status });
   const isOfRequest = status === 400 || status === 412 || status === 431;
-  return isOfRequest ? new RequestRefused(message) : refuse(message);
+  return isOfRequest ? new RequestRefused(message, { status }) : refuse(message, { status });
 }
 
 export async function wholeBody(

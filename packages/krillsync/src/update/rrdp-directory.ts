@@ -58,8 +58,12 @@ export function versionFiles(
   const usualSkip: RrdpHandler['skip'] = rsync?.skipsBad ? () => {} : undefined;
   const snapshotHandler = (sink: ObjectSink, skip = usualSkip): RrdpHandler =>
     objectHandler('snapshot', snapshot.uri, notification, sink, skip);
+  /** @throws KrillsyncError if the snapshot's first tag or end is wrong. */
+  const requireSnapshotEnds = (): void =>
+    requireEnds(pathOf(snapshot), snapshotHandler(ignoreObjects), snapshot.uri);
   return {
     notification,
+    requireSnapshotEnds,
     staged,
     pathOf,
     scanDelta: (delta: DeltaReference, sink: ObjectSink): Promise<void> => {
@@ -70,10 +74,9 @@ export function versionFiles(
       scanFile(pathOf(snapshot), snapshot.uri, snapshotHandler(sink, skip), stop),
     /** Does not read them. @throws KrillsyncError if the snapshot's first tag or end is wrong. */
     countObjects: async (): Promise<number> => {
-      const at = pathOf(snapshot);
-      requireEnds(at, snapshotHandler(ignoreObjects), snapshot.uri);
+      requireSnapshotEnds();
       const counted = staged.find(({ path }) => path === snapshot.path)?.publishes;
-      return counted ?? (await countPublishes(at, stop));
+      return counted ?? (await countPublishes(pathOf(snapshot), stop));
     },
   };
 }

@@ -1,6 +1,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { hasBaseline } from '../checks/baseline.ts';
 import { InterimReady, interimDirectory, removeInterim } from '../checks/interim-version.ts';
 import { makeDirectories } from '../durable.ts';
 import {
@@ -33,6 +34,21 @@ const rereadPauseMs = 200;
  * file system; an AbortError once `setup.stop` is aborted.
  */
 export async function update(setup: Setup): Promise<UpdateResult> {
+  const { holdPeers, followsPeers, rrdpDir, notification, log } = setup;
+  const isInCluster = holdPeers !== undefined || followsPeers === true;
+  if (!isInCluster || hasBaseline(setup, readServed(rrdpDir, notification, log)))
+    return followOrHold(setup);
+  setup.onEmpty?.();
+  const withoutPeers = { ...setup, holdPeers: undefined };
+  const copy = await holdPeers?.copy(withoutPeers, follow);
+  if (copy === undefined) return followOrHold(withoutPeers);
+  const version = { session: copy.session, serial: copy.serial };
+  log.info('serving what the peers serve', version);
+  setup.onOtherVersion?.(version);
+  return followOrHold(setup);
+}
+
+async function followOrHold(setup: Setup): Promise<UpdateResult> {
   try {
     return await follow(setup);
   } catch (error) {
@@ -40,7 +56,7 @@ export async function update(setup: Setup): Promise<UpdateResult> {
     const source = directorySource(interimDirectory(setup.stateDir));
     const { session, serial } = await follow({ ...setup, source, isInterim: true });
     setup.log.warn(`serving the interim session ${session}: some CAs cannot wait for the hold`);
-    setup.onInterim?.({ session, serial });
+    setup.onOtherVersion?.({ session, serial });
     // The note of the hold has to say what is still held.
     return await follow(setup);
   } finally {

@@ -147,6 +147,20 @@ about('a certificate of the operator', () => {
   });
 });
 
+test('a node without content is awaited after the others, which have to admit it first', () => {
+  const status = new Map(three.formed.status).set(h1, {
+    ...three.statusOf(h1),
+    serial: null,
+    serving: { hash: three.hash, healthy: false, ready: false },
+  });
+  const wanted = except(except(contents.wanted, h2, 'x'), h3, 'x');
+  expect(steps({ status, ...withContents({ wanted }) })).toEqual([
+    'serving.roll 2',
+    'serving.roll 3',
+    'serving.await 1',
+  ]);
+});
+
 about('a slave that is dead', () => {
   test('delays no step: it serves by itself when it is back', () => {
     expect(steps(three.thirdIsDead)).toEqual([]);

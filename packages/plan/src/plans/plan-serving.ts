@@ -37,7 +37,8 @@ export type IsUnavailable = (observed: Observed, ip: Ip) => boolean;
  * The steps cover three groups of nodes, in this order:
  * 1. Deferred: unavailable, and not assigned it yet. `serving.leaveWord` assigns it without
  *    waiting, and the node applies it when it is back. A node that has missed an upgrade is skipped.
- * 2. Outdated: available. Each is assigned it and awaited.
+ * 2. Outdated: available. Each is assigned it and awaited. Those without content come last: they
+ *    copy it from the others, which admit them only with the new list of nodes.
  * 3. Stuck: unavailable and already assigned it, but the agent reports that it is not served. Each
  *    is awaited. An example is a node whose agent runs while Docker is down.
  */
@@ -59,9 +60,11 @@ export function planServing(
   const unavailableNodes = nodes.filter((ip) => isUnavailable(observed, ip));
   const leftOut = leftOutNodes(observed, desired);
   const deferredNodes = unavailableNodes.filter((ip) => !isAssigned(ip) && !leftOut.includes(ip));
+  const lacksContent = (ip: Ip): boolean => (observed.status.get(ip)?.serial ?? null) === null;
   const outdatedNodes = nodes
     .filter(isAvailable)
-    .filter((ip) => !isAssigned(ip) || reportsNotServing(ip));
+    .filter((ip) => !isAssigned(ip) || reportsNotServing(ip))
+    .toSorted((a, b) => Number(lacksContent(a)) - Number(lacksContent(b)));
   // The wait for these nodes may time out, so they come last.
   const stuckNodes = unavailableNodes.filter((ip) => isAssigned(ip) && reportsNotServing(ip));
   // While the operator has stopped the services, the specification takes the containers down.
