@@ -508,7 +508,7 @@ freshness:
     - "{packages/core/src/services/serving-,templates/nginx.conf}"
 hold:
   needs: [hosts, routinator]
-  minutes: 7
+  minutes: 11
   proves: An update that removes a whole CA is held on all nodes, also on an emptied, a replaced and a new one, and accepted. A FORT that keeps running gets it. A new origin AS and a transfer need no `accept`. `roas apply` removes many ROAs
   paths:
     - packages/audit/src/{here,jobs,hold/review-hold,run-audit,tasks/audit,tasks/hold}

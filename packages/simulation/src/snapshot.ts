@@ -69,7 +69,7 @@ async function ownPart({ machine, local, names, mount, agentActive }: SimulatedN
 
 /** Copies of certificates are random too, and so is the hash of a node's files in nginx.conf. */
 const contentOf = (path: string, bytes: Buffer): string =>
-  /[/-]tls\/|\/loaded\.json$/.test(path)
+  /[/-]tls\/|\/authority\.pem$|\/loaded\.json$/.test(path)
     ? 'random'
     : bytes.toString('utf8').replace(/(?<="ok |"call":")[\w-]+/, 'random');
 
