@@ -31,6 +31,7 @@ type Flag =
   | 'force'
   | 'follow'
   | 'rollback'
+  | 'defaults'
   | 'lastCopy'
   | 'allowRemoval'
   | 'local';

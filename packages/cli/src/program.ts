@@ -274,7 +274,9 @@ function addCommands(program: Command, add: Add): void {
     '--without <ips>',
     'leave out these nodes, which are down or shut out; separated by commas',
   );
-  add(program, 'upgrade', allRoles, [rollback, without, dryRun, yes, noInput, json], upgradeCommand)
+  const defaults = new Option('--defaults', "the last step: list and apply today's defaults");
+  const ofUpgrade = [rollback, without, defaults, dryRun, yes, noInput, json];
+  add(program, 'upgrade', allRoles, ofUpgrade, upgradeCommand)
     .description('install another release on all servers, one after the other')
     .argument(
       '[file]',

@@ -12,7 +12,7 @@ import { initWith, krillmanager } from './run-command.ts';
 
 const nodes = addresses(3);
 const [h1, , h3] = nodes as unknown as [Ip, Ip, Ip];
-const offer = 'Set storage.fastHeal to true';
+const warning = 'a brick heals slowly';
 const accepted = { more: { storage: { fastHeal: true } } };
 const optionsOf = async (world: FakeWorld) =>
   (await world.at(h1).machine.pool.volume(volumeName))?.options ?? {};
@@ -31,14 +31,14 @@ test('a grown cluster has the volume options of a new one', async () => {
   const world = await grownWorld();
   expect(await optionsOf(world)).toEqual(await optionsOf(await formedWorld(3)));
   expect(await initWith(world, nodes)).toBe(0);
-  expect((await krillmanager(world, h1, 'init')).stderr).not.toContain(offer);
+  expect((await krillmanager(world, h1, 'init')).stderr).not.toContain(warning);
 });
 
-test("an older cluster is offered them, and keeps its operator's own value", async () => {
+test("an older cluster gets them with the key, and keeps its operator's own value", async () => {
   const world = await grownWorld({ defaultsVersion: 4 });
   const threads = { 'cluster.shd-max-threads': '8' };
   await world.at(h1).machine.pool.setOptions(volumeName, threads);
-  expect((await krillmanager(world, h1, 'init')).stderr).toContain(offer);
+  await krillmanager(world, h1, 'init');
   expect((await optionsOf(world))[granularHealOption]).toBeUndefined();
   await initWith(world, nodes, accepted);
   expect(await optionsOf(world)).toEqual({

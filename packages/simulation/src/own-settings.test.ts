@@ -42,7 +42,7 @@ describe('the comparison with BGP', () => {
     expect(await json(world, 'status')).not.toHaveProperty('configuration');
   });
 
-  test('stays off in a cluster of an earlier release, which status notes until it is set', async () => {
+  test('stays off in a cluster of an earlier release, unless the operator sets it', async () => {
     const world = await formedWorld(3);
     const earlier = JSON.stringify({ ...stored(world), defaultsVersion: undefined });
     for (const path of [onVolume.settings, onVolume.krillSettings]) {
@@ -51,27 +51,9 @@ describe('the comparison with BGP', () => {
     await initWith(world, nodes);
     await world.settle();
     expect((await json(world, 'config show')).krill.bgp).toBe(false);
-    const notes = [expect.stringContaining('Set krill.bgp')];
-    expect(await json(world, 'status', h2)).toMatchObject({ ok: true, notes });
-    await initWith(world, nodes, { krill: { ...own, bgp: false } });
-    await world.settle();
-    expect((await json(world, 'status', h2)).notes).toEqual([]);
+    await initWith(world, nodes, { krill: { ...own, bgp: true } });
+    expect((await json(world, 'config show')).krill.bgp).toBe(true);
   });
-});
-
-test('config show lists what an upgraded cluster lacks, apart from its result', async () => {
-  const world = await formedWorld(3);
-  const show = (options = '') => krillmanager(world, h1, `config show${options}`);
-  expect((await show()).stderr).not.toContain('#');
-  const earlier = JSON.stringify({ ...stored(world), defaultsVersion: 4 });
-  await world.at(h1).files.write(onVolume.settings, earlier, readableToAll);
-  const { stdout, stderr } = await show();
-  expect(stderr).toMatch(/^# .*: set serving.stayCurrent to true$/m);
-  expect(stderr).not.toContain('shutOutDegraded');
-  expect(stdout).not.toContain('#');
-  expect((await show(' --json')).stderr).not.toContain('#');
-  await initWith(world, nodes, { more: { serving: { stayCurrent: false } } });
-  expect((await show()).stderr).not.toContain('stayCurrent');
 });
 
 describe('a trial', () => {

@@ -17,8 +17,8 @@ const areOn = (world: FakeWorld, nodes: readonly Ip[] = three) =>
 const certificatesOf = (world: FakeWorld) =>
   Promise.all(three.map(async (ip) => (await world.factsAt(ip)).storageTls?.certificate));
 
-const notesOf = async (world: FakeWorld): Promise<readonly string[]> =>
-  (await krillmanager(world, h1, 'status --json')).json.notes;
+const faultsOf = async (world: FakeWorld): Promise<readonly object[]> =>
+  (await krillmanager(world, h1, 'status --json')).json.faults;
 
 /** As an earlier release leaves it. */
 async function plainWorld(): Promise<FakeWorld> {
@@ -47,7 +47,7 @@ describe('a new cluster', () => {
     const world = await formedWorld(3, 1);
     await expectEncrypted(world);
     expect(talk(world, h1, h4)).toBe(false);
-    expect(await notesOf(world)).toEqual([]);
+    expect(await faultsOf(world)).toEqual([]);
     const identity = await world.at(h2).local.read(`${paths.storageTls}/identity.pem`);
     const [key = ''] = identity?.split('\n') ?? [];
     const files = [...(world.at(h1).mount.tree?.files.values() ?? [])];
@@ -121,9 +121,11 @@ describe('a new cluster', () => {
 });
 
 describe('a cluster without TLS', () => {
-  test('stays so with a note, also when it grows', async () => {
+  test('stays so with a fault, also when it grows', async () => {
     const world = await plainWorld();
-    expect(await notesOf(world)).toEqual([expect.stringContaining('Set storage.tls to true')]);
+    expect(await faultsOf(world)).toMatchObject([
+      { code: 'former-defaults', what: expect.stringContaining('in cleartext') },
+    ]);
     await initWith(world, [...three, h4]);
     expect(areOn(world, [...three, h4])).toEqual([false, false, false, false]);
   });

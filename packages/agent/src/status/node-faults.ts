@@ -4,8 +4,10 @@ import {
   type Fault,
   type FaultCode,
   fault,
+  formerDefaultsFault,
   heldFault,
   type Ip,
+  listFormerDefaults,
   refusalFault,
 } from '@krillmanager/core';
 import { selfOf, volumeFault } from '@krillmanager/tasks';
@@ -33,6 +35,9 @@ export function nodeFaults(sources: StatusSources): readonly Fault[] {
     memory.settings?.publication ? null : swarmFault(swarm),
     swarmDrainedFault(sources),
     ...(containers ?? []).map(healthFault),
+    memory.settings
+      ? formerDefaultsFault(listFormerDefaults(memory.settings, view.storageTls))
+      : null,
   ].filter((each) => each !== null);
   // Most failures are already reported above, with their effect on the node.
   const isUnreported = stuck && !faults.some(({ what }) => what.includes(doing));

@@ -1,5 +1,11 @@
 import { expect, test } from '@jest/globals';
-import { fault, inNoSwarm, type NodeStatus, usualSettings } from '@krillmanager/core';
+import {
+  defaultsVersion,
+  fault,
+  inNoSwarm,
+  type NodeStatus,
+  usualSettings,
+} from '@krillmanager/core';
 import { h1, settings } from '@krillmanager/tasks/testing/settled-view';
 import { failedAction } from '../reconcile/attempts.ts';
 import { nodeListAge } from '../reconcile/node-list-age.ts';
@@ -43,7 +49,7 @@ test.each([
   ['nothing of ours runs', [], true],
   ['Docker does not say what runs', null, false],
 ])('a stopped node is healthy: %s', (_what, containers, healthy) => {
-  const settings = { stopped: true, nodes: [], krill: { mode: 'own' } };
+  const settings = { stopped: true, defaultsVersion, nodes: [], krill: { mode: 'own' } };
   const memory = { settings, serving: { hash: 's', spec: { containers: [] } } };
   const seen = { memory, containers } as unknown as Partial<View>;
   expect(statusOf(seen, {}).serving.healthy).toBe(healthy);
@@ -234,6 +240,7 @@ test.each([
       settings: {
         ...usualSettings,
         ...settings,
+        defaultsVersion,
         krill: { mode: 'repository' as const },
         publishers: { independent },
       },

@@ -3,7 +3,6 @@ import {
   certificateDays,
   dayMs,
   describeFault,
-  isBgpOffByOldDefault,
   type NodeStatus,
   type PartStatus,
   type SwarmMembership,
@@ -81,19 +80,11 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
 
 /** Nothing is said of certificates that the operator has given to GlusterFS. */
 const tlsFields = ({ storageTls, memory: { settings } }: View): Partial<NodeStatus> =>
-  storageTls === null || settings?.publication
-    ? {}
-    : {
-        storageTls: storageTls.isOn,
-        ...(!storageTls.isOn &&
-          settings &&
-          settings.storage.tls !== false && { plainByDefault: true }),
-      };
+  storageTls === null || settings?.publication ? {} : { storageTls: storageTls.isOn };
 
 const settingsFields = (settings: ClusterSettings): Partial<NodeStatus> => ({
   uris: settings.uris,
   ...(settings.publication && { origins: [settings.publication.origin].flat() }),
-  ...(isBgpOffByOldDefault(settings) && { bgpOffByDefault: true }),
 });
 
 function certificateOf({

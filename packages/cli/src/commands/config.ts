@@ -2,14 +2,12 @@ import { realpath } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import {
   allOrFaults,
-  type ClusterSettings,
   type Configuration,
   cachingView,
   comparesWithBgp,
   configurationJsonSchema,
   configurationYaml,
   defaultsVersion,
-  describeMissingDefaults,
   exitCodes,
   hasIndependentPublishers,
   healsFast,
@@ -21,7 +19,6 @@ import {
   serviceSettings,
   shutsOutDegraded,
   staysCurrent,
-  volumeName,
   waitForKrillSeconds,
 } from '@krillmanager/core';
 import { templateRenderer } from '@krillmanager/host';
@@ -76,18 +73,7 @@ export async function configShow(context: Context): Promise<number> {
       }
     : parsedConfiguration;
   context.print(configuration, configurationYaml(configuration));
-  const isCluster = cluster !== null && cluster.publication === undefined;
-  if (isCluster && !context.options.json) await sayMissingDefaults(cluster, context);
   return exitCodes.ok;
-}
-
-/** On standard error and as comments, so that the output stays YAML even if both streams are merged. */
-async function sayMissingDefaults(settings: ClusterSettings, { machine, say }: Context) {
-  const volume = await machine.pool.volume(volumeName).catch(() => null);
-  const lines = describeMissingDefaults(settings, volume);
-  if (lines.length === 0) return;
-  say('# Defaults of a new cluster that this one lacks. Set keys with "krillmanager edit":');
-  for (const line of lines) say(`#   ${line}`);
 }
 
 /** Checks the file and the files it names; changes nothing. */

@@ -2,7 +2,9 @@ import { randomUUID } from 'node:crypto';
 import { join, resolve } from 'node:path';
 import {
   type ClusterSettings,
+  describeFault,
   exitCodes,
+  formerDefaultsFault,
   membersOnly,
   messageOf,
   paths,
@@ -27,6 +29,7 @@ import type { Context } from '../run/context.ts';
 import { presentCluster } from '../run/present-cluster.ts';
 import { requireRole } from '../run/require-role.ts';
 import { ownStatus } from '../status/cluster-status.ts';
+import { applyDefaults, readFormerDefaults } from '../upgrade/apply-defaults.ts';
 import { applyRelease } from '../upgrade/apply-release.ts';
 import { fallbackFor } from '../upgrade/fallback-release.ts';
 import {
@@ -44,7 +47,15 @@ import { releaseBefore } from '../upgrade/release-before.ts';
  */
 export async function upgradeCommand(context: Context, given?: string): Promise<number> {
   const { machine, say } = context;
-  const { rollback = false } = context.options;
+  const { rollback = false, defaults = false } = context.options;
+  if (defaults) {
+    if (given === undefined && !rollback && context.options.without === undefined)
+      return applyDefaults(context);
+    throw usageError(
+      '--defaults takes no file, and neither --rollback nor --without',
+      'it is a step of its own, after all nodes have the release',
+    );
+  }
   if (given !== undefined && rollback) {
     throw usageError(
       '--rollback takes no file',
@@ -133,9 +144,19 @@ async function followRelease(context: Context): Promise<number> {
     confirm: () => confirmKrill(context, present ?? krillVersion, krillVersion),
     finish: async (desired, steps) => {
       const leftOut = await nodesWithout(desired, context);
+      // `upgrade FILE` runs this command without a way to answer, so it only names the last step.
+      const formerDefaults = await readFormerDefaults(desired.settings, machine);
+      const lastStep = formerDefaultsFault(formerDefaults);
       print(
-        { event: 'finished', ok: true, steps, release, ...(leftOut.length > 0 && { leftOut }) },
-        finishedText(release, leftOut),
+        {
+          event: 'finished',
+          ok: true,
+          steps,
+          release,
+          ...(leftOut.length > 0 && { leftOut }),
+          ...(lastStep && { formerDefaults }),
+        },
+        `${finishedText(release, leftOut)}${lastStep ? `One step is left: ${describeFault(lastStep)}.\n` : ''}`,
       );
     },
   });

@@ -15,7 +15,11 @@ import { presentCluster } from '../run/present-cluster.ts';
  * If Krill does not start with new settings, it gets those with which it worked before.
  * @throws in any case: the error, or one that says what was done
  */
-export async function bringFormerBack(context: Context, error: unknown): Promise<never> {
+export async function bringFormerBack(
+  context: Context,
+  error: unknown,
+  { name, remedy }: { readonly name: string; readonly remedy: string },
+): Promise<never> {
   const { machine, say } = context;
   if (!(error instanceof KrillDoesNotStart)) throw error;
   const former = await readRecord(machine.files, onVolume.krillFormer, formerKrillSchema);
@@ -23,7 +27,7 @@ export async function bringFormerBack(context: Context, error: unknown): Promise
   const { settings, secrets } = former;
   say(`✗ ${error.message}\nKrill's former settings come back …`);
   await changeCluster(context, {
-    name: 'init',
+    name,
     scope: servicesOnly({ krill: true }),
     desired: async () => ({
       // If only the secrets differ, nothing else would start Krill again.
@@ -35,7 +39,7 @@ export async function bringFormerBack(context: Context, error: unknown): Promise
     finish: () => undefined,
   });
   throw new UserError(`${error.message}. It runs with its former settings again`, {
-    hint: 'see why in "krillmanager logs krill"; your file still has the new settings: correct them, and run the command again',
+    hint: `see why in "krillmanager logs krill"; ${remedy}`,
     cause: error,
   });
 }

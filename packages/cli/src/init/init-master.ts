@@ -1,6 +1,5 @@
 import {
   answersOf,
-  changedDefaults,
   defaultsVersion,
   describeDistance,
   healsFast,
@@ -19,6 +18,7 @@ import {
 import {
   type Desired,
   everything,
+  lacksHealOptions,
   mirrorOnly,
   preflightHere,
   withFinish,
@@ -92,21 +92,25 @@ export async function initMaster(context: Context, given?: Draft): Promise<numbe
     },
     finish: async (desired, steps, inRole) => {
       await draft?.accept(false);
-      await offerFastHeal(context, desired);
+      await warnOfSlowHeal(context, desired);
       if (!draft?.awaitsData) await printWhenServed(inRole, desired, steps, certificateProblem);
     },
-  }).catch((error: unknown) => bringFormerBack(context, error));
+  }).catch((error: unknown) =>
+    bringFormerBack(context, error, {
+      name: 'init',
+      remedy: 'your file still has the new settings: correct them, and run the command again',
+    }),
+  );
 }
 
-/** The options change the traffic between the nodes, so an older cluster gets them only on request. */
-async function offerFastHeal({ machine, say }: Context, { settings, volume }: Desired) {
-  if (settings.publication || settings.storage.fastHeal === false) return;
+/** The plan leaves these options out while a node is down. */
+async function warnOfSlowHeal({ machine, say }: Context, { settings, volume }: Desired) {
+  if (settings.publication || !healsFast(settings)) return;
   const currentVolume = await machine.pool.volume(volume.name).catch(() => null);
-  if (currentVolume === null || !changedDefaults.fastHeal.isMissingFrom(currentVolume)) return;
-  const remedy = healsFast(settings)
-    ? 'Run "krillmanager init" again when all nodes are healthy'
-    : 'Set storage.fastHeal to true with "krillmanager edit", or to false to silence this note';
-  say(`! The volume lacks the heal options of a new one, so a brick heals slowly. ${remedy}`);
+  if (currentVolume === null || !lacksHealOptions(currentVolume)) return;
+  say(
+    '! The volume lacks the heal options of a new one, so a brick heals slowly. Run "krillmanager init" again when all nodes are healthy',
+  );
 }
 
 /** Before the first change, so that the operator can still choose other servers. */

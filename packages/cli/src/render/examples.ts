@@ -89,6 +89,8 @@ const ofCommands: Readonly<Record<string, readonly string[]>> = {
     'krillmanager upgrade krillmanager-1.6.0.tar.gz',
     'krillmanager upgrade --without 10.0.0.3 krillmanager-1.6.0.tar.gz',
     'krillmanager upgrade --rollback',
+    'krillmanager upgrade --defaults --dry-run',
+    'krillmanager upgrade --defaults',
   ],
   report: ['krillmanager report', 'krillmanager report --json /tmp/report.tar.gz'],
   events: [

@@ -27,7 +27,7 @@ instead.`,
 tls.mode: private, clients refuse HTTPS until they have the new authority.pem.`,
   upgrade: `Krill is down for a moment. If the release has a later Krill, that converts
 the data. A rollback then needs a restore, which loses the changes since
-then.`,
+then. --defaults lists what it deletes, and its change to TLS is permanent.`,
   pause: `During a pause, a degraded node is not shut out, and can delay all changes.
 An object that validators refuse is not removed, and can break RRDP for all.`,
   apply: `Every ROA of these CAs that the file lacks is deleted. Routes can become

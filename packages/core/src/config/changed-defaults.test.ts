@@ -1,69 +1,71 @@
-import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, test } from '@jest/globals';
-import type { VolumeState } from '../ports/storage-pool.ts';
-import { settings } from '../testing/three-nodes.ts';
-import {
-  type ChangedDefault,
-  changedDefaults,
-  defaultsVersion,
-  releaseOfDefaults,
-} from './changed-defaults.ts';
-import { describeMissingDefaults } from './missing-defaults.ts';
+import { specHash } from '../services/container-spec.ts';
+import { krillSpec } from '../services/krill.ts';
+import { release, settings } from '../testing/three-nodes.ts';
+import { defaultsVersion, listFormerDefaults, withTodaysDefaults } from './changed-defaults.ts';
 import { overlay } from './parse/overrides.ts';
-import { granularHealOption, healOptions, tlsOptions } from './policy.ts';
 import { configurationSchema } from './schema.ts';
 import { serviceSettings } from './service-settings.ts';
+import type { ClusterSettings } from './settings.ts';
 
-const rows: readonly ChangedDefault[] = Object.values(changedDefaults);
-const oldVolume: VolumeState = {
-  name: 'v',
-  status: 'started',
-  replica: 3,
-  bricks: [],
-  options: {},
-};
-const newVolume = {
-  ...oldVolume,
-  options: { ...tlsOptions, ...healOptions, [granularHealOption]: 'on' },
-};
-const oldest = { ...settings, krill: { mode: 'own', ca: 'ca' }, defaultsVersion: 1 } as const;
+const { defaultsVersion: _, ...unversioned } = settings as ClusterSettings;
+const oldest: ClusterSettings = { ...unversioned, krill: { mode: 'own', ca: 'ca' } };
+const [cleartext, encrypted] = [{ isOn: false }, { isOn: true }];
+const namesOf = (...given: Parameters<typeof listFormerDefaults>) =>
+  listFormerDefaults(...given).map(({ name }) => name);
 
-test('a new cluster lacks nothing, and the oldest one everything', () => {
-  expect(describeMissingDefaults({ ...oldest, defaultsVersion }, newVolume)).toEqual([]);
-  expect(describeMissingDefaults(oldest, oldVolume)).toHaveLength(rows.length);
+test('the oldest cluster has 14 former defaults, of which TLS is the last', () => {
+  expect(namesOf(oldest, cleartext)).toHaveLength(14);
+  expect(namesOf(oldest, cleartext).at(-1)).toBe('storageTls');
+  expect(namesOf({ ...oldest, defaultsVersion: 6 }, encrypted)).toEqual(['holdEmptiedCas']);
 });
 
-test('the schema accepts the advice, and a cluster that follows it lacks only what has no key', () => {
-  const advice = rows.flatMap(({ keys, value }) =>
-    keys.map((key) => ({ path: key.split('.'), value, from: key })),
+test('the version decides about all of them but TLS', () => {
+  expect(namesOf(withTodaysDefaults(oldest), encrypted)).toEqual([]);
+  expect(namesOf(withTodaysDefaults(oldest), cleartext)).toEqual(['storageTls']);
+});
+
+test("GlusterFS with the operator's own certificates is not listed", () => {
+  expect(namesOf(withTodaysDefaults(oldest), null)).toEqual([]);
+});
+
+test('each listed key can be set, and then its default is not listed', () => {
+  const keys = listFormerDefaults(oldest, cleartext).flatMap(({ keys, former, value }) =>
+    keys.map((key) => ({ path: key.split('.'), value: former ?? value, from: key })),
   );
   const file = { domains: 'example.net', tls: { mode: 'private' }, krill: oldest.krill };
-  const services = serviceSettings(configurationSchema.parse(overlay(file, advice)));
-  expect(describeMissingDefaults({ ...oldest, ...services }, newVolume)).toEqual([
-    expect.stringMatching(/^URIs .*: only in a new cluster$/),
-    expect.stringMatching(/^Copies .*: only in a new cluster$/),
-  ]);
+  const services = serviceSettings(configurationSchema.parse(overlay(file, keys)));
+  expect(namesOf({ ...oldest, ...services }, cleartext)).toEqual(['maxUriLength', 'pruneCopies']);
 });
 
-test('without an answer of glusterd, a property of the volume is unknown', () => {
-  expect(describeMissingDefaults(oldest, null)).toContain(
-    'GlusterFS uses TLS: unknown, glusterd does not answer',
+test('of two keys, the one that is not set is still listed', () => {
+  const krill = { ...oldest.krill, settings: { rrdp_delta_files_max_seconds: 7200 } };
+  expect(listFormerDefaults({ ...oldest, krill }, null)).toContainEqual(
+    expect.objectContaining({ keys: ['krill.settings.rrdp_delta_files_min_seconds'] }),
   );
 });
 
-/** With KRILLMANAGER_WRITE=1, the test writes the table instead of comparing it. */
-test('the manual has the table of all changed defaults', () => {
-  const file = 'docs/upgrading.md';
-  const [begin, end] = ['<!-- defaults -->', '<!-- end of defaults -->'];
-  const lines = rows.map(({ since, effect, page, keys, value }) => {
-    const remedy = keys.map((key) => `\`${key}: ${value}\``).join(', ') || 'no key';
-    return `| ${releaseOfDefaults[since]} | [${effect}](${page}) | ${remedy} |`;
-  });
-  const text = readFileSync(file, 'utf8');
-  expect(text).toContain(begin);
-  const current = text.replace(new RegExp(`${begin}[\\s\\S]*${end}`), () =>
-    [begin, '| since | default | switch it on |', '|---|---|---|', ...lines, end].join('\n'),
+test('what has no effect is not listed', () => {
+  const testbed = { ...oldest, krill: { mode: 'testbed', cas: 1, roas: 1 } } as const;
+  expect(namesOf(testbed, null)).not.toContain('bgp');
+  const { publication } = serviceSettings(
+    configurationSchema.parse({
+      domains: 'example.net',
+      tls: { mode: 'private' },
+      publication: { mode: 'mirror', origin: 'https://origin.example/rrdp/' },
+    }),
   );
-  if (process.env['KRILLMANAGER_WRITE'] === '1') writeFileSync(file, current);
-  else expect(text).toBe(current);
+  expect(namesOf({ ...oldest, ...(publication && { publication }) }, cleartext)).toEqual([]);
+});
+
+test('the version of a later release is not lowered', () => {
+  const later = { ...oldest, defaultsVersion: defaultsVersion + 1 };
+  expect(withTodaysDefaults(later)).toEqual(later);
+});
+
+test('Krill restarts for the defaults without a key, and not for those that it does not read', () => {
+  const hashWith = (version: number) =>
+    specHash(krillSpec(release, 'id', { ...oldest, defaultsVersion: version }));
+  expect(hashWith(4)).not.toBe(hashWith(5));
+  expect(hashWith(5)).toBe(hashWith(defaultsVersion));
 });

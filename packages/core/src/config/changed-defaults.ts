@@ -1,64 +1,42 @@
 /*
- * The defaults that differ between a new cluster and an upgraded one.
+ * The migration of stored settings to today's defaults.
  *
- * `init` records `defaultsVersion` when it forms a cluster, and nothing raises it later. So an upgrade
- * changes no traffic and deletes no data unasked. A key that the operator has set overrides either default.
+ * Invariant: `init` records `defaultsVersion` when it forms a cluster, and only `upgrade --defaults`
+ * raises it. So installing a release changes no traffic and deletes no data. A key that the operator
+ * has set overrides either default.
  */
 
 import { uriMaxLength } from '../base/validator-limits.ts';
-import { granularHealOption, hasTlsOptions, healOptions } from './policy.ts';
 import type { ClusterSettings } from './settings.ts';
 
-/** Of a new cluster. */
+/** Of today's defaults. */
 export const defaultsVersion = 7;
 
-export const releaseOfDefaults = {
-  2: '1.1.0',
-  3: '1.1.0',
-  4: '1.2.0',
-  5: '1.3.0',
-  6: '1.4.0',
-  7: '1.5.0',
-} as const;
-
-export interface VolumeProperties {
-  readonly replica: number;
-  readonly options: Readonly<Record<string, string>>;
+interface ChangedDefault {
+  readonly value: boolean | number;
+  /** Null: Krill's own default. */
+  readonly former: boolean | number | null;
+  /** The keys that have this default. */
+  readonly keys: readonly string[];
+  /** What `value` does, for the operator who decides about it. */
+  readonly effect: string;
 }
 
-export interface ChangedDefault {
+interface Migration extends ChangedDefault {
   /** The first `defaultsVersion` with `value`. Earlier ones have `former`. */
-  readonly since: keyof typeof releaseOfDefaults;
-  readonly value: boolean | number;
-  readonly former: boolean | number | null;
-  /** An older cluster sets these to `value`. */
-  readonly keys: readonly string[];
-  /** What a new cluster does, and the place in the manual that explains it. */
-  readonly effect: string;
-  readonly page: string;
-  /** The values of `krill.mode` in which an older cluster lacks nothing. */
+  readonly since: number;
+  /** The values of `krill.mode` in which it changes nothing. */
   readonly exceptModes?: readonly ClusterSettings['krill']['mode'][];
-  /** For a property of the volume. The volume shows whether a cluster lacks it; the version does not. */
-  readonly isMissingFrom?: (volume: VolumeProperties) => boolean;
 }
 
 const switchedOn = { value: true, former: false };
 
-export const changedDefaults = {
-  storageTls: {
-    since: 2,
-    ...switchedOn,
-    keys: ['storage.tls'],
-    effect: 'GlusterFS uses TLS',
-    page: 'upgrading.md#change-glusterfs-to-tls',
-    isMissingFrom: ({ options }) => !hasTlsOptions(options),
-  },
+const changedDefaults = {
   bgp: {
     since: 2,
     ...switchedOn,
     keys: ['krill.bgp'],
-    effect: 'Krill compares ROAs with BGP',
-    page: 'krill-settings.md#the-comparison-with-bgp',
+    effect: 'Krill compares ROAs with BGP, and downloads a dump from www.ris.ripe.net each hour',
     // The routes of a test bed are in no dump, and a repository alone has no ROAs.
     exceptModes: ['testbed', 'repository'],
   },
@@ -72,7 +50,6 @@ export const changedDefaults = {
       'krill.settings.rrdp_delta_files_max_seconds',
     ],
     effect: 'Deltas stay for four hours',
-    page: 'reference.md#deltas',
     exceptModes: ['third-party'],
   },
   holdDelayMinutes: {
@@ -81,7 +58,6 @@ export const changedDefaults = {
     former: 0,
     keys: ['hold.maxDelayMinutes'],
     effect: 'A hold delays a new ROA by 30 minutes at most',
-    page: 'holds.md',
     exceptModes: ['third-party'],
   },
   passRenewals: {
@@ -89,7 +65,6 @@ export const changedDefaults = {
     ...switchedOn,
     keys: ['hold.passRenewals'],
     effect: 'A short-lived manifest does not end a hold',
-    page: 'holds.md',
     exceptModes: ['third-party'],
   },
   removeRefusedObjects: {
@@ -97,7 +72,6 @@ export const changedDefaults = {
     ...switchedOn,
     keys: ['krill.removeRefusedObjects'],
     effect: 'Objects that validators refuse are removed',
-    page: 'host-a-customer.md#objects-that-validators-refuse',
     exceptModes: ['third-party'],
   },
   shutOutDegraded: {
@@ -105,25 +79,19 @@ export const changedDefaults = {
     ...switchedOn,
     keys: ['storage.shutOutDegraded'],
     effect: 'A degraded node is shut out',
-    page: 'runbooks/node-degraded.md',
   },
   stayCurrent: {
     since: 5,
     ...switchedOn,
     keys: ['serving.stayCurrent'],
-    effect: 'A node without the volume follows its peers, or refuses clients',
-    page: 'reference.md#a-node-without-the-volume',
+    effect: 'A node without the volume follows its peers on ports.https, or refuses clients',
     exceptModes: ['third-party'],
   },
   fastHeal: {
     since: 5,
     ...switchedOn,
     keys: ['storage.fastHeal'],
-    effect: 'A grown volume heals as fast as a new one',
-    page: 'install.md#replace-a-dead-server',
-    isMissingFrom: ({ replica, options }) =>
-      replica > 1 &&
-      [granularHealOption, ...Object.keys(healOptions)].some((key) => !(key in options)),
+    effect: 'The volume gets the options with which a brick heals faster',
   },
   maxUriLength: {
     since: 5,
@@ -132,15 +100,13 @@ export const changedDefaults = {
     former: 2048,
     keys: [],
     effect: `URIs are limited to ${uriMaxLength} characters, not 2,048`,
-    page: 'host-a-customer.md#objects-that-validators-refuse',
     exceptModes: ['third-party'],
   },
   pruneCopies: {
     since: 5,
     ...switchedOn,
     keys: [],
-    effect: 'Copies of corrupt files and removed objects expire',
-    page: 'events.md#what-is-deleted-after-90-days',
+    effect: 'Copies of corrupt files and removed objects are deleted after 90 days',
   },
   waitForKrillSeconds: {
     since: 6,
@@ -148,14 +114,12 @@ export const changedDefaults = {
     former: 0,
     keys: ['serving.waitForKrillSeconds'],
     effect: 'Requests wait for Krill during a restart or a failover',
-    page: 'requests-to-krill.md#while-krill-is-away',
   },
   independentPublishers: {
     since: 6,
     ...switchedOn,
     keys: ['publishers.independent'],
     effect: "A third party's withdrawal is not held, and its expiry raises no alert",
-    page: 'host-a-customer.md#third-parties',
     exceptModes: ['third-party'],
   },
   holdEmptiedCas: {
@@ -163,10 +127,16 @@ export const changedDefaults = {
     ...switchedOn,
     keys: ['hold.emptiedCas'],
     effect: 'An own CA that loses all its VRPs is held',
-    page: 'holds.md#which-updates-are-held',
     exceptModes: ['third-party'],
   },
-} as const satisfies Record<string, ChangedDefault>;
+} as const satisfies Record<string, Migration>;
+
+/** The volume records this one, so it has no version. */
+const storageTls: ChangedDefault = {
+  ...switchedOn,
+  keys: ['storage.tls'],
+  effect: 'GlusterFS uses TLS. This comes last, and cannot be undone',
+};
 
 type Table = typeof changedDefaults;
 type Settings<Section extends keyof ClusterSettings = never> = Pick<
@@ -183,14 +153,45 @@ export function defaultOf<Name extends keyof Table>(
   return version >= row.since ? row.value : row.former;
 }
 
-export const appliesTo = ({ exceptModes }: ChangedDefault, { krill }: Settings<'krill'>): boolean =>
+const appliesTo = ({ exceptModes }: Migration, { krill }: Settings<'krill'>): boolean =>
   !exceptModes?.includes(krill.mode);
+
+export const withTodaysDefaults = (settings: ClusterSettings): ClusterSettings => ({
+  ...settings,
+  // After a rollback, the version may be that of a later release.
+  defaultsVersion: Math.max(settings.defaultsVersion ?? 1, defaultsVersion),
+});
+
+/** A default that `upgrade --defaults` changes. `keys` has only those that are not set. */
+export interface FormerDefault extends ChangedDefault {
+  readonly name: keyof Table | 'storageTls';
+}
+
+/**
+ * The former defaults that are in effect, in the order of their migration. A mirror has none.
+ * @param tls GlusterFS on this node; absent if it has the operator's own certificates
+ */
+export function listFormerDefaults(
+  settings: ClusterSettings,
+  tls: { readonly isOn: boolean } | null | undefined,
+): readonly FormerDefault[] {
+  if (settings.publication) return [];
+  const outdatedRows = Object.entries<Migration>(changedDefaults)
+    .filter(([, row]) => (settings.defaultsVersion ?? 1) < row.since && appliesTo(row, settings))
+    .flatMap(([name, { value, former, keys: allKeys, effect }]) => {
+      const keys = allKeys.filter((key) => !isSet(settings, key));
+      const isDecided = allKeys.length > 0 && keys.length === 0;
+      return isDecided ? [] : [{ name: name as keyof Table, value, former, keys, effect }];
+    });
+  const lacksTls = tls?.isOn === false && settings.storage.tls !== false;
+  return lacksTls ? [...outdatedRows, { name: 'storageTls', ...storageTls }] : outdatedRows;
+}
+
+const isSet = (settings: ClusterSettings, key: string): boolean =>
+  key.split('.').reduce<unknown>((section, name) => Object(section)[name], settings) !== undefined;
 
 export const comparesWithBgp = (settings: Settings<'krill'>): boolean =>
   settings.krill.bgp ?? (defaultOf('bgp', settings) && appliesTo(changedDefaults.bgp, settings));
-
-export const isBgpOffByOldDefault = (settings: Settings<'krill'>): boolean =>
-  comparesWithBgp({ ...settings, defaultsVersion }) && !comparesWithBgp(settings);
 
 /** How long a hold may delay a new or repaired VRP; 0: no limit. */
 export const holdDelayMinutes = (settings: Settings<'hold'>): number =>

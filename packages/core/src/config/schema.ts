@@ -36,7 +36,7 @@ const anyKrill = {
     .boolean()
     .optional()
     .describe(
-      'let Krill compare your ROAs with BGP, using a RIS dump that it downloads from RIPE NCC; if not set, on in a new cluster, unless `krill.mode` is `testbed` or `repository`',
+      'let Krill compare your ROAs with BGP, using a RIS dump that it downloads from RIPE NCC; if not set, on, unless `krill.mode` is `testbed` or `repository`',
     ),
   ignoredRoutes: z
     .array(route)
@@ -49,7 +49,7 @@ const anyKrill = {
     .boolean()
     .optional()
     .describe(
-      "remove a publisher's object if it makes validators refuse the whole repository. The patched Krill then rejects further such objects from that publisher; if not set, on in a new cluster",
+      "remove a publisher's object if it makes validators refuse the whole repository. The patched Krill then rejects further such objects from that publisher; if not set, on",
     ),
   settings: z
     .record(z.string(), z.unknown())
@@ -243,19 +243,19 @@ export const configurationSchema = z.strictObject({
       .boolean()
       .optional()
       .describe(
-        'let GlusterFS encrypt its traffic, and admit only the nodes; if not set, on in a new cluster, and unchanged in an existing one',
+        'let GlusterFS encrypt its traffic, and admit only the nodes; if not set, on. It cannot be switched off later',
       ),
     fastHeal: z
       .boolean()
       .optional()
       .describe(
-        'when `init` adds bricks to the volume, it also sets the options with which a new volume heals faster; if not set, on in a new cluster',
+        'when `init` adds bricks to the volume, it also sets the options with which a new volume heals faster; if not set, on',
       ),
     shutOutDegraded: z
       .boolean()
       .optional()
       .describe(
-        'let the healthy nodes shut out a node whose disk stalls, whose brick hangs or whose link fails; if not set, on in a new cluster',
+        'let the healthy nodes shut out a node whose disk stalls, whose brick hangs or whose link fails; if not set, on',
       ),
   }),
   managers: z
@@ -271,7 +271,7 @@ export const configurationSchema = z.strictObject({
         .boolean()
         .optional()
         .describe(
-          'a node that has lost the volume fetches updates from the other nodes over HTTPS, and refuses clients if it cannot stay current; if not set, on in a new cluster',
+          'a node that has lost the volume fetches updates from the other nodes over HTTPS, and refuses clients if it cannot stay current; if not set, on',
         ),
       limitUnsentData: z
         .boolean()
@@ -286,7 +286,7 @@ export const configurationSchema = z.strictObject({
         .max(180)
         .optional()
         .describe(
-          'seconds that NGINX lets a request to Krill wait during a restart or a failover; if not set, 120 in a new cluster',
+          'seconds that NGINX lets a request to Krill wait during a restart or a failover; if not set, 120',
         ),
     })
     .optional(),
@@ -348,7 +348,7 @@ export const configurationSchema = z.strictObject({
       .boolean()
       .optional()
       .describe(
-        'also hold an update if a CA of this Krill or of `publishers.own` would lose all its VRPs; if not set, on in a new cluster',
+        'also hold an update if a CA of this Krill or of `publishers.own` would lose all its VRPs; if not set, on',
       ),
     marginHours: whole(1, 8760, 4).describe(
       'a hold ends by itself this many hours before the first served manifest expires',
@@ -357,7 +357,7 @@ export const configurationSchema = z.strictObject({
       .boolean()
       .optional()
       .describe(
-        'during a hold, publish the changes of a CA whose manifest expires soon, and keep holding the other CAs. Without it, that manifest ends the whole hold; if not set, on in a new cluster',
+        'during a hold, publish the changes of a CA whose manifest expires soon, and keep holding the other CAs. Without it, that manifest ends the whole hold; if not set, on',
       ),
     maxDelayMinutes: z
       .int()
@@ -365,7 +365,7 @@ export const configurationSchema = z.strictObject({
       .max(10_080)
       .optional()
       .describe(
-        'a hold ends by itself when it has delayed a new or repaired payload for this many minutes; 0 for no limit; if not set, 30 in a new cluster',
+        'a hold ends by itself when it has delayed a new or repaired payload for this many minutes; 0 for no limit; if not set, 30',
       ),
   }),
   publishers: z
@@ -374,7 +374,7 @@ export const configurationSchema = z.strictObject({
         .boolean()
         .optional()
         .describe(
-          'treat the publishers outside this Krill as third parties: their own withdrawals are not held, and their expiring manifests raise no alert; if not set, on in a new cluster',
+          'treat the publishers outside this Krill as third parties: their own withdrawals are not held, and their expiring manifests raise no alert; if not set, on',
         ),
       own: z
         .array(

@@ -30,7 +30,7 @@ export interface ClusterSettings extends ServiceSettings {
   readonly release: string;
   /** The node that ran the first `init` is first. */
   readonly nodes: readonly Ip[];
-  /** The defaults with which the cluster was formed; absent: those of the first two builds of 1.0.0. */
+  /** The defaults in effect; absent: those of the first two builds of 1.0.0. */
   readonly defaultsVersion?: number;
   /** On a mirror: the text of `publication.originAuthority`, unless these are the public ones. */
   readonly originAuthorities?: string;

@@ -182,6 +182,11 @@ const table = {
     means: 'The agent cannot begin to install another release',
     manual: 'runbooks/init-unfinished.md',
   },
+  'former-defaults': {
+    means: 'The cluster waits for `krillmanager upgrade --defaults`, the last step of an upgrade',
+    manual: 'runbooks/former-defaults.md',
+    ofCluster: true,
+  },
 
   // One server.
   'look-fails': {

@@ -5,7 +5,7 @@ import {
   recordOf,
   schemaOf,
 } from '../base/record-schema.ts';
-import type { ClusterSettings, ServiceSettings } from '../config/settings.ts';
+import type { ClusterSettings } from '../config/settings.ts';
 import type { ServingSpec } from '../services/serving-spec.ts';
 
 const services = () => ({
@@ -70,7 +70,7 @@ export const krillStateSchema = recordOf(() => ({
 /** The settings with which Krill last worked, while it has not started with newer ones. A secret. */
 export type FormerKrill = RecordOf<typeof formerKrillSchema>;
 export const formerKrillSchema = recordOf(() => ({
-  settings: field.partOf<Pick<ServiceSettings, 'krill' | 'proxy' | 'limits'>>({
+  settings: field.partOf<Pick<ClusterSettings, 'krill' | 'proxy' | 'limits' | 'defaultsVersion'>>({
     krill: field.partOf(),
   }),
   secrets: field.textOrNull,

@@ -31,6 +31,6 @@ export function downloadLimits({ limits: { nginxMiB } }: Pick<ClusterSettings, '
   return { perWorker, perAddress: Math.floor(perWorker / 4), relays };
 }
 
-/** This prevents crashes, so it is on in upgraded clusters, too. */
+/** This prevents crashes, so it does not wait for `upgrade --defaults`. */
 export const limitsUnsentData = ({ serving }: Pick<ClusterSettings, 'serving'>): boolean =>
   serving?.limitUnsentData ?? true;

@@ -1,6 +1,6 @@
 import { contentHash } from '../base/canonical-json.ts';
 import { mebibyte } from '../base/units.ts';
-import { comparesWithBgp, removesRefusedObjects } from '../config/changed-defaults.ts';
+import { comparesWithBgp, defaultOf, removesRefusedObjects } from '../config/changed-defaults.ts';
 import { ownKrillSettings } from '../config/krill-settings.ts';
 import { limits } from '../config/limits.ts';
 import { krillUid, onVolume, paths, supervisorReports } from '../config/paths.ts';
@@ -38,13 +38,16 @@ const pauseUnlessFirst = `test -e /tmp/checked && sleep ${checkPauseSeconds}; : 
 /** `paths.messages` as Krill's container sees it. */
 const krillMessages = '/var/log/krill';
 
-/** The settings that krill.conf contains and `init` may change. Krill restarts after a change. */
+/** The settings that Krill and its supervisor read at their start. Krill restarts after a change. */
 export function settingsForKrill(settings: ClusterSettings) {
   const { domains, log, proxy } = settings;
   const own = ownKrillSettings(settings);
   return {
     domains,
     logLevel: log.level,
+    deltaSeconds: defaultOf('deltaSeconds', settings),
+    maxUriLength: defaultOf('maxUriLength', settings),
+    prunesCopies: defaultOf('pruneCopies', settings),
     // Without these, the specification stays as older releases made it, and Krill is not restarted.
     ...(log.remote !== undefined && { messages: krillMessages }),
     ...(comparesWithBgp(settings) && { bgp: true }),

@@ -51,7 +51,7 @@ export function summarise(own: NodeStatus, given: Answers, agent: Ip | null = nu
     ...services.flatMap((service) =>
       serviceFaults(service, answers, mayRunKrill(own, all, ofCluster)),
     ),
-  ]);
+  ]).toSorted(formerDefaultsLast);
   // A node without a copy has nothing to heal.
   // An agent of an earlier release tells only `storage`.
   const isKnown = [...answers.values()].every(({ brick }) => brick !== undefined);
@@ -82,11 +82,7 @@ export function summarise(own: NodeStatus, given: Answers, agent: Ip | null = nu
     krill: { node: own.nodes.find((ip) => runs(answers.get(ip), 'krill')) ?? null },
     ...setupProgressIn(answers),
     /** Useful information about the whole cluster that is no problem. */
-    notes: [
-      ...(pause?.notes ?? []),
-      ...(own.bgpOffByDefault ? [bgpIsOff] : []),
-      ...(own.plainByDefault ? [storageIsPlain] : []),
-    ] as readonly string[],
+    notes: (pause?.notes ?? []) as readonly string[],
     uris:
       own.domains && urisOf({ domains: own.domains, uris: own.uris ?? usualSettings.uris }, own),
   };
@@ -120,11 +116,9 @@ function pauseIn(answers: Answers) {
   };
 }
 
-const storageIsPlain =
-  'GlusterFS sends Krill\'s keys between the servers in clear. Set storage.tls to true and run "krillmanager init", or set it to false to silence this note';
-
-const bgpIsOff =
-  'Krill does not compare ROAs with BGP, by the default of the release that formed this cluster. Set krill.bgp to true, or to false to silence this note';
+/** This fault may stay for days, and `status` advises the runbook of the first one. */
+const formerDefaultsLast = (a: Fault, b: Fault): number =>
+  Number(a.code === 'former-defaults') - Number(b.code === 'former-defaults');
 
 const faultsAt = (node: Ip | null, faults: readonly Fault[]): readonly FaultAt[] =>
   faults.map((each) => ({ ...each, node }));

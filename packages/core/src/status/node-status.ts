@@ -63,8 +63,6 @@ export const statusSchema = recordOf(() => ({
   domains: object({ krill: text, rrdp: text, rsync: text }).nullable(),
   /** Absent in no cluster, and if the agent's release has only the usual ones. */
   uris: extra<ServiceSettings['uris']>(),
-  /** Set if Krill does not compare ROAs with BGP, only because an earlier release formed the cluster. */
-  bgpOffByDefault: extra<true>(),
   /** Set on a mirror: the servers that it copies. */
   origins: extra<readonly string[]>(),
   /** The purpose of Krill; null before it is known. */
@@ -72,8 +70,6 @@ export const statusSchema = recordOf(() => ({
   storage: word<StorageHealth>(),
   /** Whether its GlusterFS speaks only TLS; absent if the agent's release does not tell. */
   storageTls: extra<boolean>(),
-  /** Set if it does not, although the settings do not say so. */
-  plainByDefault: extra<true>(),
   /** The copies to which this node's volume client is connected, each as "HOST:PATH". */
   copies: texts.optional(),
   /** The memory of that client. Null: no client runs, or it has no limit. Absent up to 1.4.0. */

@@ -50,6 +50,7 @@ export const preflight: Check = (observed, desired) => {
     checkBarredBricks,
     checkMembership,
     checkSettings,
+    checkDefaultsKept,
     checkMemberAliases,
   ]) {
     const errors = check(observed, desired);
@@ -132,6 +133,14 @@ const checkSettings: Check = (observed, { settings }) =>
   observed.contents === null || hasKrillInitFailed(observed)
     ? []
     : checkPermanent(observed.contents, settings);
+
+/** A server without its own copy of the settings takes its cluster for a new one, until the mount. */
+const checkDefaultsKept: Check = ({ contents }, { settings }) =>
+  contents?.settings && (contents.settings.defaultsVersion ?? 1) < (settings.defaultsVersion ?? 1)
+    ? finding('the volume has a cluster with former defaults, which this server did not know', {
+        hint: 'run the same command again: the volume is mounted now, so the cluster keeps them',
+      })
+    : [];
 
 /** GlusterFS cannot change the role of a brick, so `storage.arbiter` stays set or unset. */
 function checkArbiter(observed: Observed, desired: Desired): UserError[] {

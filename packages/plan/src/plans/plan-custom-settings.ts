@@ -101,7 +101,12 @@ export function planKrillFallback(
   if (!storedSettings || hasFallback || !isKrillWorking) return [];
   // `comparesWithBgp` is the setting that makes Krill compare its ROAs with BGP announcements.
   const [oldValues, newValues] = [storedSettings, desired.settings].map((settings) =>
-    canonicalJson([ownKrillSettings(settings), comparesWithBgp(settings), settings.proxy]),
+    canonicalJson([
+      ownKrillSettings(settings),
+      comparesWithBgp(settings),
+      settings.proxy,
+      settings.defaultsVersion ?? 1,
+    ]),
   );
   const isChanged = oldValues !== newValues || haveSecretsChanged(contents, desired);
   return isChanged ? [{ kind: 'krill.keepFormer' }] : [];

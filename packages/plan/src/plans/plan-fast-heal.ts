@@ -16,10 +16,14 @@ import {
   isMember,
   isPooled,
   shutOutIn,
+  type VolumeState,
 } from '@krillmanager/core';
 import type { Desired } from '../state/desired.ts';
 import type { Observed } from '../state/observed.ts';
 import type { Step } from '../steps/step.ts';
+
+export const lacksHealOptions = ({ replica, options }: VolumeState): boolean =>
+  replica > 1 && [granularHealOption, ...Object.keys(healOptions)].some((key) => !(key in options));
 
 /** These steps follow those that add bricks. An option that the operator has set stays as it is. */
 export function planFastHeal(observed: Observed, desired: Desired): readonly Step[] {

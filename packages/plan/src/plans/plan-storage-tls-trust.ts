@@ -65,7 +65,7 @@ const usesVolumeAlready = (observed: Observed, desired: Desired, ip: Ip): boolea
   isVolumeInUse(observed) && !newcomers(observed, desired).includes(ip);
 
 /** A member without TLS on a volume with TLS is still switching. Its agent completes that. */
-function planInterruptedSwitch(observed: Observed, desired: Desired): readonly Step[] {
+export function planInterruptedSwitch(observed: Observed, desired: Desired): readonly Step[] {
   const nodes = desired.nodes.filter(
     (ip) => hasTlsOff(observed, ip) && usesVolumeAlready(observed, desired, ip),
   );

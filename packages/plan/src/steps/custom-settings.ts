@@ -69,9 +69,12 @@ export const customSettingsHandlers: Handlers<CustomSettingsStep> = {
     describe: () => "keep Krill's present settings, until it has started with the new ones",
     apply: async (_step, { ports: { files } }) => {
       const settingsWithDefaults = openSettings((await readSettings(files)) ?? {});
-      const { krill, proxy, limits } = settingsWithDefaults;
+      const { krill, proxy, limits, defaultsVersion = 1 } = settingsWithDefaults;
       const secrets = await files.read(onVolume.krillSecrets);
-      const fallback: FormerKrill = { settings: { krill, proxy, limits }, secrets };
+      const fallback: FormerKrill = {
+        settings: { krill, proxy, limits, defaultsVersion },
+        secrets,
+      };
       await files.write(onVolume.krillFormer, JSON.stringify(fallback), rootOnly);
     },
   },

@@ -1,5 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
-import { type Ip, type NodeStatus, servingNames, summarise } from '@krillmanager/core';
+import {
+  defaultsVersion,
+  type Ip,
+  type NodeStatus,
+  servingNames,
+  summarise,
+} from '@krillmanager/core';
 import { container, running, settings } from '@krillmanager/tasks/testing/settled-view';
 import { settled, unmounted } from '../../reconcile/testing/settled-node.ts';
 import type { View } from '../../reconcile/view.ts';
@@ -36,7 +42,7 @@ async function report(ip: Ip, { view, sources, syncError, runsKrill = false }: S
     krillRefusal: null,
     view: {
       ...settled,
-      memory: { ...settled.memory, settings: { ...settings, nodes: ips, krill } },
+      memory: { ...settled.memory, settings: { ...settings, defaultsVersion, nodes: ips, krill } },
       addresses: [ip],
       containers: runsKrill ? [...stack, running(container('krill'))] : stack,
       ...view,
@@ -119,7 +125,10 @@ describe('a volume without its quorum', () => {
 
   test('recover is not advised on an arbiter', async () => {
     const storage = { ...settings.storage, arbiter: third };
-    const memory = { ...settled.memory, settings: { ...settings, nodes: ips, krill, storage } };
+    const memory = {
+      ...settled.memory,
+      settings: { ...settings, defaultsVersion, nodes: ips, krill, storage },
+    };
     const sources = { brick: { complete: true, aheadOf: [] } };
     const [problem] = problemsOf(await report(third, { view: { ...cut.view, memory }, sources }));
     expect(problem?.todo).toContain('restore a backup');
