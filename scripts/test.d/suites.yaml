@@ -714,22 +714,22 @@ to-debian13:
     - scripts/{lab-base,lab.d/base}
 upgrade:
   needs: [hosts, routinator]
-  releases: ["5705f6f5"]
+  releases: ["82ac80ef"]
   minutes: 14
-  proves: A cluster of the last release is upgraded by hand, changes to TLS, is rolled back, and is upgraded by `upgrade FILE`. No request fails, no ROA is lost, the session stays
+  proves: A cluster of the last release with the oldest defaults is upgraded by `upgrade FILE`, gets today's defaults and TLS, is rolled back, and is upgraded by hand. No request fails, no ROA is lost, the session stays
   paths:
     - packages/krillsync/src/objects/der
     - packages/agent/src/{machine/store,status/supervisor-reports}
     - packages/host/src/{local-store,release,served-files}
     - packages/{cli/src/upgrade,docker/src/load-images,peers,supervisor/src/records}
-    - packages/core/src/{records,status/cluster-record,base/record-schema,status/agent-answers,config/paths,config/schema.ts,status/node-status}
-    - packages/plan/src/{scopes/plan-release,steps/release}
+    - packages/core/src/{records,status/cluster-record,base/record-schema,status/agent-answers,config/changed-defaults,config/paths,config/schema.ts,status/node-status}
+    - packages/plan/src/{scopes/plan-release,scopes/plan-defaults,steps/release}
     - "{scripts/release,scripts/earlier-release,scripts/images.d/pins,templates/units,docker}"
     - packages/health/src/{heartbeats,shut-out/health-frames}
 upgrade-all:
   needs: [hosts, routinator]
   releases: ["9a20383", "85a6ef85"]
-  releasesIfFull: ["5c30b340", "9de533c8", "89c7cb31", "33609a9a", "d81d9430"]
+  releasesIfFull: ["5c30b340", "9de533c8", "89c7cb31", "33609a9a", "d81d9430", "5705f6f5"]
   minutes: 14
   proves: The upgrade from the first two builds of 1.0.0, with the same checks. `--full` adds a downgrade, a rollback, and each other release before the last
   paths:
@@ -746,7 +746,7 @@ upgrade-command:
     - packages/cli/src/{upgrade,commands/upgrade}
 upgrade-repository:
   needs: [hosts, unpatched]
-  releases: ["5705f6f5"]
+  releases: ["82ac80ef"]
   minutes: 8
   proves: A repository without a CA is upgraded while publishers write, and restored. The wizard migrates a plain one. No object is lost
   paths:

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { runProgram } from '@krillmanager/testkit/run-program';
 
 /** A rollback to this one has to work. scripts/test.d/suites.yaml names the releases, too. */
-export const lastRelease = '5705f6f5';
+export const lastRelease = '82ac80ef';
 /** The releases whose volumes, files and commands later ones have to go on with. */
 export type EarlierRelease =
   | '9a20383' // the first build of 1.0.0
@@ -13,7 +13,8 @@ export type EarlierRelease =
   | '89c7cb31' // 1.2.0
   | '33609a9a' // 1.3.0
   | 'd81d9430' // 1.4.0
-  | typeof lastRelease;
+  | '5705f6f5' // 1.5.0
+  | typeof lastRelease; // 1.6.0
 const root = fileURLToPath(new URL('../../../..', import.meta.url));
 
 /** Returns the path of its archive. */

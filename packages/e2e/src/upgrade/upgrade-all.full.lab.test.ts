@@ -1,8 +1,9 @@
 import { jest } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
 import { isFull } from '@krillmanager/testkit/counts';
+import type { EarlierRelease } from './earlier-releases.ts';
 import {
-  changesToTls,
+  appliesDefaults,
   clusterOf,
   downgradesTo,
   rollsBackTo,
@@ -14,13 +15,21 @@ jest.setTimeout(20 * minuteMs);
 
 clusterOf('9a20383', () => {
   upgradesByHand();
-  if (!isFull) return;
-  downgradesTo('85a6ef85');
-  upgradesByCommandOf('85a6ef85');
-  changesToTls();
+  if (isFull) {
+    downgradesTo('85a6ef85');
+    upgradesByCommandOf('85a6ef85');
+  }
+  appliesDefaults();
 });
 
-clusterOf('85a6ef85', () => upgradesByCommandOf('85a6ef85'));
+function comesToTodaysDefaults(commit: EarlierRelease): void {
+  clusterOf(commit, () => {
+    upgradesByCommandOf(commit);
+    appliesDefaults();
+  });
+}
+
+comesToTodaysDefaults('85a6ef85');
 
 // Unlike that of the suite `upgrade`, this one has TLS from its beginning.
 if (isFull) {
@@ -28,9 +37,12 @@ if (isFull) {
     upgradesByCommandOf('5c30b340');
     rollsBackTo('5c30b340');
     upgradesByHand();
+    appliesDefaults();
   });
-  clusterOf('9de533c8', () => upgradesByCommandOf('9de533c8'));
-  clusterOf('89c7cb31', () => upgradesByCommandOf('89c7cb31'));
-  clusterOf('33609a9a', () => upgradesByCommandOf('33609a9a'));
-  clusterOf('d81d9430', () => upgradesByCommandOf('d81d9430'));
+  comesToTodaysDefaults('9de533c8');
+  comesToTodaysDefaults('89c7cb31');
+  comesToTodaysDefaults('33609a9a');
+  comesToTodaysDefaults('d81d9430');
+  // It has today's defaults from its beginning.
+  clusterOf('5705f6f5', () => upgradesByCommandOf('5705f6f5'));
 }

@@ -2,8 +2,11 @@ import { jest } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
 import { lastRelease } from './earlier-releases.ts';
 import {
-  changesToTls,
+  appliesDefaults,
   clusterOf,
+  getsOldestDefaults,
+  hasTodaysDefaults,
+  keepsOldestDefaults,
   rollsBackTo,
   upgradesByCommandOf,
   upgradesByHand,
@@ -15,10 +18,14 @@ jest.setTimeout(20 * minuteMs);
 clusterOf(
   lastRelease,
   () => {
-    upgradesByHand();
-    changesToTls();
-    rollsBackTo(lastRelease);
+    getsOldestDefaults();
     upgradesByCommandOf(lastRelease);
+    keepsOldestDefaults();
+    appliesDefaults();
+    hasTodaysDefaults();
+    rollsBackTo(lastRelease);
+    hasTodaysDefaults();
+    upgradesByHand();
   },
   'storage: { tls: false }\n',
 );
