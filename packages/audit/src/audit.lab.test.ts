@@ -253,11 +253,13 @@ test('one corrupt object invalidates everything on its manifest', async () => {
   });
 });
 
-test('a CA without its keys cannot sign, unless they may be in an HSM', async () => {
+test('a CA without its key files cannot sign, also beside an HSM that has not made them', async () => {
   const data = bed.copyOf(bed.data);
   rmSync(join(data, 'keys'), { recursive: true });
-  expect((await ofCa({ data })).cannotSign).toMatch(/^Krill does not have its key [\dA-F]{40}$/);
-  expect((await ofCa({ data, hasHsm: true })).cannotSign).toBeNull();
+  for (const hasHsm of [false, true]) {
+    const { cannotSign } = await ofCa({ data, hasHsm });
+    expect(cannotSign).toMatch(/^Krill does not have its key [\dA-F]{40}$/);
+  }
 });
 
 test('an overdue manifest is reported before it expires', async () => {
