@@ -18,6 +18,7 @@ import {
   type CaAudit,
   messageOf,
   noAudit,
+  notificationName,
   onVolume,
   readableToAll,
   readRecord,
@@ -86,9 +87,11 @@ export async function runAudit({ machine, say }: AuditContext, isScheduled = fal
     const runPass = async () => {
       // Whatever the cutoff, a cache that is older than `auditEveryMs` is not used.
       const cachedSinceMs = Math.max(cacheCutoffMs, clock.now() - auditEveryMs);
+      // The pass waits until the rsync tree has this version, so its result is no older.
+      const served = await machine.served.rrdp(notificationName(settings));
       const result = await machine.auditCas(settings, { ...options, cachedSinceMs });
       validatorMs += result.validatorMs;
-      return result;
+      return { ...result, served };
     };
     const auditAtMostTwice = async () => {
       const firstResult = await runPass().catch(() => null);
@@ -99,12 +102,12 @@ export async function runAudit({ machine, say }: AuditContext, isScheduled = fal
       if (hasCompleted) cacheCutoffMs = clock.now();
       return runPass();
     };
-    const { cas, keys: keyIds, missingKeys } = await auditAtMostTwice();
+    const { cas, keys: keyIds, missingKeys, served } = await auditAtMostTwice();
     // The record notes when this hash changes, because new CA keys need a new backup.
     const keysHash = createHash('sha256').update(keyIds.toSorted().join()).digest('hex');
     const findings = auditFindings(cas, keysHash, previousRecord, triedAtMs);
     const hasNoCa = settings.krill.mode === 'repository' && cas.length === 0;
-    const summary = { ...findings.summary, ...(hasNoCa && { hasNoCa }) };
+    const summary = { ...findings.summary, served, ...(hasNoCa && { hasNoCa }) };
     await saveRecord({ ...findings, summary });
     return { cas, summary, missingKeys };
   } catch (error) {

@@ -53,7 +53,8 @@ test('in a year, the agents renew, back up, audit, hold and compare, and nothing
   );
   expect(clock.now() - compared.atMs).toBeLessThanOrEqual(dayMs);
   expect(sizes[1]).toBeLessThan(1.02 * Number(sizes[0]));
-  expect((await krillmanager(world, h1, 'status --json')).json.faults).toEqual([]);
+  // Each step has eight hours without an audit. An agent reads the new one at its next observation.
+  expect(await faultsAfter(world, 10_000)).toEqual([]);
 });
 
 /** Looks every 10 s, as the agents do. @returns the fault codes at the end */

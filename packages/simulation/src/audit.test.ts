@@ -1,6 +1,15 @@
 import { expect, test } from '@jest/globals';
 import { runAudit } from '@krillmanager/audit/run-audit';
-import { type CaAudit, type Ip, minuteMs } from '@krillmanager/core';
+import {
+  type CaAudit,
+  type Fault,
+  type Ip,
+  isWell,
+  minuteMs,
+  type NodeStatus,
+  onVolume,
+  readableToAll,
+} from '@krillmanager/core';
 import { auditedCa, lackingCa } from '@krillmanager/core/testing/ca-audit';
 import { addresses, formedWorld } from './crash-scenarios.ts';
 import { krillmanager } from './run-command.ts';
@@ -11,20 +20,62 @@ const result = (...cas: CaAudit[]) => ({ cas, keys: [], missingKeys: [], validat
 const { aspas } = auditedCa('');
 const reasons = [{ reason: 'object', why: 'expired', payloads: ['AS1 => AS2'] }] as const;
 
-test.each<[string, Partial<CaAudit>]>([
-  ['✓ 1 of 1 ROAs valid', { valid: 1 }],
-  ['! 0 of 1 ROAs valid, one change on the way', { pending: ['x'] }],
-  ['! one ROA not checked', { unchecked: 'no answer' }],
-  [
-    '! 1 of 1 ROAs valid, 0 of 1 ASPAs valid',
-    { valid: 1, aspas: { ...aspas, configured: 1, missing: ['AS1 => AS2'], reasons } },
-  ],
-])('it ends with "%s", and with exit code 0', async (last, found) => {
-  const replace = () => ({
-    auditCas: async () => result(auditedCa('ca', { configured: 1, ...found })),
-  });
-  const { code, stdout } = await krillmanager(await formedWorld(1), ip, 'audit', { replace });
-  expect([code, stdout.trimEnd().split('\n').at(-1)]).toEqual([0, last]);
+const invalid = { ...aspas, configured: 1, missing: ['AS1 => AS2'], reasons };
+
+test.each<[string, number, Partial<CaAudit>]>([
+  ['✓ 1 of 1 ROAs valid', 0, { valid: 1 }],
+  ['✓ 0 of 0 ROAs valid', 0, { configured: 0 }],
+  ['! 0 of 1 ROAs valid, one change on the way', 0, { pending: ['x'] }],
+  ['✗ one ROA not checked', 1, { unchecked: 'no answer' }],
+  ['✗ 1 of 2 ROAs valid, 1 not checked', 1, { configured: 2, valid: 1, unchecked: 'no answer' }],
+  ['✗ 1 of 1 ROAs valid, 0 of 1 ASPAs valid', 1, { valid: 1, aspas: invalid }],
+  ['✗ 1 of 1 ROAs valid, 0 of 1 router keys valid', 1, { valid: 1, routerKeys: invalid }],
+])('it ends with "%s", and with exit code %i', async (last, exitCode, found) => {
+  const world = await formedWorld(1);
+  world.krill.audited = [auditedCa('ca', { configured: 1, ...found })];
+  const { code, stdout } = await krillmanager(world, ip, 'audit');
+  expect([code, stdout.trimEnd().split('\n').at(-1)]).toEqual([exitCode, last]);
+  expect((await krillmanager(world, ip, 'audit --json')).json.ok).toBe(exitCode === 0);
+});
+
+test('status is not green after six hours without a check, and the node stays ready', async () => {
+  const world = await formedWorld(1);
+  const faultsAfter = async (minutes: number) => {
+    for (let passed = 0; passed < minutes; passed += 5) await world.pass(5 * minuteMs);
+    const { code, json } = await krillmanager(world, ip, 'status --json');
+    return [code, ...json.faults.map((each: Fault) => each.code)];
+  };
+  await faultsAfter(15);
+  world.krill.audited = [auditedCa('ca', { configured: 1, unchecked: 'no answer' })];
+  expect(await faultsAfter(340)).toEqual([0]);
+  expect(await faultsAfter(25)).toEqual([1, 'roas-unchecked']);
+  // A load balancer and an upgrade go by these.
+  const status = (await world.portsAt(ip).agents.status(ip)) as NodeStatus;
+  expect([status.serving.ready, isWell(status)]).toEqual([true, true]);
+  world.krill.audited = [auditedCa('ca', { configured: 1, valid: 1 })];
+  expect(await faultsAfter(10)).toEqual([0]);
+});
+
+test('status shows no count from before the serial that is served', async () => {
+  const world = await formedWorld(1);
+  world.krill.audited = [auditedCa('ca', { configured: 1, pending: ['x'] })];
+  await krillmanager(world, ip, 'audit');
+  await world.pass(10_000);
+  const statusText = async () => (await krillmanager(world, ip, 'status')).stdout;
+  expect(await statusText()).toContain('0 of 1 ROAs valid, one change on the way');
+
+  const tree = world.at(ip).mount.tree;
+  const file = `${onVolume.krillData}/repo/rrdp/notification.xml`;
+  const notification = tree?.files.get(file)?.content ?? '';
+  tree?.put(file, notification.replace(/serial="\d+"/, 'serial="99"'), readableToAll);
+  world.krill.audited = [auditedCa('ca', { configured: 1, valid: 1 })];
+  await world.at(ip).serving.synchronise();
+  expect(await statusText()).toMatch(/serial 99.*ROAs are not checked yet at this serial/s);
+  expect(await statusText()).not.toContain('ROAs valid');
+  expect((await krillmanager(world, ip, 'status --json')).json.audit.outdated).toBe(true);
+
+  for (const _ of [1, 2, 3, 4, 5]) await world.pass(10_000);
+  expect(await statusText()).toContain('1 of 1 ROAs valid');
 });
 
 test('it names the remedy for a revoked certificate', async () => {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import type { CaAudit } from '@krillmanager/core';
 import { type Ip, onVolume, rootOnly, usualSettings } from '@krillmanager/core';
-import { lackingCa } from '@krillmanager/core/testing/ca-audit';
+import { auditedCa, lackingCa } from '@krillmanager/core/testing/ca-audit';
 import { runTar } from '@krillmanager/host';
 import { repository, session } from '@krillmanager/krill-data/testing/sample-data';
 import { inheritSecrets, listFormerData } from '@krillmanager/plan';
@@ -239,6 +239,14 @@ test('a ROA of returned addresses does not fail it, and still fails the audit', 
     code: 1,
     json: { ok: false },
   });
+});
+
+test('it says so if the ROAs could not be checked', async () => {
+  const replace = auditWith(auditedCa('ca', { configured: 1, unchecked: 'no answer' }));
+  const world = await changedWorld();
+  const { code, stdout } = await krillmanager(world, h1, `restore --yes ${file}`, { replace });
+  expect([code, stdout]).toEqual([0, expect.not.stringContaining('Restored.')]);
+  expect(stdout).toContain('Restored, but not verified. CA ca is not checked: no answer');
 });
 
 test('it is not called restored while ROAs are missing', async () => {

@@ -40,6 +40,7 @@ const refused = served('NGINX: refused');
 test.each<readonly [string, Partial<ReadyPorts>, number, readonly RegExp[]]>([
   ['it serves', {}, 200, []],
   ['Docker or the volume hang', { status: never, faults: () => [silent] }, 200, [/the volume/]],
+  ['ROAs are not checked', { faults: () => [fault('roas-unchecked', 'no', 'audit')] }, 200, []],
   ['its status fails', { status: () => Promise.reject(new Error('no')) }, 200, []],
   ['NGINX fails meanwhile', { status: never, serving: looking(refused) }, 503, [/NGINX: refused/]],
   [

@@ -42,6 +42,9 @@ export function compareCa(ca: Ca, context: ComparisonContext): CaAudit {
   const { reasons, ...roaSummary } = summarise(roas, configured, keyFailures);
   // The other keys of a key rollover matter only if a payload could not be checked.
   const relevantKeys = findings.some(({ state }) => state === 'unchecked') ? ca.keys : currentKeys;
+  // A key that cannot be checked harms nobody if no payload and no child CA depends on it.
+  const needsCheck = ca.children.size > 0 || findings.some(({ state }) => state !== 'valid');
+  const unchecked = relevantKeys.map((key) => resultOf(key).unchecked).find((why) => why !== null);
   return {
     handle: ca.handle,
     // The top-level counts and reasons are about ROAs. Other payloads have a field each.
@@ -54,8 +57,7 @@ export function compareCa(ca: Ca, context: ComparisonContext): CaAudit {
     ),
     resourcesChanged: hasParentChangedResources(ca, context),
     cannotSign: whyCannotSign(ca, context),
-    unchecked:
-      relevantKeys.map((key) => resultOf(key).unchecked).find((why) => why !== null) ?? null,
+    unchecked: needsCheck ? (unchecked ?? null) : null,
   };
 }
 

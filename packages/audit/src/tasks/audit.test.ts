@@ -57,6 +57,22 @@ test('the chosen agent audits every ten minutes, and soon after a new serial', a
   expect(scene.seconds).toEqual([20, 620, 725]);
 });
 
+test('a pending change is checked soon after its serial is served', async () => {
+  const { scene, pass } = keeperOf({ cpuMs: 1000 }, [auditedCa('a', { pending: ['x'] })]);
+  await pass(0.5);
+  scene.serial = 2;
+  await pass(1);
+  expect(scene.seconds).toEqual([20, 40]);
+});
+
+test('a node that sees no audit for six hours has a fault', async () => {
+  const { keeper, pass } = keeperOf();
+  await pass(359, false);
+  expect(keeper.faults).toEqual([]);
+  await pass(2, false);
+  expect(keeper.faults).toMatchObject([{ code: 'roas-unchecked' }]);
+});
+
 test('audits take a hundredth of a core at most', async () => {
   const { scene, pass } = keeperOf({ cpuMs: 9000, state: 'always another' });
   await pass(31);

@@ -40,6 +40,7 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
   let record = noAudit;
   let hasInputChanged = false;
   let hasContent = false;
+  let awaitedSinceMs = clock.now();
 
   const reportTask: Task = {
     name: 'audit-result',
@@ -58,7 +59,8 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
       hasInputChanged = auditedFingerprint !== (await auditFingerprint(release(), served));
       // The backup task makes an extra backup if the CAs' keys are newer than its last one.
       setKeysSinceMs(record.keysSinceMs);
-      const { faults, note } = judgeAudit(record, clock.now());
+      if (record.summary !== null || settings === null) awaitedSinceMs = clock.now();
+      const { faults, note } = judgeAudit(record, clock.now(), awaitedSinceMs);
       return { faults, notes: note === null ? [] : [note], status: { audit: record.summary } };
     },
   };

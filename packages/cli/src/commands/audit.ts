@@ -15,7 +15,10 @@ import { recallSettings } from '@krillmanager/host';
 import { noteOwnAddresses } from '@krillmanager/roas/own-addresses';
 import type { Context } from '../run/context.ts';
 
-/** Compares what Krill has configured with what relying parties can take. */
+/**
+ * Compares what Krill has configured with what relying parties can take. What could not be checked
+ * is a failure, too.
+ */
 export async function auditCommand(context: Context): Promise<number> {
   const { machine, print } = context;
   machine.requireRoot('krillmanager audit');
@@ -24,6 +27,7 @@ export async function auditCommand(context: Context): Promise<number> {
   const lines = [
     ...differencesIn(cas).flatMap(differenceLines),
     ...cas.flatMap(caLines),
+    ...(summary.uncheckedSince === null ? [] : [`  ${uncheckedRemedy}`]),
     ...keyLines(missingKeys),
   ];
   const mark = ok ? (lines.length === 0 ? '✓' : '!') : '✗';
@@ -38,6 +42,9 @@ export async function auditCommand(context: Context): Promise<number> {
   );
   return ok ? exitCodes.ok : exitCodes.failed;
 }
+
+const uncheckedRemedy =
+  'the nodes need outgoing rsync, on TCP port 873. For other causes, run "krillmanager explain roas-unchecked"';
 
 const keyLines = (missingKeys: readonly KrillKey[]): string[] => [
   ...missingKeys.map((key) => `✗ Krill has no intact file for ${describeKeys([key])}`),
@@ -60,7 +67,7 @@ function caLines(ca: CaAudit): string[] {
   const pending = [ca, ca.aspas, ca.routerKeys].flatMap((each) => each.pending);
   return [
     ...(cannotSign === null ? [] : [`✗ CA ${handle} publishes no new manifests: ${cannotSign}`]),
-    ...(unchecked === null ? [] : [`! CA ${handle} is not checked: ${unchecked}`]),
+    ...(unchecked === null ? [] : [`✗ CA ${handle} is not checked: ${unchecked}`]),
     ...pending
       .slice(0, 10)
       .map((each) => `! CA ${handle}: a change that concerns ${each} is on its way`),

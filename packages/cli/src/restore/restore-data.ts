@@ -229,7 +229,7 @@ async function printRestored(
   if (record?.before) kept.push(`Then remove ${paths.volume}/${onVolume.formerSecrets}, too.\n`);
   const result = { event: 'finished', ok: true, steps, ...change, before: record?.before ?? null };
   const roas = describeAudit(audit.summary, null);
-  const headline = audit.summary.pending === 0 ? 'Restored.' : stillOnTheirWay;
+  const headline = headlineOf(audit.cas, audit.summary.pending);
   if (audit.summary.problems?.length)
     say('! not all that is configured is valid: see "krillmanager audit"');
   print({ ...result, audit: audit.summary }, `${headline}\n${roas}.\n${kept.join('')}`);
@@ -238,6 +238,13 @@ async function printRestored(
 /** A ROA of returned addresses, or of a suspended child, is in the data. No restore makes it valid. */
 const isRestored = ({ reasons, cannotSign }: CaAudit): boolean =>
   cannotSign === null && reasons.every(isDeliberate);
+
+/** An unreachable parent is no fault of the restore, and a second restore would not repair it. */
+function headlineOf(cas: readonly CaAudit[], pendingCount: number): string {
+  const ca = cas.find(({ unchecked }) => unchecked !== null);
+  if (ca === undefined) return pendingCount === 0 ? 'Restored.' : stillOnTheirWay;
+  return `Restored, but not verified. CA ${ca.handle} is not checked: ${ca.unchecked}\nRepair that, and run "krillmanager audit".`;
+}
 
 const stillOnTheirWay =
   'The data is in place, but another repository has not published it yet. "krillmanager status" shows a problem if that takes over an hour.';

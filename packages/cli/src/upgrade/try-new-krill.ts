@@ -77,6 +77,8 @@ async function tryOnCopy(context: Context, work: string): Promise<void> {
     const after = await machine.auditCas(settings, { ...asked, copy: data });
     const worse = findWorse(before.cas, after.cas, withRoa, settings);
     if (worse !== null) throw new Error(worse);
+    const ca = after.cas.find(({ unchecked }) => unchecked !== null);
+    if (ca) say(`! The trial cannot validate the signatures of CA ${ca.handle}: ${ca.unchecked}`);
   });
 }
 
@@ -88,15 +90,18 @@ export function findWorse(
   { krill }: Pick<ClusterSettings, 'krill'>,
 ): string | null {
   const now = new Map(after.map((ca) => [ca.handle, ca]));
-  for (const { handle, configured, valid, unchecked } of before) {
+  for (const { handle, configured, valid, missing, unchecked } of before) {
     const ca = now.get(handle);
     if (ca === undefined) return `CA ${handle} is missing`;
     // The cluster may have got a change since the copy was made.
     if (ca.configured < configured / 2)
       return `CA ${handle} has ${ca.configured} of its ${configured} ROAs`;
-    if (unchecked !== null || valid < configured) continue;
     // Without a network, a third party's repository does not get the new ROA.
     const unpublished = handle === withRoa && krill.mode === 'third-party' ? 1 : 0;
+    // Without the parent, the audit still finds a wrong manifest, and a ROA that is not published.
+    if (unchecked !== null && missing.length === 0 && ca.missing.length > unpublished)
+      return `${ca.missing.length} of the ${ca.configured} ROAs of CA ${handle} are missing`;
+    if (unchecked !== null || valid < configured) continue;
     if (ca.valid + unpublished < ca.configured)
       return `rpki-client takes ${ca.valid} of the ${ca.configured} ROAs of CA ${handle}`;
   }

@@ -21,7 +21,13 @@ const withoutVolume = [
 ] as const;
 
 /** The audit sees the end of every chain of faults. */
-const ofAudit = ['roas-invalid', 'objects-invalid', 'ca-cannot-sign', 'audit-fails'] as const;
+const ofAudit = [
+  'roas-invalid',
+  'objects-invalid',
+  'ca-cannot-sign',
+  'audit-fails',
+  'roas-unchecked',
+] as const;
 
 /** Every write of the volume waits for a degraded part, until that is shut out. */
 const ofWaitingVolume = [
@@ -584,6 +590,12 @@ const table = {
   },
   'audit-fails': {
     means: 'The audit has not finished for half an hour',
+    manual: 'runbooks/not-checked.md',
+    explains: ['roas-unchecked'],
+    ofCluster: true,
+  },
+  'roas-unchecked': {
+    means: 'Some ROAs, ASPAs or router keys have not been validated for six hours',
     manual: 'runbooks/not-checked.md',
     ofCluster: true,
   },

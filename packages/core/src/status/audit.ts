@@ -1,9 +1,10 @@
 import { count } from '../base/count.ts';
 import { field, type RecordOf, recordOf } from '../base/record-schema.ts';
-import { durationText, minuteMs, timeText } from '../base/units.ts';
+import { durationText, hourMs, minuteMs, timeText } from '../base/units.ts';
 import { type Fault, fault } from '../faults/fault.ts';
 import { type AuditProblem, auditFaults, auditProblems } from './audit-faults.ts';
 import type { CaAudit, Comparison } from './ca-audit.ts';
+import type { RepositoryVersion } from './node-status.ts';
 
 type Totals = Readonly<Record<'configured' | 'valid' | 'missing' | 'extra' | 'pending', number>>;
 
@@ -15,6 +16,12 @@ export interface AuditSummary extends Totals {
   readonly at: string;
   /** Since when some CA could not be checked; null if all were. */
   readonly uncheckedSince: string | null;
+  /** Beside `uncheckedSince`: when an audit last checked all CAs, or else when the first one began. */
+  readonly checkedAt?: string;
+  /** The version of the repository that the numbers are about; null if the node served none. */
+  readonly served?: RepositoryVersion | null;
+  /** Only in `status`: a node serves a later version, so the numbers may no longer be true. */
+  readonly outdated?: true;
   readonly aspas?: Totals;
   readonly routerKeys?: Totals;
   readonly problems?: readonly AuditProblem[];
@@ -67,10 +74,13 @@ export function auditFindings(
 ) {
   const at = new Date(atMs).toISOString();
   const unchecked = cas.find((ca) => ca.unchecked !== null)?.unchecked ?? null;
+  // The minimum is for a clock that was ahead.
+  const checkedAtMs = Math.min(atMs, before.summary ? lastCheckMs(before.summary) : atMs);
   const summary: AuditSummary = {
     at,
     ...totalsOf(cas),
     uncheckedSince: unchecked === null ? null : (before.summary?.uncheckedSince ?? at),
+    ...(unchecked !== null && { checkedAt: new Date(checkedAtMs).toISOString() }),
     aspas: totalsOf(cas.map(({ aspas }) => aspas)),
     routerKeys: totalsOf(cas.map(({ routerKeys }) => routerKeys)),
     problems: auditProblems(cas),
@@ -79,6 +89,9 @@ export function auditFindings(
   const keysSinceMs = before.keys === keys || before.keys === '' ? before.keysSinceMs : atMs;
   return { summary, faults: auditFaults(cas), unchecked, failure: null, keys, keysSinceMs };
 }
+
+const lastCheckMs = ({ checkedAt, uncheckedSince, at }: AuditSummary): number =>
+  Date.parse(checkedAt ?? uncheckedSince ?? at);
 
 function totalsOf(found: readonly Omit<Comparison, 'reasons'>[]): Totals {
   const sum = (of: (each: (typeof found)[number]) => number) =>
@@ -95,15 +108,22 @@ function totalsOf(found: readonly Omit<Comparison, 'reasons'>[]): Totals {
 /** The agents repeat the audit after this time at the latest, unless it takes very long. */
 export const auditEveryMs = 10 * minuteMs;
 
+/** After this time without a complete check, `status` has a fault. The alert has the same limit. */
+const maxUncheckedMs = 6 * hourMs;
+
 /**
- * So audits take a hundredth of a core. A problem is looked at sooner, so that it ends soon. But it may
- * last for months, so that gains two minutes at most.
+ * So audits take a hundredth of a core. A problem or a pending change is checked sooner, so that it
+ * ends soon. But a problem may last for months, so that gains two minutes at most. The pause alone
+ * never causes the fault of a missing check.
  */
 export function auditRestMs(record: AuditRecord): number {
-  const { cpuMs, faults } = record;
-  return faults.length > 0 || uncheckedForMs(record) < minuteMs
+  const { cpuMs, faults, summary } = record;
+  const isUrgent =
+    faults.length > 0 || Boolean(summary?.pending) || uncheckedForMs(record) < minuteMs;
+  const restMs = isUrgent
     ? Math.max(15_000, 20 * cpuMs, 100 * cpuMs - 2 * minuteMs)
     : Math.max(minuteMs, 100 * cpuMs);
+  return Math.min(restMs, maxUncheckedMs / 3);
 }
 
 /** From the first attempt that left ROAs unchecked to the last one. Infinite if that checked all. */
@@ -112,20 +132,45 @@ export function uncheckedForMs({ failure, summary, triedAtMs }: AuditRecord): nu
   return summary?.uncheckedSince ? triedAtMs - Date.parse(summary.uncheckedSince) : Infinity;
 }
 
-/** The problems and the notes of `status`. */
-export function judgeAudit(record: AuditRecord, nowMs: number) {
-  const { faults, failure, summary, unchecked } = record;
-  const since = (atMs: number) => `ROAs are not checked since ${timeText(atMs)}`;
+const notCheckedSince = (atMs: number): string => `ROAs are not checked since ${timeText(atMs)}`;
+
+/**
+ * The problems and the notes of `status`.
+ * @param awaitedSinceMs since when the caller has seen no result. It counts only while there is none
+ */
+export function judgeAudit(record: AuditRecord, nowMs: number, awaitedSinceMs: number) {
+  const { failure, summary, unchecked } = record;
+  const todo = 'run "krillmanager audit"';
+  const checkedAtMs = summary === null ? awaitedSinceMs : lastCheckMs(summary);
+  const isOverdue = nowMs - checkedAtMs >= maxUncheckedMs;
+  const overdueText = `${notCheckedSince(checkedAtMs)}: ${unchecked ?? 'no audit has finished'}`;
+  const faults = isOverdue
+    ? [...record.faults, fault('roas-unchecked', overdueText, todo)]
+    : record.faults;
   // An audit that an outage has interrupted is repeated at once. Its error says nothing of the present.
   const awaitsRetry = uncheckedForMs(record) === 0 && nowMs - record.triedAtMs < minuteMs;
   if (failure !== null && !awaitsRetry) {
-    const what = `${since(failure.sinceMs)}: ${failure.why}`;
+    const what = `${notCheckedSince(failure.sinceMs)}: ${failure.why}`;
     return nowMs - failure.sinceMs < 3 * auditEveryMs
       ? { faults, note: what }
-      : { faults: [...faults, fault('audit-fails', what, 'run "krillmanager audit"')], note: null };
+      : { faults: [...faults, fault('audit-fails', what, todo)], note: null };
   }
+  if (unchecked === null || isOverdue) return { faults, note: null };
   const sinceMs = Date.parse(summary?.uncheckedSince ?? '');
-  return { faults, note: unchecked === null ? null : `${since(sinceMs)}: ${unchecked}` };
+  return { faults, note: `${notCheckedSince(sinceMs)}: ${unchecked}` };
+}
+
+/** Marks the summary if a node serves a version that the audit is not known to have seen. */
+export function markIfOutdated(
+  summary: AuditSummary,
+  nodes: readonly { readonly session: string | null; readonly serial: number | null }[],
+): AuditSummary {
+  const { served } = summary;
+  const isOutdated = nodes.some(
+    ({ session, serial }) =>
+      serial !== null && (session !== served?.session || serial > served.serial),
+  );
+  return isOutdated ? { ...summary, outdated: true } : summary;
 }
 
 /** "12 of 12 ROAs valid, 3 min ago". @param nowMs null: it was made just now */
@@ -133,13 +178,17 @@ export function describeAudit(summary: AuditSummary | null, nowMs: number | null
   if (summary === null) return 'ROAs are not checked yet';
   if (summary.hasNoCa) return "Krill has no CA, and publishers' ROAs are not audited";
   const { at, aspas, routerKeys } = summary;
+  const age = nowMs === null ? [] : [`${durationText(nowMs - Date.parse(at))} ago`];
+  if (summary.outdated) {
+    return ['ROAs are not checked yet at this serial', ...age].join('; the last audit was ');
+  }
   const ifAny = (totals: Totals | undefined, noun: string) =>
     totals && Object.values(totals).some(Boolean) ? describeTotals(totals, noun, summary) : [];
   return [
     ...describeTotals(summary, 'ROA', summary),
     ...ifAny(aspas, 'ASPA'),
     ...ifAny(routerKeys, 'router key'),
-    ...(nowMs === null ? [] : [`${durationText(nowMs - Date.parse(at))} ago`]),
+    ...age,
   ].join(', ');
 }
 

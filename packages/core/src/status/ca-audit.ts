@@ -61,7 +61,7 @@ export interface CaAudit extends Omit<Comparison, 'reasons'> {
   /** The parent publishes other resources than Krill knows, and it is safe for Krill to ask. */
   readonly resourcesChanged: boolean;
   readonly cannotSign: string | null;
-  /** Why rpki-client has not judged some of its payloads. */
+  /** Why rpki-client has not judged some of its payloads, or the key that its children depend on. */
   readonly unchecked: string | null;
 }
 
@@ -71,8 +71,11 @@ export const interruptedChange = 'Krill was stopped in the middle of this change
 /** The `cannotSign` of a CA of which only the objects are left. */
 export const lostDirectory = "its directory is missing from Krill's data";
 
-export const isSound = ({ reasons, cannotSign }: CaAudit): boolean =>
-  reasons.length === 0 && cannotSign === null;
+/** All its payloads are known to be valid, apart from recent changes, and it can sign. */
+export const isSound = (ca: CaAudit): boolean =>
+  [ca, ca.aspas, ca.routerKeys].every(({ reasons }) => reasons.length === 0) &&
+  ca.unchecked === null &&
+  ca.cannotSign === null;
 
 /** One reason of one CA, for one kind of payload. */
 export interface AuditDifference extends Reasoned {

@@ -5,6 +5,7 @@ import { servingNames } from '../config/services.ts';
 import { describePause } from '../events/pause.ts';
 import { describeFault, type Fault, fault } from '../faults/fault.ts';
 import { type FaultAt, foldFaults } from '../faults/fold-faults.ts';
+import { markIfOutdated } from './audit.ts';
 import { clusterFaults, serviceFaults } from './cluster-faults.ts';
 import type { SetupProgress } from './next-steps.ts';
 import { answersOfCluster, isSpared, nodeRows } from './node-rows.ts';
@@ -173,11 +174,14 @@ export function setupProgressIn(answers: Answers): SetupProgress {
   return { ca, ...(publishers !== undefined && { publishers }) };
 }
 
-const newestAudit = (answers: Answers) =>
-  [...answers.values()]
+function newestAudit(answers: Answers) {
+  const nodes = [...answers.values()];
+  const newest = nodes
     .flatMap(({ audit }) => audit ?? [])
     .toSorted((a, b) => a.at.localeCompare(b.at))
-    .at(-1) ?? null;
+    .at(-1);
+  return newest ? markIfOutdated(newest, nodes) : null;
+}
 
 function newestBackup({ nodes }: NodeStatus, answers: Answers) {
   const found = nodes.flatMap((ip) => {

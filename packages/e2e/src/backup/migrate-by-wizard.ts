@@ -35,6 +35,7 @@ export async function migrateByWizard(
   if (!data.hasFile) await shown.answer('Their addresses');
   await shown.shows('Go on with this plan?');
   shown.press('enter');
-  await shown.shows('Restored.', 8 * minuteMs);
+  // The parents of some archives are gone, so their ROAs cannot be verified.
+  await shown.shows('Restored', 8 * minuteMs);
   expect(await shown.end()).toBe(0);
 }
