@@ -47,6 +47,12 @@ audit:
   paths:
     - packages/{audit,krillsync/src/objects,core/src/status/audit,core/src/status/ca-audit}
     - packages/krill-data/src/{cas,read-ca,published-files,repository}
+audit-parent:
+  needs: [krill]
+  minutes: 3
+  proves: The audit and rpki-client agree about the manifests of a parent in another Krill, also with 30,000 entries. A mismatch is fetched again
+  paths:
+    - packages/{audit/src/fetch,audit/src/validate,audit/src/read-objects,krillsync/src/objects/der}
 audit-remedies:
   needs: [krill]
   minutes: 2

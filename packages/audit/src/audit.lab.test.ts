@@ -268,7 +268,7 @@ test('an overdue manifest is reported before it expires', async () => {
   expect(await after(22)).toMatchObject({ valid: 3, cannotSign: expect.stringContaining('late') });
   expect(await after(30)).toMatchObject({
     valid: 0,
-    reasons: [{ why: expect.stringContaining('manifest expired') }],
+    reasons: [{ why: expect.stringMatching(/its manifest \S+ expired/) }],
   });
 });
 
@@ -281,7 +281,7 @@ test('other repositories are fetched by rsync, and an unreachable one is uncheck
     missing: [],
     unchecked: expect.stringMatching(/^rsync.lab/),
   });
-  expect(isSound(unknown)).toBe(true);
+  expect(isSound(unknown)).toBe(false);
 });
 
 test('data from before a key rollover has no valid ROA, because the parent certifies another key', async () => {

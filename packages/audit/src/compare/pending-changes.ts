@@ -63,7 +63,7 @@ export function pendingChangeTest({
         const cause = findRootCause(key, resultOf);
         return cause !== null && isPending(cause.key, cause.reason);
       }
-      // The key's certificate, or one above it, is invalid.
+      // The key's certificate is invalid, or a certificate, CRL or manifest above it.
       case 'chain':
         return (
           awaitsCertificate(key) ||

@@ -13,7 +13,7 @@ export interface FetchCache {
 }
 
 /**
- * Calls `use` with the cached answers by URI, and saves those that it adds. All answers expire
+ * Calls `use` with the cached answers by URI, and saves what it adds or replaces. All answers expire
  * together, because certificates and CRLs from different times may not form a valid chain.
  * An answer is the file's content, null if there is no such file, or the server's error.
  */
@@ -30,11 +30,14 @@ export async function withCache<T>(
   const entry: { atMs: number; answers: Answers } = isFresh
     ? storedEntry
     : { atMs: nowMs, answers: new Map() };
-  const initialSize = entry.answers.size;
+  const storedAnswers = new Map(entry.answers);
   try {
     return await use(entry.answers);
   } finally {
-    if (entry.answers.size > initialSize) await trySave(cache.file, serialize(entry));
+    const hasChanged = [...entry.answers].some(
+      ([uri, answer]) => storedAnswers.get(uri) !== answer,
+    );
+    if (hasChanged) await trySave(cache.file, serialize(entry));
   }
 }
 

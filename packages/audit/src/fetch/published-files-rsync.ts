@@ -1,5 +1,5 @@
 /**
- * Fetches files from other repositories with rsync. For a manifest, it fetches the whole directory.
+ * Fetches files from other repositories with rsync. A URI names a file, or a whole directory.
  * The URIs reach a shell, so the caller must have checked them with `isPlainUri`.
  *
  * Invariant: every requested directory gets a result. A file that does not exist is no failure.
@@ -23,12 +23,8 @@ done'`;
 
 export interface FetchedDirectory {
   readonly path: string;
-  /** All its files were requested, and not only some. */
-  readonly isComplete: boolean;
   readonly failure: string | null;
 }
-
-const hasManifest = (uris: readonly string[]): boolean => uris.some((uri) => uri.endsWith('.mft'));
 
 /** Fetches each remote directory into a local one. Those are numbered from `firstNumber`. */
 export async function fetchDirectories(
@@ -43,17 +39,13 @@ export async function fetchDirectories(
     number: firstNumber + index,
     directory,
     uris,
-    isComplete: hasManifest(uris),
   }));
-  const lines = requests.map(
-    ({ number, directory, uris, isComplete }) =>
-      `${number} ${isComplete ? directory : uris.join(' ')}\n`,
-  );
+  const lines = requests.map(({ number, uris }) => `${number} ${uris.join(' ')}\n`);
   const resultByNumber = parseResults(await shell.run(script, lines.join('')));
-  for (const { number, directory, isComplete } of requests) {
+  for (const { number, directory } of requests) {
     const failure = describeFailure(resultByNumber.get(number));
     const path = join(shell.directory, String(number));
-    directories.set(directory, { path, failure, isComplete });
+    directories.set(directory, { path, failure });
   }
   return directories;
 }

@@ -8,7 +8,7 @@
  */
 
 import { closeSync, constants, fstatSync, openSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { printable } from '@krillmanager/core';
 import type { Shell } from '../shell.ts';
 import { type FetchedDirectory, fetchDirectories, maxFileBytes } from './published-files-rsync.ts';
@@ -17,8 +17,13 @@ import { type FetchedDirectory, fetchDirectories, maxFileBytes } from './publish
 export interface PublishedFiles {
   /** Null if there is no such file. @throws Unverifiable */
   read(uri: string): Buffer | null;
-  /** Call it before `read`. For a manifest, it fetches the whole directory. */
-  fetch(uris: readonly string[]): Promise<void>;
+  /**
+   * Call it before `read`. It skips what is cached. The files of one directory share a connection.
+   * @param pointManifestUris the manifests whose whole directories are wanted
+   */
+  fetch(uris: readonly string[], pointManifestUris?: readonly string[]): Promise<void>;
+  /** Fetches these files even if they are cached. */
+  fetchAgain(uris: readonly string[]): Promise<void>;
 }
 
 /** By URI: the content, null if there is no such file, or why the server does not answer. */
@@ -62,36 +67,42 @@ export function openPublished(
   shell: Shell,
   answers: Answers = new Map(),
 ): PublishedFiles {
-  const directories = new Map<string, FetchedDirectory>();
+  const completeDirectories = new Map<string, FetchedDirectory>();
   let directoryCount = 0;
 
-  /** Adds a fetched file to `answers`, and returns its answer. Undefined if it was never fetched. */
+  const load = (uri: string, { path, failure }: FetchedDirectory): void =>
+    void answers.set(uri, failure ?? readRegularFile(join(path, basename(uri))));
+
+  /** Undefined if the file was never fetched. A complete directory's file is loaded on first use. */
   const loadAnswer = (uri: string) => {
-    const directory = directoryOf(uri);
-    const localCopy = directories.get(directory);
-    if (localCopy !== undefined && !answers.has(uri)) {
-      const { path, failure } = localCopy;
-      answers.set(uri, failure ?? readRegularFile(join(path, uri.slice(directory.length))));
-    }
+    const localCopy = completeDirectories.get(directoryOf(uri));
+    if (localCopy !== undefined && !answers.has(uri)) load(uri, localCopy);
     return answers.get(uri);
   };
 
-  const fetch = async (uris: readonly string[]): Promise<void> => {
-    const uncachedUris = [...new Set(uris)].filter(
-      (uri) => !isOwnUri(uri, own) && isPlainUri(uri) && !answers.has(uri),
+  const isRemote = (uri: string): boolean => !isOwnUri(uri, own) && isPlainUri(uri);
+  const isUnknown = (uri: string): boolean => isRemote(uri) && loadAnswer(uri) === undefined;
+
+  const download = async (uris: readonly string[], wholeDirectories = new Set<string>()) => {
+    const urisByDirectory = Map.groupBy(new Set(uris), directoryOf);
+    const requests = new Map(
+      [...urisByDirectory].map(([directory, files]) => [
+        directory,
+        wholeDirectories.has(directory) ? [directory] : files,
+      ]),
     );
-    const urisToFetch = uncachedUris.filter(
-      (uri) => !directories.get(directoryOf(uri))?.isComplete,
-    );
-    const newDirectories = await fetchDirectories(
-      Map.groupBy(urisToFetch, directoryOf),
-      shell,
-      directoryCount,
-    );
-    directoryCount += newDirectories.size;
-    for (const [directory, result] of newDirectories) directories.set(directory, result);
-    // Cache the answers now: a later fetch may replace the directory's entry.
-    for (const uri of uncachedUris) loadAnswer(uri);
+    const localCopies = await fetchDirectories(requests, shell, directoryCount);
+    directoryCount += localCopies.size;
+    for (const [directory, localCopy] of localCopies) {
+      if (wholeDirectories.has(directory)) completeDirectories.set(directory, localCopy);
+      for (const uri of urisByDirectory.get(directory) ?? []) load(uri, localCopy);
+    }
+  };
+
+  const fetch: PublishedFiles['fetch'] = (uris, pointManifestUris = []) => {
+    const manifestUris = pointManifestUris.filter(isUnknown);
+    const wholeDirectories = new Set(manifestUris.map(directoryOf));
+    return download([...uris.filter(isUnknown), ...manifestUris], wholeDirectories);
   };
 
   const read = (uri: string): Buffer | null => {
@@ -102,7 +113,7 @@ export function openPublished(
     if (typeof answer !== 'string') return answer;
     throw new Unverifiable(`${uri.split('/')[2]} does not answer: ${answer}`);
   };
-  return { fetch, read };
+  return { fetch, fetchAgain: (uris) => download(uris.filter(isRemote)), read };
 }
 
 function readOwn(uri: string, own: OwnRepository): Buffer | null {

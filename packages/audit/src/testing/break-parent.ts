@@ -18,11 +18,17 @@ export function redate(
   data: string,
   keyId: string,
 ): void {
-  const root = rootElement(der) as Element;
-  const [signedPart] = children(der, root);
+  const signedPart = childAt(der, rootElement(der), 0);
   const time = path.reduce((element, index) => childAt(der, element, index), signedPart) as Element;
   const text = `${new Date(atMs).toISOString().replaceAll(/\D/g, '').slice(0, 14)}Z`;
   der.write(text.slice(time.start - time.end), time.start);
+  signAgain(der, data, keyId);
+}
+
+/** Signs a changed certificate or CRL in place, with a key of a test's Krill. */
+export function signAgain(der: Buffer, data: string, keyId: string): void {
+  const root = rootElement(der) as Element;
+  const [signedPart] = children(der, root);
   const storedKey = JSON.parse(readFileSync(join(data, 'keys', keyId.toUpperCase()), 'utf8'));
   const key = createPrivateKey({
     key: Buffer.from(storedKey, 'base64'),
@@ -50,7 +56,7 @@ const editDer =
     writeFileSync(file, der);
   };
 
-const corruptSignature = editDer((der) => der.fill(1, der.length - 8));
+export const corruptSignature = editDer((der) => der.fill(1, der.length - 8));
 const justNow = () => Date.now() - 5000;
 
 /** What can go wrong with the CA "testbed", in a copy of its repository. */

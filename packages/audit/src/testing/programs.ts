@@ -80,7 +80,7 @@ export function fullRun(directory: string, servers: Servers, tal: string): reado
     `${directory}/cache`,
     `${directory}/out`,
   ];
-  execFileSync('rpki-client', argv, { env, stdio: 'pipe' });
+  execFileSync('rpki-client', argv, { env, stdio: 'pipe', maxBuffer: Infinity });
   const {
     roas,
     bgpsec_keys,

@@ -28,6 +28,12 @@ export interface Chain {
   readonly submit: Submit;
 }
 
+/** A certificate, and the published certificate of the key that has signed it. */
+export interface ChainLink {
+  readonly certificate: CaCertificate;
+  readonly issuer: CaCertificate;
+}
+
 /** rpki-client's limit. */
 const maxChainDepth = 12;
 
@@ -45,20 +51,23 @@ export function readPublishedCertificate(
 
 /**
  * Fetches the certificates and CRLs above Krill's certificates, up to the self-signed ones.
- * @returns a function that hands the chain of one of them to rpki-client
+ * @returns the links of all chains, and a function that hands the chain of one certificate to
+ *   rpki-client
  */
 export async function fetchChains(
   certificates: readonly CaCertificate[],
   published: PublishedFiles,
   validator: Validator,
-): Promise<(certificate: CaCertificate) => Outcome<Chain>> {
+) {
   // Krill knows the current URIs of its own certificates. A child's AIA may still have an old one.
   const ownUriByKeyId = new Map(certificates.map(({ id, uri }) => [id, uri]));
   const issuerUriOf = (child: Certificate) =>
     child.issuerUri && (ownUriByKeyId.get(child.issuerId) ?? child.issuerUri);
 
-  await fetchAncestors(certificates, issuerUriOf, published);
-  return createChainSubmitter(issuerUriOf, published, validator);
+  return {
+    links: await fetchAncestors(certificates, issuerUriOf, published),
+    submitChain: createChainSubmitter(issuerUriOf, published, validator),
+  };
 }
 
 /** Returns undefined for a trust anchor, which has no AIA. */
@@ -69,17 +78,25 @@ async function fetchAncestors(
   certificates: readonly CaCertificate[],
   issuerUriOf: IssuerUriOf,
   published: PublishedFiles,
-): Promise<void> {
+): Promise<readonly ChainLink[]> {
+  const links: ChainLink[] = [];
   let level = certificates;
   for (let depth = 0; level.length > 0 && depth < maxChainDepth; depth += 1) {
     const uris = [...new Set(level.flatMap((child) => issuerUriOf(child) ?? []))];
     await published.fetch([...uris, ...level.flatMap(({ crlUri }) => crlUri ?? [])]);
-    level = uris
+    const issuers = uris
       .map((uri) => attempt(() => readPublishedCertificate(uri, published)))
       .flatMap((certificate) =>
         certificate === null || certificate instanceof Error ? [] : [certificate],
       );
+    const issuerByUri = new Map(issuers.map((issuer) => [issuer.uri, issuer]));
+    for (const certificate of level) {
+      const issuer = issuerByUri.get(issuerUriOf(certificate) ?? '');
+      if (issuer?.id === certificate.issuerId) links.push({ certificate, issuer });
+    }
+    level = issuers;
   }
+  return links;
 }
 
 /** The returned function submits a certificate after its issuers, and each issuer only once. */

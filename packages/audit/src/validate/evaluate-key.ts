@@ -66,8 +66,10 @@ export function keyEvaluator(
     const issuerError = attempt(() => issuer && assertLocalIssuerValid(issuer, key.certificateUri));
     const chainError = attempt(() => assertChainValid(orThrow(chain)));
     const isChainValid = chainError === undefined;
+    // A certificate that is not valid may name a manifest that relying parties do not use.
+    const parentError = isChainValid && attempt(() => submission.assertParentManifests?.());
     const payloads = attempt(() => evaluatePayloads(submission, isChainValid));
-    const outcomes = [certificateError, issuerError, chainError, payloads];
+    const outcomes = [certificateError, issuerError, chainError, parentError, payloads];
     const rejected = outcomes.find((outcome) => outcome instanceof Rejected);
     if (rejected) return { ...rejectedResult(rejected), issuer };
     const unchecked = outcomes.find((outcome) => outcome instanceof Unverifiable)?.message ?? null;

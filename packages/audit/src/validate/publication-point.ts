@@ -8,6 +8,24 @@ export const hashOf = (object: Buffer): string => createHash('sha256').update(ob
 export const isoTime = (ms: number): string => new Date(ms).toISOString();
 
 /**
+ * Parses a published manifest, and checks its validity period.
+ * @param rejection gets the end of a sentence about the manifest
+ */
+export function readManifest(
+  der: Buffer | null,
+  nowMs: number,
+  rejection: (why: string) => Rejected,
+) {
+  if (der === null) throw rejection('is not published');
+  const [hashByName, times] = [readFileList(der), manifestTimes(der)];
+  if (!hashByName || !times) throw rejection('is malformed');
+  const [thisUpdateMs, endsMs] = [times.thisUpdate * 1000, times.nextUpdate * 1000];
+  if (endsMs <= nowMs) throw rejection(`expired at ${isoTime(endsMs)}`);
+  if (thisUpdateMs > nowMs) throw rejection(`is not valid before ${isoTime(thisUpdateMs)}`);
+  return { der, hashByName, endsMs };
+}
+
+/**
  * Reads a CA's manifest at `uri` and the files that it lists. It checks the manifest's validity
  * period and each file's hash, because rpki-client's file mode does not compare a manifest with its
  * files.
@@ -21,22 +39,15 @@ export function readPublicationPoint<T>(
   nowMs: number,
   visit: (uri: string, der: Buffer) => T,
 ) {
-  const rejection = (why: string) => new Rejected('manifest', why);
-  const der = published.read(uri);
-  if (der === null) throw rejection(`its manifest ${uri} is not published`);
-  const [hashByName, times] = [readFileList(der), manifestTimes(der)];
-  if (!hashByName || !times) throw rejection(`${uri} is no manifest`);
-  const [thisUpdateMs, endsMs] = [times.thisUpdate * 1000, times.nextUpdate * 1000];
-  if (endsMs <= nowMs) throw rejection(`its manifest expired at ${isoTime(endsMs)}`);
-  if (thisUpdateMs > nowMs)
-    throw rejection(`its manifest is not valid before ${isoTime(thisUpdateMs)}`);
+  const rejection = (why: string) => new Rejected('manifest', `its manifest ${uri} ${why}`);
+  const { der, hashByName, endsMs } = readManifest(published.read(uri), nowMs, rejection);
   const manifest = visit(uri, der);
   const files = new Map<string, T>();
   for (const [name, hash] of hashByName) {
     const file = `${directoryOf(uri)}${name}`;
     const object = published.read(file);
     if (object === null || hashOf(object) !== hash) {
-      throw rejection(`${file} is not as its manifest lists it`);
+      throw new Rejected('manifest', `${file} is not as its manifest lists it`);
     }
     files.set(file, visit(file, object));
   }

@@ -31,7 +31,7 @@ const script = `PATH=$PATH:/usr/sbin
 for tal in *.tal; do
   timeout 1800 xargs rpki-client -d . -t $tal -j -f <$tal.list 2>>errors
 done | grep -aE '^.?"(file|validation|error)":'
-grep -a '^rpki-client: _/' errors
+grep -aE '^rpki-client: (parse file )?_/' errors
 echo "last: $(tail -1 errors)"
 times`;
 
@@ -110,7 +110,7 @@ function readVerdicts(output: string): ReadonlyMap<string, string | null> {
   const firstWarningByPath = new Map(warnings.reverse().map(([, path, why]) => [path, why]));
   // rpki-client 8.2 writes "Failed, why", and 9 has a field for that.
   const recordPattern = /"file": "(.*)",\s+"validation": "(.*?)",?(?:\s+"error": "(.*)")?/g;
-  return new Map(
+  const verdicts = new Map<string, string | null>(
     [...output.matchAll(recordPattern)].map(([, path = '', result = '', errorField]) => {
       if (result === 'OK') return [path, null];
       const errorInResult = /, (.*)/.exec(result)?.[1];
@@ -118,6 +118,10 @@ function readVerdicts(output: string): ReadonlyMap<string, string | null> {
       return [path, sanitiseText(why)];
     }),
   );
+  // Such a file gets no record. A relying party's rpki-client refuses it, too.
+  for (const [, path = ''] of output.matchAll(/^rpki-client: parse file (\S+): File too large$/gm))
+    verdicts.set(path, 'the file is too large');
+  return verdicts;
 }
 
 /** rpki-client runs as another user, and our umask may be strict. */

@@ -1,7 +1,8 @@
 /**
  * The audit's fetch step. For each CA key in Krill, it fetches the certificate that the parent
- * publishes, the chain above it, and the key's publication point (its manifest and files). It
- * submits them to rpki-client, which runs later. So a verdict is a function to call after that run.
+ * publishes, the chain above it with its manifests, and the key's publication point (its manifest
+ * and files). It submits them to rpki-client, which runs later. So a verdict is a function to call
+ * after that run.
  *
  * A payload is one ROA prefix, ASPA or router key. An `Outcome` is a value or an error: `Rejected`
  * if relying parties reject it, `Unverifiable` if the audit cannot tell. Such an error in one key
@@ -13,6 +14,7 @@ import { type PublishedFiles, Unverifiable } from '../fetch/published-files.ts';
 import { payloadsIn } from '../payload-text.ts';
 import { type Certificate, embeddedCertificate, readCertificate } from '../read-objects.ts';
 import { type CaCertificate, type Chain, fetchChains, readPublishedCertificate } from './chain.ts';
+import { openParentManifests } from './parent-manifests.ts';
 import { hashOf, readPublicationPoint } from './publication-point.ts';
 import { attempt, type Outcome, Rejected } from './rejected.ts';
 import type { Validator, Verdict } from './rpki-client.ts';
@@ -33,6 +35,8 @@ export interface SubmittedKey {
   readonly publishedCert: Outcome<CaCertificate>;
   /** The chain of `publishedCert`, or of `krillCert` if the parent publishes none. */
   readonly chain: Outcome<Chain>;
+  /** Throws the fault of a manifest above the key, outside this Krill. Null without a chain. */
+  readonly assertParentManifests: (() => void) | null;
   readonly point: Outcome<ReturnType<typeof readPublicationPoint<SubmittedObject>>>;
   readonly isLatestManifestPublished: boolean;
 }
@@ -52,30 +56,23 @@ export async function submitKeys(
   });
   // The CRL lies beside the certificate, so one connection brings both.
   await published.fetch(
-    readableKeys.flatMap(({ key, krillCert: { uri, crlUri } }) => [
-      uri,
-      crlUri ?? uri,
-      key.manifestUri,
-    ]),
+    readableKeys.flatMap(({ krillCert: { uri, crlUri } }) => [uri, crlUri ?? uri]),
+    readableKeys.map(({ key }) => key.manifestUri),
   );
-  const keysWithCerts = readableKeys.map(({ key, krillCert }) => {
-    const publishedCert = attempt(() => findPublishedCertificate(krillCert, published));
-    return {
-      key,
-      krillCert,
-      publishedCert,
-      certToValidate: publishedCert instanceof Error ? krillCert : publishedCert,
-    };
+  const ownKeyIds = new Set(readableKeys.map(({ krillCert }) => krillCert.id));
+  const parentManifests = openParentManifests(ownKeyIds, published, validator, now);
+  const { keysWithCerts, submitChain } = await parentManifests.fetch(async () => {
+    const allKeys = readableKeys.map(({ key, krillCert }) => {
+      const publishedCert = attempt(() => findPublishedCertificate(krillCert, published));
+      const certToValidate = publishedCert instanceof Error ? krillCert : publishedCert;
+      return { key, krillCert, publishedCert, certToValidate };
+    });
+    // If the parent's repository is unreachable, the chain above it cannot change the result.
+    const certificates = allKeys
+      .filter(({ publishedCert }) => !(publishedCert instanceof Unverifiable))
+      .map(({ certToValidate }) => certToValidate);
+    return { keysWithCerts: allKeys, ...(await fetchChains(certificates, published, validator)) };
   });
-  // If the parent's repository is unreachable, the chain above it cannot change the result.
-  const reachableKeys = keysWithCerts.filter(
-    ({ publishedCert }) => !(publishedCert instanceof Unverifiable),
-  );
-  const submitChain = await fetchChains(
-    reachableKeys.map(({ certToValidate }) => certToValidate),
-    published,
-    validator,
-  );
   const nowMs = now();
 
   return new Map(
@@ -84,6 +81,7 @@ export async function submitKeys(
         publishedCert instanceof Unverifiable ? publishedCert : submitChain(certToValidate);
       const lacksPublishedChain = publishedCert instanceof Error || chain instanceof Error;
       const submit = lacksPublishedChain ? null : chain.submit;
+      const assertParentManifests = lacksPublishedChain ? null : parentManifests.submit(chain);
       const submitObject = (uri: string, der: Buffer): SubmittedObject => {
         const payloads = payloadsIn(uri, der);
         // `place` stores a file where rpki-client looks for its URI, and asks for no verdict.
@@ -105,7 +103,8 @@ export async function submitKeys(
       const manifest = attempt(() => published.read(key.manifestUri));
       const isLatestManifestPublished =
         Buffer.isBuffer(manifest) && hashOf(manifest) === key.manifestHash;
-      return [key, { krillCert, publishedCert, chain, point, isLatestManifestPublished }];
+      const certificates = { krillCert, publishedCert, chain, assertParentManifests };
+      return [key, { ...certificates, point, isLatestManifestPublished }];
     }),
   );
 }

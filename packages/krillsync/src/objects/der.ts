@@ -8,6 +8,8 @@ export interface Element {
 /** A hostile object may have millions of elements, side by side or nested. */
 const indefiniteMaxDepth = 16;
 const childrenMaxCount = 100;
+/** BER splits a content into parts of about 1,000 bytes, and an RIR's manifest has megabytes. */
+const partsMaxCount = 65_536;
 
 export const tags = {
   boolean: 0x01,
@@ -154,5 +156,6 @@ export function signedContent(der: Buffer) {
 function contentOf(der: Buffer, octets: Element | undefined): Buffer | undefined {
   if (octets?.tag === tags.octetString) return der.subarray(octets.start, octets.end);
   if (octets?.tag !== tags.octetStringInParts) return undefined;
-  return Buffer.concat(children(der, octets).map(({ start, end }) => der.subarray(start, end)));
+  const parts = children(der, octets, partsMaxCount);
+  return Buffer.concat(parts.map(({ start, end }) => der.subarray(start, end)));
 }
