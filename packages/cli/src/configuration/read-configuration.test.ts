@@ -39,6 +39,15 @@ describe('without a file', () => {
     });
   });
 
+  test('for the wizard, only named domains are a configuration', async () => {
+    const about = (environment = {}) => ({ environment, readFile, hostName: null });
+    expect(await read({ private: true }, about())).toBeNull();
+    expect(await read({}, about({ KRILLMANAGER_TLS_MODE: 'private' }))).toBeNull();
+    expect(
+      await read({ private: true }, about({ KRILLMANAGER_DOMAINS: 'a.example' })),
+    ).not.toBeNull();
+  });
+
   test('a formed cluster keeps its settings, except those from environment and flags', async () => {
     const about = (environment: Record<string, string>) => ({
       ...surroundings(environment),

@@ -18,8 +18,8 @@ import type { CommandMachine } from '../run/machine.ts';
 export interface Surroundings {
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly readFile: (path: string) => Promise<Uint8Array>;
-  /** `hostname -f`. */
-  readonly hostName: () => Promise<string>;
+  /** `hostname -f`. Null: this server's name does not stand in for the domains. */
+  readonly hostName: (() => Promise<string>) | null;
   /** The applied settings if a cluster exists. They apply if there is no file. */
   readonly present?: () => Promise<ClusterSettings | null>;
   /** A text that takes the place of the file. */
@@ -32,6 +32,8 @@ export interface FoundConfiguration {
   readonly configuration: Configuration;
   /** Null: it comes from the cluster's settings or from this server's own name. */
   readonly text: string | null;
+  /** This server's name, if it stands in for a domain that no source names. */
+  readonly ownName?: string;
 }
 
 /**
@@ -44,7 +46,7 @@ export async function readConfiguration(
   options: Options,
   surroundings: Surroundings,
 ): Promise<FoundConfiguration | null> {
-  const { environment, draft, present = async () => null } = surroundings;
+  const { environment, hostName, draft, present = async () => null } = surroundings;
   const name = draft?.name ?? options.config ?? paths.configuration;
   if (name === '') {
     const hint = `name it, as in --config=${paths.configuration}, or omit the option`;
@@ -57,20 +59,17 @@ export async function readConfiguration(
     return { configuration: parseConfiguration({ file, environment, flags }), text };
   }
   if (options.config !== undefined) throw noConfiguration(name);
-  const defaults = await defaultsOf(options, surroundings, await present());
-  if (defaults === null) return null;
-  const sources = { file: null, environment, flags, defaults };
-  return { configuration: parseConfiguration(sources), text: null };
-}
-
-async function defaultsOf(
-  options: Options,
-  { environment, hostName }: Surroundings,
-  present: ClusterSettings | null,
-): Promise<Readonly<Record<string, unknown>> | null> {
-  if (present !== null) return servicesOf(present);
+  const withDefaults = (defaults: Readonly<Record<string, unknown>>) => ({
+    configuration: parseConfiguration({ file: null, environment, flags, defaults }),
+    text: null,
+  });
+  const applied = await present();
+  if (applied !== null) return withDefaults(servicesOf(applied));
   if (options.private !== true && environment['KRILLMANAGER_TLS_MODE'] === undefined) return null;
-  return namesAllDomains(environment) ? {} : { domains: await ownName(hostName) };
+  if (namesAllDomains(environment)) return withDefaults({});
+  if (hostName === null) return null;
+  const ownName = await publicName(hostName);
+  return { ...withDefaults({ domains: ownName }), ownName };
 }
 
 const namesAllDomains = (environment: Surroundings['environment']): boolean =>
@@ -79,7 +78,7 @@ const namesAllDomains = (environment: Surroundings['environment']): boolean =>
   );
 
 /** Krill publishes this name permanently, so it must be one that others can look up. */
-async function ownName(hostName: () => Promise<string>): Promise<string> {
+async function publicName(hostName: () => Promise<string>): Promise<string> {
   const name = await hostName().catch(() => '');
   if (isPublicName(name)) return name;
   const said = name === '' ? 'has no answer' : `is "${name}", which is not a public name`;
@@ -119,7 +118,7 @@ export const noConfiguration = (name: string = paths.configuration): UserError =
       `write it; ${smallestOne}`,
       '',
       'or let "krillmanager init --wizard" ask for everything',
-      "or give --private, to use this server's name and certificates from the cluster's own TLS CA",
+      "or give --private --yes, to use this server's name and certificates from the cluster's own TLS CA",
     ].join('\n  '),
   );
 

@@ -1,12 +1,14 @@
 import type { Machine } from '@krillmanager/agent/machine/machine';
 import {
   type ClusterSettings,
+  exitCodes,
   type Ip,
   isSameJson,
   onVolume,
+  paths,
   type Secret,
   serviceSettings,
-  type UserError,
+  UserError,
   usageError,
   withRestarted,
 } from '@krillmanager/core';
@@ -34,7 +36,8 @@ export async function requestedSettings(
     ...(draft && { draft }),
   });
   if (found === null) throw noConfiguration();
-  const { configuration, text } = found;
+  const { configuration, text, ownName } = found;
+  if (ownName !== undefined && !options.yes && !options.dryRun) throw unconfirmedName(ownName);
   if (configuration.publication.mode === 'caching') throw noClusterCaches();
   const services = serviceSettings(configuration);
   // The volume has the certificate and its key, while the original files may lie on another node.
@@ -64,6 +67,15 @@ export async function requestedSettings(
     nodes: configuration.nodes ?? null,
   };
 }
+
+const unconfirmedName = (name: string): UserError =>
+  new UserError(
+    `there is no configuration, and this server's name ${name} would become the permanent domain of Krill's repository`,
+    {
+      hint: `nothing was changed; set domains in ${paths.configuration}, or run the command on a terminal to be asked, or add --yes to take this name`,
+      exitCode: exitCodes.notConfirmed,
+    },
+  );
 
 const noClusterCaches = (): UserError =>
   usageError(

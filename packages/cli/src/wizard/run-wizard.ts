@@ -51,12 +51,12 @@ import { type BackupOrigin, readOrigin } from './read-origin.ts';
 export const forbiddingQuestions = (options: Options) =>
   (['yes', 'input', 'json'] as const).filter((name) => options[name] !== undefined);
 
-/** Whether `init` may ask, and would otherwise fail because there is no configuration. */
+/** Whether `init` may ask, and has no configuration. --private is none: it names no domain. */
 export async function needsWizard({ machine, options }: Context): Promise<boolean> {
   if (!isTerminal() || forbiddingQuestions(options).length > 0) return false;
   const present = async () => (await presentSettings(machine)).settings;
   // `init` itself reports a configuration that is wrong, or was named and is missing.
-  return readConfiguration(options, { ...surroundingsOf(machine), present }).then(
+  return readConfiguration(options, { ...surroundingsOf(machine), hostName: null, present }).then(
     (found) => found === null,
     () => false,
   );

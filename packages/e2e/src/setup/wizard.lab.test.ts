@@ -157,7 +157,7 @@ describe('the three commands that form a cluster', () => {
     ['--yes', 'there is no configuration'],
     ['--json', 'there is no configuration'],
     ['--config=/root/missing.yaml', 'there is no configuration'],
-    ['--private', 'add --wizard'],
+    ['--private --no-input', 'add --wizard'],
     ['--wizard --yes', 'cannot be used with --yes'],
   ])('with %s, the master asks nothing', async (options, error) => {
     expect(await ended(type('h1', `${initWith('h2', 'h3')} ${options}`), 2)).toContain(error);
@@ -169,7 +169,7 @@ describe('the three commands that form a cluster', () => {
   });
 
   test('the wizard asks again after a wrong join secret, and takes --private', async () => {
-    const shown = type('h1', `${initWith('h2', 'h3')} --private --wizard`);
+    const shown = type('h1', `${initWith('h2', 'h3')} --private`);
     const again = ['has another one', pasteFrom('h2')[1]] as const;
     const secrets = [pasteFrom('h2', 'h3'), again, pasteFrom('h3')];
     await answerPages(shown, { isPrivate: true, secrets });
