@@ -353,9 +353,9 @@ moved-krill:
 off-site:
   needs: [hosts, routinator]
   minutes: 4
-  proves: Logs reach a remote once, after its absence and a power cut. A backup is copied there, encrypted, and a new server restores it. The probe finds the server healthy
+  proves: Logs reach a remote once, after its absence and a power cut. A backup is copied there, encrypted, and a new server restores it. A remote without encryption is refused, and gets none. The probe finds the server healthy
   paths:
-    - packages/backup/src/{retention/archive-origin,retention/copies-record,retention/off-site,retention/remote-copies,tasks/off-site}
+    - packages/backup/src/{retention/archive-origin,retention/cleartext-remote,retention/copies-record,retention/off-site,retention/remote-copies,tasks/check-encryption,tasks/off-site}
     - packages/{audit/src/tasks/self-probe,host/src/programs/rclone,logs}
     - docs/backup-and-restore.md
 package:

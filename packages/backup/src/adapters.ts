@@ -6,6 +6,7 @@ import type { AskingMachine } from '@krillmanager/peers/cluster-port/ask-agent';
 import type { BackupSource } from './archive/make-backup.ts';
 import { makeBackup } from './archive/make-backup.ts';
 import { openPackedHistory } from './archive/packed-history.ts';
+import { cleartextOf } from './retention/cleartext-remote.ts';
 import { fetchExport } from './source/fetch-export.ts';
 
 export type KrillSource = Pick<BackupSource, 'krill' | 'history' | 'volume'>;
@@ -29,6 +30,7 @@ export const backupAdapters = (
   },
   checkData,
   makeBackup,
+  cleartextOf,
 });
 
 export type BackupAdapters = ReturnType<typeof backupAdapters>;

@@ -95,6 +95,19 @@ async function tryKrillOnCopy(): Promise<number> {
   return 0;
 }
 
+/** `install` starts this process. It prints nothing unless this release refuses the node's remote. */
+async function checkBackupRemote(): Promise<number> {
+  const { hostFiles, localStore } = await import('@krillmanager/host');
+  const { cleartextOf, describeCleartext } = await import(
+    '@krillmanager/backup/retention/cleartext-remote'
+  );
+  const remote = (await localStore(hostFiles()).recall()).settings?.backup.remote;
+  if (remote === undefined) return 0;
+  const cleartext = await cleartextOf(remote);
+  if (cleartext !== null) output.stdout(`\n! ${describeCleartext(remote, cleartext)}\n`);
+  return 0;
+}
+
 async function changeRelease(): Promise<number> {
   return (await import('./upgrade/change-release.ts')).runReleaseChange();
 }
@@ -137,6 +150,7 @@ const ownPrograms = new Map([
   ['krill-trial', krillTrial],
   ['krill-rehearsal', krillRehearsal],
   ['try-new-krill', tryKrillOnCopy],
+  ['check-backup-remote', () => shown(checkBackupRemote())],
   ['change-release', changeRelease],
   ['job', (argv) => shown(job(argv))],
   ...formerPrograms,

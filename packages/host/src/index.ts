@@ -72,6 +72,7 @@ export { detachChildren, interruptChildren } from './programs/child-sessions.ts'
 export { ourselves } from './programs/ourselves.ts';
 export { below, hasOtherPassword, rclone } from './programs/rclone.ts';
 export { isRefusal, remoteAdvice } from './programs/rclone-advice.ts';
+export { type Cleartext, findCleartext } from './programs/rclone-cleartext.ts';
 export { allAddressesOf, locateRemote, type RemoteLocation } from './programs/rclone-location.ts';
 export { runContainer } from './programs/run-container.ts';
 export * from './programs/start-program.ts';

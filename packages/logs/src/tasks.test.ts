@@ -51,7 +51,7 @@ test('the hour outlasts a restart of the agent', async () => {
 });
 
 test('logs that stay on the server are a note', async () => {
-  const jobs = jobDoes(uploadLogsJob, async () => ({ whyHere: 'a disk', isEncrypted: false }));
+  const jobs = jobDoes(uploadLogsJob, async () => ({ whyHere: 'a disk', hasCrypt: false }));
   const upload = tryTasks(copyLogs, { jobs, local: { read: async () => null } });
   expect((await upload.after(0, view)).notes).toEqual(['logs in s3:a are not off site: a disk']);
 });

@@ -139,6 +139,7 @@ export class AgentProcess {
         memoryBytes: () => this.#node.memoryBytes,
         brickState: async () => this.#node.ownBrick.state(),
         tryImage: (service) => this.#node.tryImage(service),
+        cleartextOf: this.#node.cleartextOf,
         brickSeed: this.#node.brickSeed,
         ...this.#readings,
         status: () => this.status(),

@@ -153,6 +153,7 @@ export function simulatedMachine(
     },
 
     makeBackup,
+    cleartextOf: node.cleartextOf,
     keys: withoutKeys(ports),
     backups: {
       listOn: async () => ({ automatic: [], others: [] }),

@@ -75,6 +75,8 @@ export class SimulatedNode {
   addresses: readonly Ip[];
   /** The ports of other programs. */
   foreignPorts: readonly number[] = [];
+  /** The remotes that this server's rclone.conf does not encrypt. */
+  cleartextRemotes: readonly string[] = [];
   routes: NonNullable<NodeFacts['routes']> = [];
   memoryBytes = 8 * 2 ** 30;
   freeBytes = 20 * 2 ** 30;
@@ -136,6 +138,11 @@ export class SimulatedNode {
   readonly tryImage: TaskPorts['tryImage'] = async (service) =>
     this.machine.containers.damagedImages.has(this.installation.present.images[service])
       ? `${service}: not found`
+      : null;
+
+  readonly cleartextOf: TaskPorts['cleartextOf'] = async (remote) =>
+    this.cleartextRemotes.includes(remote)
+      ? { why: 'it is simulated', store: 'store', freeName: 'vault' }
       : null;
 
   get disk() {

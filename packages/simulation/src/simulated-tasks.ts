@@ -38,6 +38,7 @@ export interface TaskHost {
     | 'memoryBytes'
     | 'brickState'
     | 'tryImage'
+    | 'cleartextOf'
   >;
   /** The agent's log. */
   readonly log: string[];

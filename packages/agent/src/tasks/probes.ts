@@ -1,6 +1,7 @@
 import { totalmem } from 'node:os';
 import { join } from 'node:path';
 import { clusterOfArchive } from '@krillmanager/backup/retention/archive-origin';
+import { cleartextOf } from '@krillmanager/backup/retention/cleartext-remote';
 import { uploadBackups } from '@krillmanager/backup/retention/off-site';
 import type { Release, ServiceName } from '@krillmanager/core';
 import { capabilitiesOf, onVolume, paths } from '@krillmanager/core';
@@ -81,6 +82,7 @@ export const openProbes = (
   missingFiles,
   installationOf,
   uploadBackups,
+  cleartextOf,
   clusterOfArchive,
   syncGlusterdWrites,
   backlog: healBacklog(),

@@ -8,6 +8,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@
 import { remoteAdvice, writeArchive } from '@krillmanager/host';
 import { RemoteServer, remoteKinds } from '@krillmanager/testkit/remote-server';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
+import { CleartextRemote } from './cleartext-remote.ts';
 import { recallCopies } from './copies-record.ts';
 import { type CopyTarget, uploadBackups } from './off-site.ts';
 
@@ -51,7 +52,9 @@ describe.each(remoteKinds)('on a server for %s', (kind) => {
   const configure = (lines: string) => appendFile(join(directory, 'rclone.conf'), `${lines}\n`);
   const start = async () => {
     await server.start();
-    await configure('[far]\ntype = alias\nremote = store:\noff_site = true');
+    await configure(
+      '[far]\ntype = alias\nremote = store:\noff_site = true\nallow_cleartext = true',
+    );
   };
   const vault = (section: string, password: string, remote = `far:${path}`) =>
     configure(
@@ -141,11 +144,36 @@ describe.each(remoteKinds)('on a server for %s', (kind) => {
     expect(there()).toEqual([renamed, name(1), ahead]);
   });
 
+  test('a store without encryption gets nothing and loses nothing, and a crypt remote can share it', async () => {
+    for (const day of [1, 2, 3]) plant(day);
+    const remote = `store:${path}`;
+    await expect(copy([4], { remote, keepRemote: 1 })).rejects.toBeInstanceOf(CleartextRemote);
+    expect(there()).toEqual([1, 2, 3].map(name));
+    await vault('beside', 'word', remote);
+    expect((await copy([4], { remote: 'beside:' })).notes.join()).not.toContain('decrypt');
+    // The manual's command for the old copies.
+    rclone('delete', '--include', 'backup-*.tgz', remote);
+    expect(server.files(path)).toHaveLength(1);
+    expect(String(rclone('lsf', `beside:${hostname()}`))).toBe(`${name(4)}\n`);
+  });
+
+  test('rclone.conf is checked again before each upload', async () => {
+    await vault('changing', 'word', `store:${path}`);
+    const changing = {
+      ...local,
+      write: async (file: string, text: unknown) => {
+        await configure('[changing]\nno_data_encryption = true');
+        await local.write(file, text);
+      },
+    };
+    const target = { remote: 'changing:', keepRemote: 2, cluster: 'ours', nodes: [], kept: [] };
+    await expect(uploadBackups(target, [archive(1)], changing)).rejects.toThrow(
+      'no_data_encryption',
+    );
+  });
+
   test("with the manual's remote, the server sees neither names nor content", async () => {
     await vault('vault', 'word');
-    expect((await copy([1], { remote: 'far:bucket/clear' })).notes.join()).toContain(
-      'without encryption',
-    );
     expect(await copy([1], { remote: 'vault:' })).toEqual({ isOffSite: true, notes: [] });
     const [stored = ''] = server.files(path);
     expect(stored).not.toContain('backup');
@@ -188,7 +216,9 @@ describe.each(remoteKinds)('on a server for %s', (kind) => {
     const copyThrough = (...days: number[]) => copy(days, { remote: `guarded:${path}` });
     beforeAll(async () => {
       await once(guard.listen(9002, ip), 'listening');
-      await configure(`[guarded]\ntype = alias\nremote = store,endpoint='http://${ip}:9002':`);
+      await configure(
+        `[guarded]\ntype = alias\nremote = store,endpoint='http://${ip}:9002':\nallow_cleartext = true`,
+      );
     });
     afterAll(() => void guard.close());
 

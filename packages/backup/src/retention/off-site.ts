@@ -10,6 +10,7 @@ import {
   remoteAdvice,
 } from '@krillmanager/host';
 import { clusterOfArchive } from './archive-origin.ts';
+import { requireEncrypted } from './cleartext-remote.ts';
 import { type RecordDisk, recallCopies, recordCopies } from './copies-record.ts';
 import { surplusBackups } from './list-backups.ts';
 import { type Copy, placeOfCopies, type RemoteCopies, remoteCopies } from './remote-copies.ts';
@@ -35,7 +36,7 @@ interface Archive {
  * Copies the newest of these backups, unless they are there. Deletes the oldest there. Without
  * backups, it only checks the remote.
  * @param archives the oldest first
- * @throws UserError if one is not stored. All else is a note
+ * @throws CleartextRemote before it touches the store; UserError if one is not stored. All else is a note
  */
 export async function uploadBackups(
   target: CopyTarget,
@@ -43,7 +44,8 @@ export async function uploadBackups(
   local: RecordDisk,
 ): Promise<{ readonly isOffSite: boolean; readonly notes: readonly string[] }> {
   const { remote, keepRemote, cluster, proxy } = target;
-  const { whyHere, isEncrypted } = await locateRemote(placeOfCopies(remote), target.nodes);
+  await requireEncrypted(remote);
+  const { whyHere, hasCrypt } = await locateRemote(placeOfCopies(remote), target.nodes);
   const store = remoteCopies(remote, proxy);
   const wanted = (await ownArchives(archives, cluster)).slice(-keepRemote);
   const origins = Object.fromEntries(wanted.map((each) => [keyOf(each), cluster]));
@@ -76,17 +78,20 @@ export async function uploadBackups(
   // A full store may have room after this.
   await deleteSurplus();
   for (const { file, name } of newestFirst) {
-    if (!stored.has(name)) await store.write(file, name);
+    if (!stored.has(name)) {
+      // The uploads before may have taken hours.
+      await requireEncrypted(remote);
+      await store.write(file, name);
+    }
     stored.add(name);
     if (name === newest && whyHere === null)
       await recordCopies(local, { last: { remote, cluster, name } });
     await deleteSurplus();
   }
 
-  const isMixed = isEncrypted && (await hasOtherPassword(remote, { proxy }).catch(() => false));
+  const isMixed = hasCrypt && (await hasOtherPassword(remote, { proxy }).catch(() => false));
   const notes = [
     whyHere !== null && `backups in ${remote} are not off site: ${whyHere}`,
-    !isEncrypted && inClear(remote),
     isMixed && otherPassword(remote),
     // With keepRemote 0, a stored copy shows that the key is meant to be so.
     listError !== undefined &&
@@ -150,9 +155,6 @@ const surplusOf = (names: readonly string[], newest: string, { keepRemote, kept 
     : surplusBackups(names.filter((name) => name <= newest).toSorted(), keepRemote).filter(
         (name) => !kept.includes(name),
       );
-
-const inClear = (remote: string): string =>
-  `backups go to ${remote} without encryption, and they have the CAs' keys: use a remote of type crypt`;
 
 const otherPassword = (remote: string): string =>
   `${remote} also has backups that this node's password does not decrypt: compare its rclone.conf with your saved one`;

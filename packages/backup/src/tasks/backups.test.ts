@@ -3,11 +3,12 @@ import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
 import type { HeldUpdate } from '@krillmanager/core';
 import { hourMs, parseIp } from '@krillmanager/core';
-import { hostFiles } from '@krillmanager/host';
+import { type Cleartext, hostFiles } from '@krillmanager/host';
 import { problemIn } from '@krillmanager/tasks/testing/problem-in';
 import { jobDoes, tryTasks } from '@krillmanager/tasks/testing/try-tasks';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { backupJob } from '../jobs.ts';
+import { CleartextRemote } from '../retention/cleartext-remote.ts';
 import { recordCopies } from '../retention/copies-record.ts';
 import { postponedMessage, type SourceOptions } from '../source/source-options.ts';
 import { backupTasks } from './backups.ts';
@@ -24,6 +25,7 @@ function keeper(own = nodes[1], change: object = {}, records = new Map<string, s
     now: Date.parse('2026-12-23T00:00:00Z'),
     fails: false,
     isAway: false,
+    cleartext: null as Cleartext | null,
     busyUntil: 0,
     keysSinceMs: 0,
     complete: true,
@@ -52,6 +54,7 @@ function keeper(own = nodes[1], change: object = {}, records = new Map<string, s
     return 'made' as const;
   };
   const uploadBackups: BackupTaskPorts['uploadBackups'] = async (to, archives, local) => {
+    if (state.cleartext) throw new CleartextRemote(to.remote, state.cleartext);
     if (state.isAway) throw new Error('rclone: no route to host');
     const name = archives.at(-1)?.name;
     if (to.remote === 'disk:') return { isOffSite: false, notes: ['not off site'] };
@@ -75,6 +78,7 @@ function keeper(own = nodes[1], change: object = {}, records = new Map<string, s
     served: { held: async (options) => (options?.orParked ? state.held : null) },
     agents: { facts: async () => null },
     uploadBackups,
+    cleartextOf: async () => state.cleartext,
     hasShutOut: () => state.hasShutOut,
     brick: { report: async () => ({ complete: state.complete, aheadOf: [] }) },
     link: { seen: () => ({ majority: true, nodes: others as never }) },
@@ -261,6 +265,41 @@ test('a node that makes no backups notes that it could not copy them', async () 
   state.isAway = true;
   expect(await after(0)).toMatchObject({ problem: null });
   expect(kept.notes.join()).toContain('could not take over the copies to s3:b');
+});
+
+const cleartext = { why: 'no crypt', store: 's3', freeName: 'vault' };
+const notEncrypted = expect.stringMatching(
+  /^backups are not copied to s3:b, .*\[backup-not-encrypted]$/,
+);
+
+test('a remote that loses its encryption is a fault at once, and gets the backups after the repair', async () => {
+  const { state, after, kept, copies } = keeper(nodes[0], { remote: 's3:b' });
+  await after(1);
+  state.cleartext = cleartext;
+  expect(await after(24)).toMatchObject({ made: 2, problem: notEncrypted });
+  for (const _ of Array(9)) await after(1);
+  expect([kept.faults.length, kept.notes, copies.length]).toEqual([1, [], 1]);
+  expect(kept.status.lastCopiedBackup).toBe('2026-12-23T01:00:00Z');
+  state.cleartext = null;
+  expect(await after(1 / 60)).toMatchObject({ problem: null });
+  expect(copies).toHaveLength(2);
+});
+
+test('a retry that finds cleartext reports it before the next regular check', async () => {
+  const { state, after } = keeper(nodes[0], { remote: 's3:b' });
+  state.isAway = true;
+  await after(0);
+  state.cleartext = cleartext;
+  expect(await after(1 / 60)).toMatchObject({ problem: notEncrypted });
+});
+
+test.each([
+  ['that makes no backups', nodes[2], 24],
+  ['without a schedule', nodes[0], 0],
+])('cleartext is a fault on a node %s, too', async (_what, own, everyHours) => {
+  const { state, after } = keeper(own, { remote: 's3:b', everyHours });
+  state.cleartext = cleartext;
+  expect(await after(0)).toMatchObject({ problem: notEncrypted });
 });
 
 test("another cluster's backup in the directory is not deleted", async () => {

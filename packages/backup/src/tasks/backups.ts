@@ -8,6 +8,7 @@ import type { MadeBackup } from '../retention/list-backups.ts';
 import { backupsIn, isComplete, isOlder } from '../retention/list-backups.ts';
 import { deleteOldBackups } from '../retention/rotate.ts';
 import { postponedMessage } from '../source/source-options.ts';
+import { checkEncryption } from './check-encryption.ts';
 import { copyOffSite } from './off-site.ts';
 import type { BackupTaskPorts } from './ports.ts';
 
@@ -25,6 +26,7 @@ type BackupPorts = Pick<
   | 'jobs'
   | 'served'
   | 'uploadBackups'
+  | 'cleartextOf'
   | 'agents'
   | 'clusterOfArchive'
   | 'isChosen'
@@ -125,7 +127,8 @@ export function backupTasks(ports: BackupPorts): readonly Task[] {
       return backupFails(`${which}: ${why}`, view);
     },
   };
-  return [list, make, copyOffSite(ports, () => made ?? [])];
+  const encryption = checkEncryption(ports, lastAt);
+  return [list, make, encryption.task, copyOffSite(ports, () => made ?? [], encryption.isRefused)];
 }
 
 const isScheduled = ({ memory }: NodeView): boolean =>

@@ -3,6 +3,7 @@ import { dayMs, fault, hourMs, membersOnly, messageOf, minuteMs } from '@krillma
 import { allAddressesOf, remoteAdvice } from '@krillmanager/host';
 import type { NodeView, Task } from '@krillmanager/tasks';
 import { backOff, settingsOf } from '@krillmanager/tasks';
+import { CleartextRemote } from '../retention/cleartext-remote.ts';
 import { recallCopies } from '../retention/copies-record.ts';
 import { keptBackups } from '../retention/kept-backup.ts';
 import type { MadeBackup } from '../retention/list-backups.ts';
@@ -18,8 +19,13 @@ type Ports = Pick<
  * Copies backups to `backup.remote`: a new one at once, and all that are missing there. A node without
  * backups checks the remote, so that a mistake shows before the node has to take over.
  * @param made this node's backups, the oldest first
+ * @param isRefused whether the task "backup-encryption" reports the remote
  */
-export function copyOffSite(ports: Ports, made: () => readonly MadeBackup[]): Task {
+export function copyOffSite(
+  ports: Ports,
+  made: () => readonly MadeBackup[],
+  isRefused: () => boolean,
+): Task {
   const { clock, local, uploadBackups, isChosen, say } = ports;
   /** When the newest backup that is off site was made. */
   let copiedAt: string | null = null;
@@ -63,7 +69,13 @@ export function copyOffSite(ports: Ports, made: () => readonly MadeBackup[]): Ta
       settingsOf(view).backup.everyHours > 0,
     dependsOn: (view) => {
       const { backup, proxy } = settingsOf(view);
-      return JSON.stringify([backupsOf(view).at(-1), backup.remote, backup.keepRemote, proxy]);
+      return JSON.stringify([
+        backupsOf(view).at(-1),
+        backup.remote,
+        backup.keepRemote,
+        proxy,
+        isRefused(),
+      ]);
     },
     retryMs: backOff(minuteMs, hourMs),
     run: async (view) => {
@@ -74,6 +86,8 @@ export function copyOffSite(ports: Ports, made: () => readonly MadeBackup[]): Ta
       return { notes, status: statusOf(view) };
     },
     explain: ({ error }, view) => {
+      if (error instanceof CleartextRemote)
+        return { status: statusOf(view), faults: isRefused() ? [] : [error.fault] };
       const remote = remoteOf(view);
       const [why, todo] = [messageOf(error), remoteAdvice(error, remote)];
       if (!makesBackups(view))

@@ -1,9 +1,10 @@
 import type { BrickReport } from '@krillmanager/core';
 import type { TaskPorts } from '@krillmanager/tasks';
 import type { clusterOfArchive } from '../retention/archive-origin.ts';
+import type { CleartextPorts } from '../retention/cleartext-remote.ts';
 import type { uploadBackups } from '../retention/off-site.ts';
 
-export interface BackupTaskPorts extends TaskPorts {
+export interface BackupTaskPorts extends TaskPorts, CleartextPorts {
   /** Null if this node has no brick. */
   readonly brick: { readonly report: () => Promise<BrickReport | null> };
   readonly uploadBackups: typeof uploadBackups;

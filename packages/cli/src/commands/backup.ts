@@ -1,6 +1,10 @@
 import { archiveFile } from '@krillmanager/backup/archive/archive-file';
 import { backupName } from '@krillmanager/backup/archive/make-backup';
 import { backUp } from '@krillmanager/backup/back-up';
+import {
+  CleartextRemote,
+  describeCleartext,
+} from '@krillmanager/backup/retention/cleartext-remote';
 import { keptBackups } from '@krillmanager/backup/retention/kept-backup';
 import { incompleteName } from '@krillmanager/backup/retention/list-backups';
 import { uploadBackups } from '@krillmanager/backup/retention/off-site';
@@ -35,7 +39,9 @@ export async function backupCommand(context: Context, given?: string): Promise<n
   const copies = remote !== undefined && options.local !== true;
   if (options.dryRun) {
     const krill = await findKrill(settings, machine, say);
-    const then = copies ? `, and copy it to ${remote}` : '';
+    const cleartext = copies ? await machine.cleartextOf(remote).catch(() => null) : null;
+    if (copies && cleartext) say(`! ${describeCleartext(remote, cleartext)}`);
+    const then = copies && !cleartext ? `, and copy it to ${remote}` : '';
     print({ file, krill }, `would write ${file} (${describeSource(krill)})${then}\n`);
     return exitCodes.ok;
   }
@@ -50,7 +56,7 @@ export async function backupCommand(context: Context, given?: string): Promise<n
   const without = missingInBackup(settings);
   for (const each of without) say(`! The backup cannot contain ${each}`);
   const where =
-    copied === null
+    copied?.copy === undefined
       ? ''
       : `Copied to ${copied.copy}${copied.offSite ? '' : ', which is not off site'}.\n`;
   print(
@@ -84,7 +90,7 @@ async function copyTo(
   archive: { readonly file: string; readonly name: string },
   settings: ClusterSettings,
   { machine, say }: Context,
-) {
+): Promise<{ readonly copy?: string; readonly offSite: boolean; readonly notCopied?: string }> {
   const { cluster } = await recallMembership(machine.local);
   const kept = await keptBackups(machine, settings);
   const nodes = await allAddressesOf(settings.nodes, machine.agents);
@@ -94,6 +100,11 @@ async function copyTo(
     for (const note of notes) say(`! ${note}`);
     return { copy: `${placeOfCopies(remote)}/${archive.name}`, offSite: isOffSite };
   } catch (cause) {
+    // It is a fault in `status`, and stops no script that needs the archive.
+    if (cause instanceof CleartextRemote) {
+      say(`! ${cause.message}\n  ${cause.hint}`);
+      return { offSite: false, notCopied: cause.message };
+    }
     throw new UserError(`${archive.file} is written, but it was not copied: ${messageOf(cause)}`, {
       hint: `${remoteAdvice(cause, remote)}; --local makes a backup without a copy`,
       cause,

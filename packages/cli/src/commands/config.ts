@@ -1,5 +1,6 @@
 import { realpath } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { refuseNewCleartext } from '@krillmanager/backup/retention/cleartext-remote';
 import {
   allOrFaults,
   type Configuration,
@@ -81,13 +82,19 @@ export async function configCheck(context: Context): Promise<number> {
   const { configuration } = await requireConfiguration(context);
   const files = readGivenFiles(configuration);
   const risks = checkOwnSettings(configuration, context);
+  const uploads = checkBackupRemote(configuration, context);
   await allOrFaults<unknown>([
     (async () => checkNodes(configuration))(),
     checkAgainstCluster(configuration, context),
     files,
     risks,
+    uploads,
   ]);
-  const warnings = [...((await files).certificate?.warnings ?? []), ...(await risks)];
+  const warnings = [
+    ...((await files).certificate?.warnings ?? []),
+    ...(await risks),
+    ...(await uploads),
+  ];
   const isFine = warnings.length === 0;
   const lines = warnings.map((warning) => `  ! ${warning}\n`).join('');
   const text = `The configuration is valid${isFine ? '.' : ', but check this:'}\n${lines}`;
@@ -101,6 +108,13 @@ async function checkOwnSettings(configuration: Configuration, context: Context) 
   const { krillSecrets } = await readKrillSecrets(configuration.krill, cluster?.krill, machine);
   const settings = serviceSettings(configuration);
   return refuseNewRisks({ settings, krillSecrets }, cluster, machine.files);
+}
+
+/** Only root can read its rclone.conf. */
+async function checkBackupRemote({ backup }: Configuration, context: Context) {
+  if (!context.machine.isRoot) return [];
+  const cluster = await readAppliedSettings(context);
+  return refuseNewCleartext(backup.remote, cluster?.backup.remote, context.machine);
 }
 
 /** The same checks as in `init`, where --slave-ips may give another list. */

@@ -1,3 +1,4 @@
+import { refuseNewCleartext } from '@krillmanager/backup/retention/cleartext-remote';
 import {
   answersOf,
   defaultsVersion,
@@ -7,6 +8,7 @@ import {
   isMember,
   isPooled,
   onChange,
+  parseConfiguration,
   type Release,
   Secret,
   serviceSettings,
@@ -239,7 +241,11 @@ async function requestedCluster(context: Context, draft?: Draft) {
   const desired = desiredCluster(settings, release, { self, slaveTimeoutSeconds, ...more });
   // The settings of a backup were applied in its cluster, and must not stop its restore.
   const applied = draft?.awaitsData ? settings : present;
-  return { desired, warnings: await refuseNewRisks(desired, applied, machine.files) };
+  const risks = await refuseNewRisks(desired, applied, machine.files);
+  // A variable may have replaced the remote of a backup, so that one is read from the draft.
+  const former = draft?.awaitsData ? parseConfiguration({ file: draft }) : present;
+  const uploads = await refuseNewCleartext(services.backup.remote, former?.backup.remote, machine);
+  return { desired, warnings: [...risks, ...uploads] };
 }
 
 /** Another Krill converts the data for good. `upgrade` asks before that, and makes a backup. */

@@ -411,7 +411,8 @@ export const configurationSchema = z.strictObject({
       .default(paths.backups)
       .describe('directory for the backups on each node; it must not be on the volume'),
     remote: remote(
-      "rclone remote to which each node copies its backups, with root's `rclone.conf` on that node",
+      'vault:',
+      "rclone remote of type `crypt` to which each node copies its backups, with root's `rclone.conf` on that node (docs/backup-and-restore.md)",
     ),
     keepRemote: whole(0, 10_000, 30).describe(
       'number of backups that `backup.remote` keeps for each node; 0 keeps all',
@@ -429,6 +430,7 @@ export const configurationSchema = z.strictObject({
       'maximum size of the access logs on each node, in MiB; the oldest lines are deleted first',
     ),
     remote: remote(
+      's3:bucket/logs',
       "rclone remote to which each node copies its access logs and Krill's log, with root's `rclone.conf` on that node",
     ),
     format: z

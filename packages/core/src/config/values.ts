@@ -80,13 +80,13 @@ export const route = z
  * A remote of rclone's configuration. The form with parameters, which may contain secrets, is
  * refused, because settings and arguments of programs are readable.
  */
-export const remote = (what: string) =>
+export const remote = (example: string, what: string) =>
   z
     .string()
     .max(1000)
     .regex(/^[A-Za-z0-9_.][A-Za-z0-9_.+@-]*:[^\p{Cc}]*$/u)
     .optional()
-    .meta({ title: 'an rclone remote such as "s3:bucket/krill"', description: what });
+    .meta({ title: `an rclone remote such as "${example}"`, description: what });
 
 export const origin = z
   .string()

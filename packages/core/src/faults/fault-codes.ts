@@ -718,6 +718,10 @@ const table = {
     means: 'Backups do not reach `backup.remote`',
     manual: 'runbooks/backup-fails.md',
   },
+  'backup-not-encrypted': {
+    means: 'Uploads have stopped, because `backup.remote` would get the keys in cleartext',
+    manual: 'runbooks/backup-fails.md',
+  },
   'logs-not-copied': {
     means: 'Logs do not reach `log.remote`',
     manual: 'runbooks/backup-fails.md',

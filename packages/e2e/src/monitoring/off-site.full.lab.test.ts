@@ -13,12 +13,12 @@ const store = '/srv/store';
 jest.setTimeout(10 * minuteMs);
 
 let remotesOfRclone = '';
-const configureRclone = () =>
+const configureRclone = (text = remotesOfRclone) =>
   lab.sh(
     'h1',
     `mkdir -p ${store} /root/.config/rclone; cat >/root/.config/rclone/rclone.conf; sync`,
     {
-      stdin: remotesOfRclone,
+      stdin: text,
     },
   );
 
@@ -78,6 +78,57 @@ test('a backup is copied there, encrypted', async () => {
   expect(await lab.sh('h1', `rclone cat ${copy} | sha256sum`)).toContain(sha256);
   const beginnings = `find ${store}/backups -type f -exec head -qc 6 {} +`;
   expect(await lab.sh('h1', beginnings)).toMatch(/^(RCLONE)+$/);
+});
+
+const run = async (script: string) => {
+  const { code, stdout, stderr } = await lab.tryExec('h1', ['bash', '-c', script]);
+  return { code, stdout, said: stdout + stderr };
+};
+const readableBackups = () =>
+  lab.sh(
+    'h1',
+    `find ${store} -path ${store}/logs -prune -o -type f -exec tar -tzf {} backup.json \\; 2>/dev/null`,
+  );
+
+test('init and edit refuse a remote without encryption, and print the section', async () => {
+  const editor = `printf '#!/bin/sh\\nsed -i s/vault:/store:clear/ "$1"\\n' | install /dev/stdin /root/editor`;
+  for (const command of [
+    'KRILLMANAGER_BACKUP_REMOTE=store:clear krillmanager --yes init',
+    `${editor}; EDITOR=/root/editor krillmanager --yes edit`,
+  ]) {
+    const { code, said } = await run(command);
+    expect([code, said]).toEqual([
+      2,
+      expect.stringContaining('type = crypt\n  remote = store:clear'),
+    ]);
+  }
+});
+
+test('a remote that is set already gets no backup, is a fault, and stops nothing', async () => {
+  const inClear = remotesOfRclone.replace('type = crypt', 'type = alias');
+  await configureRclone(inClear);
+  const section = expect.stringContaining('type = crypt\n  remote = vault:');
+  expect(await run('/opt/krillmanager/current/install')).toMatchObject({ code: 0, said: section });
+  const backup = await run('krillmanager backup --json');
+  expect(backup).toMatchObject({ code: 0, said: section });
+  expect(JSON.parse(backup.stdout)).toMatchObject({
+    offSite: false,
+    notCopied: expect.any(String),
+  });
+  await stored('krillmanager status --json | grep backup-not-encrypted');
+  for (const command of [
+    'krillmanager upgrade',
+    'krillmanager init',
+    'curl -sf http://127.0.0.1:9655/ready',
+  ])
+    expect(await run(command)).toMatchObject({ code: 0 });
+  expect(await readableBackups()).toBe('');
+
+  // The agent copies what it has left out, without a command.
+  await configureRclone(inClear.replace('off_site = true', '$&\nallow_cleartext = true'));
+  await eventually(readableBackups, (found) => found !== '', 3 * minuteMs);
+  await cluster.awaitHealthy();
+  await configureRclone();
 });
 
 test('the probe finds the repository healthy, over both transports', async () => {

@@ -118,6 +118,20 @@ test('a removal takes all of the program and nothing else', async () => {
   expect(await install('remove_all; $changed || echo nothing')).toMatchObject({ code: 0 });
 });
 
+test('a member is told of a remote that it refuses, and no failure of that check ends the script', async () => {
+  const report = async (program: string, options = '') => {
+    writeFileSync(join(dir, 'check/krillmanager'), `#!/bin/sh\n${program}\n`, { mode: 0o755 });
+    const calls = `here=${dir}/check membership=${dir}/docker ${options}; report_cleartext_remote`;
+    const { code, stdout } = await install(calls);
+    expect(code).toBe(0);
+    return stdout;
+  };
+  mkdirSync(join(dir, 'check'));
+  expect(await report('echo "$1"')).toBe('check-backup-remote\n');
+  expect(await report('exit 1')).toContain('backup.remote cannot be checked');
+  expect(await report('echo "$1"', 'membership=/nowhere')).toBe('');
+});
+
 test('a member of a cluster keeps the program', async () => {
   mkdirSync(join(dir, 'state/local'), { recursive: true });
   writeFileSync(join(dir, 'state/local/settings.json'), '{}');

@@ -365,7 +365,7 @@ describe('as the manual says', () => {
       await write(
         host,
         '/root/.config/rclone/rclone.conf',
-        readFileSync(join(scratch, 'rclone.conf'), 'utf8'),
+        `${readFileSync(join(scratch, 'rclone.conf'), 'utf8')}allow_cleartext = true\n`,
       );
       await write(host, '/opt/hook', hook, '755');
       await write(

@@ -61,10 +61,9 @@ test.each([
 
 test.each([
   ['type = alias; remote = vault:', true],
-  ['type = union; upstreams = vault: s3:b', false],
-  ['type = crypt; remote = s3:b; no_data_encryption = true', false],
-])('with %s, encrypted is %s', async (options, isEncrypted) => {
-  expect(await locate(options)).toMatchObject({ isEncrypted });
+  ['type = alias; remote = s3:b', false],
+])('with %s, a crypt remote is on the way: %s', async (options, hasCrypt) => {
+  expect(await locate(options)).toMatchObject({ hasCrypt });
 });
 
 test('the environment overrides the file, as in rclone', async () => {

@@ -2,24 +2,21 @@
 // Invariant: it is off site only if no file can end up on the cluster's servers alone.
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
-import { dirname, posix, resolve } from 'node:path';
-import { type Agents, answersOf, type Ip, UserError } from '@krillmanager/core';
+import { posix, resolve } from 'node:path';
+import { type Agents, answersOf, type Ip } from '@krillmanager/core';
 import { resolveName } from '../network/network.ts';
-import { runCommand } from '../run.ts';
-import { below, rclone } from './rclone.ts';
-import { unknownRemoteAdvice } from './rclone-advice.ts';
+import { mountBelow } from './find-mount.ts';
+import { type Options, parseRemote, readSections, type Sections } from './rclone-config.ts';
 
 export interface RemoteLocation {
   /** Why the data would be lost with the cluster's servers; null if it is off site. */
   readonly whyHere: string | null;
-  readonly isEncrypted: boolean;
+  /** A remote of type `crypt` is on the way. */
+  readonly hasCrypt: boolean;
 }
 
-type Options = Readonly<Record<string, string | undefined>>;
-
 interface Surroundings {
-  /** The sections of rclone.conf. They have secrets, so no message quotes a whole value. */
-  readonly sections: Readonly<Record<string, Options>>;
+  readonly sections: Sections;
   readonly nodes: readonly string[];
   /** How many remotes lead here. */
   readonly depth: number;
@@ -34,81 +31,20 @@ export async function locateRemote(
   remote: string,
   nodes: readonly string[],
 ): Promise<RemoteLocation> {
-  const sections = JSON.parse(await rclone(['config', 'dump']));
-  return follow(remote, { sections, nodes, depth: 0 });
+  return follow(remote, { sections: await readSections(), nodes, depth: 0 });
 }
-
-/** Each of these stores its data in the remote that its option `remote` names. */
-const wrappers = ['alias', 'archive', 'cache', 'chunker', 'compress', 'crypt', 'hasher'];
-const deepest = 20;
 
 async function follow(remote: string, around: Surroundings): Promise<RemoteLocation> {
-  const { name, path, options } = parseRemote(remote, around.sections);
-  const { type = '' } = options;
-  if (around.depth > deepest)
-    throw new UserError(`the remote "${name}" wraps itself`, { hint: 'correct rclone.conf' });
+  const { path, options, targets } = parseRemote(remote, around.sections, around.depth);
   const inner = { ...around, depth: around.depth + 1 };
-  const targets = wrappers.includes(type)
-    ? [[options['remote'] ?? '', path]]
-    : upstreams(options, path);
-  const found = await Promise.all(
-    targets.map(([target = '', rest = '']) => follow(joinRemote(target, rest, type), inner)),
-  );
-  const encrypts = type === 'crypt' && options['no_data_encryption'] !== 'true';
-  const isEncrypted = encrypts || (found.length > 0 && found.every((each) => each.isEncrypted));
+  const found = await Promise.all(targets.map((target) => follow(target, inner)));
+  const hasCrypt = options['type'] === 'crypt' || found.some((each) => each.hasCrypt);
   // The operator knows more: a tunnel on this server, or a file system that is not listed below.
-  if (options['off_site'] === 'true') return { whyHere: null, isEncrypted };
-  if (found.length === 0)
-    return { whyHere: await whyStoreIsHere(options, path, inner), isEncrypted };
+  if (options['off_site'] === 'true') return { whyHere: null, hasCrypt };
+  if (found.length === 0) return { whyHere: await whyStoreIsHere(options, path, inner), hasCrypt };
   const reasons = found.flatMap(({ whyHere }) => whyHere ?? []);
   const isMirrored = options['create_policy'] === 'all' && reasons.length < found.length;
-  return { whyHere: isMirrored ? null : (reasons[0] ?? null), isEncrypted };
-}
-
-/** The remotes of a union or a combine to which a path may be written, each with the path there. */
-function upstreams({ type, upstreams = '' }: Options, path: string): readonly string[][] {
-  const all = (upstreams.match(/"(?:[^"]|"")*"|\S+/g) ?? []).map(unquote);
-  if (type === 'union') {
-    const writable = all.filter((each) => !/:(?:ro|nc)$/.test(each));
-    return writable.map((each) => [each.replace(/:writeback$/, ''), path]);
-  }
-  const [first, ...rest] = path.split('/').filter(Boolean);
-  const chosen = all.filter((each) => first === undefined || each.startsWith(`${first}=`));
-  return chosen.map((each) => [each.slice(each.indexOf('=') + 1), rest.join('/')]);
-}
-
-/** Below a crypt remote, the path is encrypted, so its names lead to no other mount or upstream. */
-const joinRemote = (target: string, path: string, type: string): string =>
-  type === 'crypt' || path === '' ? target : below(target, path);
-
-const parameter = /,(\w+)(?:=("(?:[^"]|"")*"|'(?:[^']|'')*'|[^,:]*))?/g;
-/** NAME:PATH or :TYPE:PATH, with parameters before the last colon. All else is a local path. */
-const remoteForm = new RegExp(
-  `^(?<name>:?[^/\\\\:,]+)(?<parameters>(?:${parameter.source})*):(?<path>.*)$`,
-);
-
-const unquote = (text: string): string =>
-  /^(["']).*\1$/.test(text)
-    ? text.slice(1, -1).replaceAll(`${text[0]}${text[0]}`, `${text[0]}`)
-    : text;
-
-function parseRemote(remote: string, sections: Surroundings['sections']) {
-  const { name, parameters = '', path = remote } = remoteForm.exec(remote)?.groups ?? {};
-  if (name === undefined) return { name: path, path, options: { type: 'local' } as Options };
-  const prefix = `RCLONE_CONFIG_${name.toUpperCase()}_`;
-  const variables = Object.entries(process.env)
-    .filter(([key]) => key.startsWith(prefix))
-    .map(([key, value]) => [key.slice(prefix.length).toLowerCase(), value]);
-  const given = [...parameters.matchAll(parameter)].map(([, key, value = 'true']) => [
-    key,
-    unquote(value),
-  ]);
-  const options: Options = {
-    ...(name.startsWith(':') ? { type: name.slice(1) } : sections[name]),
-    ...Object.fromEntries([...variables, ...given]),
-  };
-  if (options['type'] !== undefined) return { name, path, options };
-  throw new UserError(`rclone has no remote "${name}" on this node`, { hint: unknownRemoteAdvice });
+  return { whyHere: isMirrored ? null : (reasons[0] ?? null), hasCrypt };
 }
 
 async function whyStoreIsHere(
@@ -119,8 +55,7 @@ async function whyStoreIsHere(
   const { nodes, sections } = around;
   if (type === 'memory') return 'a remote of type memory stores nothing';
   if (type !== 'local') return whyServerIsHere(endpoint || url || host || '', nodes);
-  // An automounter acts only on a path below its mount point.
-  const { fstype, source, options } = await mountOf(resolve(path, 'any'));
+  const { fstype, source, options } = await mountBelow(path);
   // The source of "rclone mount" is a remote. It may be one of another configuration than root's.
   if (fstype === 'fuse.rclone')
     return (await follow(source, around).catch(() => null))?.whyHere ?? null;
@@ -135,14 +70,6 @@ async function whyStoreIsHere(
 
 const networkFileSystems =
   /^(?:nfs4?|cifs|smb3|ceph|afs|lustre|fuse\.(?:sshfs|glusterfs|ceph-fuse|s3fs|gcsfuse))$/;
-
-/** Another process asks, because a share may hang. The directory need not exist yet. */
-async function mountOf(path: string): Promise<Record<'fstype' | 'source' | 'options', string>> {
-  const argv = ['findmnt', '--json', '--output=FSTYPE,SOURCE,OPTIONS', '--target', path] as const;
-  const { stdout, exitCode } = await runCommand(argv, { accept: path === '/' ? [] : [1] });
-  // The last one hides the others, such as the automounter's.
-  return exitCode === 0 ? JSON.parse(stdout).filesystems.at(-1) : mountOf(dirname(path));
-}
 
 /** @param server a URL, a host, or a mount's source: HOST:/PATH, //HOST/SHARE, USER@HOST: */
 async function whyServerIsHere(server: string, nodes: readonly string[]): Promise<string | null> {

@@ -1,0 +1,85 @@
+// Invariant: a remote passes only if each way through it has a crypt remote that encrypts, has the
+// operator's `allow_cleartext = true`, or ends on this server. What is not recognised does not pass.
+import { mountBelow } from './find-mount.ts';
+import { type Options, parseRemote, readSections, type Sections } from './rclone-config.ts';
+
+/** A way on which a file would leave this server unencrypted. */
+export interface Cleartext {
+  readonly why: string;
+  /** The innermost section of rclone.conf on that way. */
+  readonly store: string;
+  /** A name for a new crypt remote, which rclone.conf does not have yet. */
+  readonly freeName: string;
+}
+
+/** What the outer remotes have shown. */
+interface Way {
+  readonly depth: number;
+  readonly store: string;
+  readonly isOffSite: boolean;
+  /** Why a crypt remote among them hides nothing. */
+  readonly flaw: string | null;
+}
+
+/**
+ * It sends nothing to the store.
+ * @throws UserError if rclone is missing, or does not know a remote on the way
+ */
+export async function findCleartext(remote: string): Promise<Cleartext | null> {
+  const sections = await readSections();
+  const found = await follow(remote, sections, {
+    depth: 0,
+    store: '',
+    isOffSite: false,
+    flaw: null,
+  });
+  return found && { ...found, freeName: freeName(sections) };
+}
+
+async function follow(
+  remote: string,
+  sections: Sections,
+  outer: Way,
+): Promise<Omit<Cleartext, 'freeName'> | null> {
+  const { name, path, options, targets } = parseRemote(remote, sections, outer.depth);
+  const { type } = options;
+  if (options['allow_cleartext'] === 'true' || type === 'memory') return null;
+  const store = name ?? outer.store;
+  const flaw = type === 'crypt' ? flawOfCrypt(store, options) : outer.flaw;
+  if (type === 'crypt' && flaw === null) return null;
+  const isOffSite = outer.isOffSite || options['off_site'] === 'true';
+  if (targets.length > 0) {
+    const way = { depth: outer.depth + 1, store, isOffSite, flaw };
+    const found = await Promise.all(targets.map((target) => follow(target, sections, way)));
+    return found.find((each) => each !== null) ?? null;
+  }
+  // A store at localhost does not count as this server, because it may be a tunnel.
+  if (type === 'local' && !isOffSite && (await isOwnDisk(path))) return null;
+  return { store, why: flaw ?? `no remote of type crypt wraps "${store}"` };
+}
+
+/** An obscured password has 16 bytes more than the password. */
+const obscuringBytes = 16;
+
+function flawOfCrypt(name: string, options: Options): string | null {
+  const { no_data_encryption = '', password = '', password2 = '' } = options;
+  if (!/^(?:0|f|false|)$/i.test(no_data_encryption)) return `"${name}" has no_data_encryption`;
+  // On a terminal, "rclone obscure -" reads nothing, and obscures the password "-".
+  const isSecret = (obscured: string) =>
+    Buffer.byteLength(obscured, 'base64url') > obscuringBytes + 1;
+  return [password, password2].some(isSecret)
+    ? null
+    : `the password of "${name}" is empty or one character, such as "-"`;
+}
+
+const diskFileSystems = /^(?:ext[234]|xfs|btrfs|zfs|f2fs|bcachefs|vfat|exfat|tmpfs|overlay)$/;
+
+async function isOwnDisk(directory: string): Promise<boolean> {
+  const { fstype, options } = await mountBelow(directory);
+  return diskFileSystems.test(fstype) && !options.split(',').includes('_netdev');
+}
+
+function freeName(sections: Sections, count = 1): string {
+  const name = count === 1 ? 'vault' : `vault${count}`;
+  return name in sections ? freeName(sections, count + 1) : name;
+}
