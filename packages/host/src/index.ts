@@ -69,6 +69,7 @@ export {
 export { floatingAddresses, serviceAddresses } from './network/service-addresses.ts';
 export { tcpAnswers, tcpReaches } from './network/tcp-answers.ts';
 export { detachChildren, interruptChildren } from './programs/child-sessions.ts';
+export { isOwnDisk } from './programs/find-mount.ts';
 export { ourselves } from './programs/ourselves.ts';
 export { below, hasOtherPassword, rclone } from './programs/rclone.ts';
 export { isRefusal, remoteAdvice } from './programs/rclone-advice.ts';

@@ -4,10 +4,9 @@
  * Invariant: only a backup that the rotation would delete some day counts as automatic. It has its usual
  * name and directory, is of this cluster, and lies on this server's own disk. All others are the operator's.
  */
-import { statfs } from 'node:fs/promises';
 import { join } from 'node:path';
 import { paths } from '@krillmanager/core';
-import { recallMembership, runCommand } from '@krillmanager/host';
+import { isOwnDisk, recallMembership, runCommand } from '@krillmanager/host';
 import { backupList, parseBackupList } from '../archive/backup-list.ts';
 import { irreplaceableBackups } from '../retention/kept-backup.ts';
 import { backupsIn } from '../retention/list-backups.ts';
@@ -15,28 +14,20 @@ import type { OwnBackups } from './own-backups-record.ts';
 
 export type OwnBackupsMachine = Parameters<typeof irreplaceableBackups>[0];
 
-/** From statfs(2): ext2 to ext4, XFS, Btrfs, ZFS, F2FS, overlayfs and tmpfs. Any other may be a share. */
-const localFileSystems = [
-  0xef53, 0x58465342, 0x9123683e, 0x2fc12fc1, 0xf2f52010, 0x794c7630, 0x01021994,
-];
-
-const isOnOwnDisk = async (directory: string): Promise<boolean> =>
-  localFileSystems.includes((await statfs(directory)).type);
-
 export async function findOwnBackups(
   machine: OwnBackupsMachine,
-  { usualDirectory = paths.backups as string, isLocal = isOnOwnDisk } = {},
+  { usualDirectory = paths.backups as string, isLocal = isOwnDisk } = {},
 ): Promise<OwnBackups> {
   const { cluster, settings } = await recallMembership(machine.local);
   const keptNames = await irreplaceableBackups(machine, settings);
   const automatic: OwnBackups['automatic'][number][] = [];
   const others: string[] = [];
   for (const directory of new Set([settings.backup.directory, usualDirectory])) {
-    const usualNames = (await backupsIn(machine, directory)).map(({ name }) => name);
+    const usualBackups = (await isLocal(directory)) ? await backupsIn(machine, directory) : [];
+    const usualNames = usualBackups.map(({ name }) => name);
     for (const name of (await machine.local.list(directory)).filter(mayHaveKeys)) {
       const file = join(directory, name);
-      const isRotated =
-        usualNames.includes(name) && !keptNames.includes(name) && (await isLocal(directory));
+      const isRotated = usualNames.includes(name) && !keptNames.includes(name);
       const list = isRotated ? await readList(file) : null;
       if (list?.cluster !== cluster.id) others.push(file);
       else automatic.push({ file, keyIds: Object.keys(list.files).flatMap(keyIdIn) });

@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { join, resolve } from 'node:path';
+import { refuseNewCleartext } from '@krillmanager/backup/retention/cleartext-remote';
 import {
   type ClusterSettings,
   describeFault,
@@ -144,6 +145,9 @@ async function followRelease(context: Context): Promise<number> {
     confirm: () => confirmKrill(context, present ?? krillVersion, krillVersion),
     finish: async (desired, steps) => {
       const leftOut = await nodesWithout(desired, context);
+      const { remote } = desired.settings.backup;
+      for (const line of await refuseNewCleartext(remote, remote, machine))
+        context.say(`! ${line}`);
       // `upgrade FILE` runs this command without a way to answer, so it only names the last step.
       const formerDefaults = await readFormerDefaults(desired.settings, machine);
       const lastStep = formerDefaultsFault(formerDefaults);

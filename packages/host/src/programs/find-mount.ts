@@ -16,3 +16,11 @@ async function mountOf(path: string): Promise<Mount> {
   // The last one hides the others, such as the automounter's.
   return exitCode === 0 ? JSON.parse(stdout).filesystems.at(-1) : mountOf(dirname(path));
 }
+
+const diskFileSystems = /^(?:ext[234]|xfs|btrfs|zfs|f2fs|bcachefs|vfat|exfat|tmpfs|overlay)$/;
+
+/** Any other file system may be a share. */
+export async function isOwnDisk(directory: string): Promise<boolean> {
+  const { fstype, options } = await mountBelow(directory);
+  return diskFileSystems.test(fstype) && !options.split(',').includes('_netdev');
+}

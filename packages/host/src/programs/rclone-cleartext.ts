@@ -1,6 +1,6 @@
 // Invariant: a remote passes only if each way through it has a crypt remote that encrypts, has the
 // operator's `allow_cleartext = true`, or ends on this server. What is not recognised does not pass.
-import { mountBelow } from './find-mount.ts';
+import { isOwnDisk } from './find-mount.ts';
 import { type Options, parseRemote, readSections, type Sections } from './rclone-config.ts';
 
 /** A way on which a file would leave this server unencrypted. */
@@ -70,13 +70,6 @@ function flawOfCrypt(name: string, options: Options): string | null {
   return [password, password2].some(isSecret)
     ? null
     : `the password of "${name}" is empty or one character, such as "-"`;
-}
-
-const diskFileSystems = /^(?:ext[234]|xfs|btrfs|zfs|f2fs|bcachefs|vfat|exfat|tmpfs|overlay)$/;
-
-async function isOwnDisk(directory: string): Promise<boolean> {
-  const { fstype, options } = await mountBelow(directory);
-  return diskFileSystems.test(fstype) && !options.split(',').includes('_netdev');
 }
 
 function freeName(sections: Sections, count = 1): string {
