@@ -408,6 +408,9 @@ importers:
       prom-client:
         specifier: 15.1.3
         version: 15.1.3
+      signal-exit:
+        specifier: 4.1.0
+        version: 4.1.0
     devDependencies:
       '@krillmanager/testkit':
         specifier: workspace:*

@@ -4,6 +4,7 @@ import { type Draft, saveConfiguration } from '../configuration/draft.ts';
 import type { Options } from '../given-options.ts';
 import { errorText } from '../render/report-error.ts';
 import type { Context } from '../run/context.ts';
+import { onFirst } from '../run/on-interrupt.ts';
 import { initMaster } from './init-master.ts';
 
 interface DraftOptions extends Pick<Draft, 'applied' | 'awaitsData' | 'files'> {
@@ -32,11 +33,10 @@ export async function applyDraft(
       file === null ? null : await saveConfiguration(machine.local, { ...draft, name: file });
     if (kept !== null) say(`The file before is now ${kept}`);
     isAccepted = true;
-    process.off('SIGINT', interrupt);
+    stopListening();
   };
   const { promise: interrupted, reject } = Promise.withResolvers<never>();
-  const interrupt = (): void => reject(new Stopped());
-  process.once('SIGINT', interrupt);
+  const stopListening = onFirst('SIGINT', () => reject(new Stopped()));
   try {
     return await Promise.race([initMaster(context, { ...draft, ...more, accept }), interrupted]);
   } catch (error) {
@@ -47,7 +47,7 @@ export async function applyDraft(
     const isAgain = await wantsRetry(error);
     return isAgain ? applyDraft(context, draft, { file, ...more }) : null;
   } finally {
-    process.off('SIGINT', interrupt);
+    stopListening();
   }
 }
 

@@ -11,6 +11,23 @@ export function onInterrupt(listener: () => void): () => void {
     listener();
     interruptChildren();
   };
-  process.once('SIGINT', onCtrlC).once('SIGTERM', listener);
-  return () => void process.off('SIGINT', onCtrlC).off('SIGTERM', listener);
+  const stops = [onFirst('SIGINT', onCtrlC), onFirst('SIGTERM', listener)];
+  return () => {
+    for (const stop of stops) stop();
+  };
+}
+
+/**
+ * Like `process.once`. But that removes its listener before others run, and signal-exit then takes the
+ * signal for unhandled, and ends the process.
+ * @returns a function that ends the listening
+ */
+export function onFirst(signal: NodeJS.Signals, listener: () => void): () => void {
+  const stop = (): void => void process.off(signal, handle);
+  const handle = (): void => {
+    queueMicrotask(stop);
+    listener();
+  };
+  process.on(signal, handle);
+  return stop;
 }

@@ -34,3 +34,20 @@ test('the work directory of a killed command is removed while that is still a zo
   await withWorkDirectory(parent, async () => undefined);
   expect(await readdir(parent)).toEqual([]);
 });
+
+test.each(['SIGINT', 'SIGTERM'])(
+  '%s leaves no work directory, and ends the command',
+  async (name) => {
+    const parent = temporaryDirectory();
+    const program = `
+    import { writeFileSync } from 'node:fs';
+    import { withWorkDirectory } from '${import.meta.dirname}/work-directory.ts';
+    await withWorkDirectory('${parent}', async (work) => {
+      writeFileSync(work + '/key', 'private');
+      process.kill(process.pid, '${name}');
+      await new Promise((resolve) => setTimeout(resolve, 60_000));
+    });`;
+    const { signal } = spawnSync(process.execPath, ['--input-type=module', '--eval', program]);
+    expect([signal, await readdir(parent)]).toEqual([name, []]);
+  },
+);

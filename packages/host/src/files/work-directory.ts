@@ -1,12 +1,13 @@
-import { rmSync } from 'node:fs';
-import { mkdir, mkdtemp, readdir } from 'node:fs/promises';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdir, readdir } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
+import { onExit } from 'signal-exit';
 import { isProcessRunning } from '../system/is-process-running.ts';
 
 /**
- * Gives `use` an empty directory that only this user can read, and removes it afterwards. Commands
- * that were killed have left theirs, perhaps with private keys: it removes those, too.
+ * Gives `use` an empty directory that only this user can read, and removes it afterwards, also
+ * after Ctrl-C. SIGKILL leaves one behind, perhaps with private keys: the next call removes that.
  */
 export async function withWorkDirectory<T>(
   parent: string,
@@ -19,13 +20,16 @@ export async function withWorkDirectory<T>(
     const pid = name.startsWith(prefix) ? Number.parseInt(name.slice(prefix.length), 10) : 0;
     if (pid > 0 && !isProcessRunning(pid)) removeTree(join(parent, name));
   }
-  const work = await mkdtemp(join(parent, `${prefix}${process.pid}-`));
+  const work = mkdtempSync(join(parent, `${prefix}${process.pid}-`));
+  const stopWatching = onExit(() => removeTree(work));
   try {
     return await use(work);
   } finally {
     removeTree(work);
+    stopWatching();
   }
 }
 
-/** It blocks, but takes a fraction of the time for the 100,000 files of an old Krill. */
-export const removeTree = (path: string): void => rmSync(path, { recursive: true, force: true });
+/** It blocks, but takes a fraction of the time for the 100,000 files of an old Krill. A dying tar may still add one. */
+export const removeTree = (path: string): void =>
+  rmSync(path, { recursive: true, force: true, maxRetries: 5 });
