@@ -49,9 +49,10 @@ async function make(
   krill: Readable,
   progress: (line: string) => void = () => undefined,
   missingKeys: KrillKey[] = [],
+  name = 'b.tgz',
 ) {
   await put('volume', volume);
-  return makeBackup(join(root, 'b.tgz'), {
+  return makeBackup(join(root, name), {
     krill,
     progress,
     check: async () => ({ missingKeys }),
@@ -164,3 +165,15 @@ test.each(['copy/pubd_objects', 'volume/krill/guard/state.json'])(
     expect(execFileSync('tar', ['-tvf', file]).toString()).not.toContain(' -> ');
   },
 );
+
+test('backups of the same second get a name each', async () => {
+  const name = backupName(new Date('2026-12-23T03:04:05Z'));
+  const files = { 'cas/a/command-0.json': {} };
+  const copies = [await copyOf(files, Object.keys(files)), await copyOf(files, Object.keys(files))];
+  await writeFile(join(root, name), 'the first');
+  const made = await Promise.all(copies.map((copy) => make(copy, undefined, [], name)));
+  expect(made.map(({ file }) => file).toSorted()).toEqual(
+    ['06', '07'].map((second) => join(root, `backup-20261223-0304${second}.tgz`)),
+  );
+  expect(await readFile(join(root, name), 'utf8')).toBe('the first');
+});

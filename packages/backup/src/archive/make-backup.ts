@@ -1,5 +1,5 @@
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { type KrillKey, kilobytes, onVolume, rethrowAs, UserError } from '@krillmanager/core';
 import {
@@ -57,31 +57,35 @@ const settingsPaths = [
 ];
 
 export const makeBackup = (file: string, source: BackupSource): Promise<Backup> =>
-  writeArchive<Omit<Backup, keyof Archive>>(file, async (workDir) => {
-    const content = join(workDir, 'content');
-    const data = join(content, volumePart, onVolume.krillData);
-    await mkdir(data, { recursive: true });
-    await unpackExport(Readable.from(withProgress(source)), data);
-    await copySettings(source, workDir);
-    for (const path of [onVolume.krillGuard, onVolume.trustAnchor])
-      await removeLinks(join(content, volumePart, path));
-    await refuseLostData(join(content, volumePart));
-    const { missingKeys = [] } =
-      (await source
-        .check?.(data)
-        .catch(
-          rethrowAs('no backup was made', 'the earlier backups stay; see "krillmanager audit"'),
-        )) ?? {};
-    const objects = (await readRepository(data))?.objects.size ?? 0;
-    source.progress(`packing ${objects} objects`);
-    const { parts = [], hashes = {} } = (await source.history?.complete(content)) ?? {};
-    await writeList(content, { ...source, objects }, missingKeys, hashes);
-    const others = (await readdir(content)).filter((name) => name !== backupList);
-    const collected = { directory: content, names: [backupList, ...others], parts };
-    return missingKeys.length === 0
-      ? { ...collected, about: { objects } }
-      : { ...collected, about: { objects, missingKeys }, file: incompleteName(file) };
-  });
+  writeArchive<Omit<Backup, keyof Archive>>(
+    file,
+    async (workDir) => {
+      const content = join(workDir, 'content');
+      const data = join(content, volumePart, onVolume.krillData);
+      await mkdir(data, { recursive: true });
+      await unpackExport(Readable.from(withProgress(source)), data);
+      await copySettings(source, workDir);
+      for (const path of [onVolume.krillGuard, onVolume.trustAnchor])
+        await removeLinks(join(content, volumePart, path));
+      await refuseLostData(join(content, volumePart));
+      const { missingKeys = [] } =
+        (await source
+          .check?.(data)
+          .catch(
+            rethrowAs('no backup was made', 'the earlier backups stay; see "krillmanager audit"'),
+          )) ?? {};
+      const objects = (await readRepository(data))?.objects.size ?? 0;
+      source.progress(`packing ${objects} objects`);
+      const { parts = [], hashes = {} } = (await source.history?.complete(content)) ?? {};
+      await writeList(content, { ...source, objects }, missingKeys, hashes);
+      const others = (await readdir(content)).filter((name) => name !== backupList);
+      const collected = { directory: content, names: [backupList, ...others], parts };
+      return missingKeys.length === 0
+        ? { ...collected, about: { objects } }
+        : { ...collected, about: { objects, missingKeys }, file: incompleteName(file) };
+    },
+    basename(file) === backupName(source.now),
+  );
 
 async function* withProgress({ krill, progress }: BackupSource): AsyncIterable<Buffer> {
   let bytes = 0;

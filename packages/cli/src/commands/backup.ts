@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import { archiveFile } from '@krillmanager/backup/archive/archive-file';
 import { backupName } from '@krillmanager/backup/archive/make-backup';
 import { backUp } from '@krillmanager/backup/back-up';
@@ -45,12 +46,15 @@ export async function backupCommand(context: Context, given?: string): Promise<n
     print({ file, krill }, `would write ${file} (${describeSource(krill)})${then}\n`);
     return exitCodes.ok;
   }
-  await confirmReplacing(file, context);
+  // A usual name that is taken gets a later second.
+  const hasUsualName = basename(file) === name;
+  if (!hasUsualName) await confirmReplacing(file, context);
   const backup = await backUp(file, now, context);
   const size = `${kilobytes(backup.bytes)}, ${count(backup.objects, 'object')}`;
   const { missingKeys } = backup;
   if (missingKeys) say(`✗ The backup is incomplete: it lacks ${describeKeys(missingKeys)}`);
-  const archive = { file: backup.file, name: missingKeys ? incompleteName(name) : name };
+  const remoteName = missingKeys ? incompleteName(name) : name;
+  const archive = { file: backup.file, name: hasUsualName ? basename(backup.file) : remoteName };
   if (copies) say(`Copying it to ${remote} …`);
   const copied = copies ? await copyTo(remote, archive, settings, context) : null;
   const without = missingInBackup(settings);

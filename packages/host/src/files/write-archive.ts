@@ -1,10 +1,12 @@
-import { createReadStream, createWriteStream } from 'node:fs';
+import { createReadStream, createWriteStream, existsSync } from 'node:fs';
 import { appendFile, mkdir, open, rename, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { createGzip, gzipSync } from 'node:zlib';
+import { UserError } from '@krillmanager/core';
 import { runTar } from '../programs/tar.ts';
+import { runCommand } from '../run.ts';
 import { hashFile } from './hash-file.ts';
 import { withWorkDirectory } from './work-directory.ts';
 
@@ -30,14 +32,22 @@ interface Collected<About> {
  * Collects files beside the archive, and moves the finished archive to its name. Only its owner can
  * read it.
  * @param collect gets an empty directory
+ * @param isTimed the name has a time of `timeInName`. If it is taken, the archive gets a later second
  */
 export async function writeArchive<About extends object>(
   plannedFile: string,
   collect: (work: string) => Promise<Collected<About>>,
+  isTimed = false,
 ): Promise<Archive & About> {
   await mkdir(dirname(plannedFile), { recursive: true, mode: 0o700 });
   return withWorkDirectory(dirname(plannedFile), async (work) => {
-    const { directory, names, parts = [], about, file = plannedFile } = await collect(work);
+    const {
+      directory,
+      names,
+      parts = [],
+      about,
+      file: wantedFile = plannedFile,
+    } = await collect(work);
     const archive = join(work, 'archive');
     await writeArchivePart(archive, directory, names);
     for (const part of parts)
@@ -46,12 +56,27 @@ export async function writeArchive<About extends object>(
     const made = { bytes: (await stat(archive)).size, sha256: await hashFile(archive) };
     // Otherwise a power cut may leave an empty file, in the place of older backups.
     await writeToDisk(archive);
-    await rename(archive, file);
+    const file = isTimed ? await moveToFreeName(archive, wantedFile) : wantedFile;
+    if (!isTimed) await rename(archive, file);
     // Some network file systems refuse this for a directory.
     await writeToDisk(dirname(file)).catch(() => undefined);
     return { file, ...made, ...about };
   });
 }
+
+/** Node's `rename` always replaces a file. */
+async function moveToFreeName(archive: string, file: string): Promise<string> {
+  // Some versions of mv fail if the name is taken, and others do not.
+  const { stderr } = await runCommand(['mv', '--no-clobber', '-T', archive, file], { accept: [1] });
+  if (!existsSync(archive)) return file;
+  if (!existsSync(file)) throw new UserError(stderr.trim());
+  const laterFile = file.replace(timeInPath, (_time, year, month, day, hour, minute, second) =>
+    timeInName(new Date(Date.UTC(year, month - 1, day, hour, minute, Number(second) + 1))),
+  );
+  return moveToFreeName(archive, laterFile);
+}
+
+const timeInPath = /(\d{4})(\d\d)(\d\d)-(\d\d)(\d\d)(\d\d)(?=[.a-z]+$)/;
 
 /** Two empty blocks end a tar archive. */
 const endBytes = 1024;
