@@ -171,3 +171,15 @@ test('the list of an archive cannot name a file outside it', async () => {
   await ownArchive((list) => Object.assign(list, { files }));
   await expect(open('b.tgz')).rejects.toThrow('lacks ../../outside/secret');
 });
+
+test("of a directory, nothing but Krill's data is copied, and nothing at all of a wrong one", async () => {
+  await mkdir(join(root, 'share'));
+  await writeFile(join(root, 'share/other.tgz'), 'large');
+  const copied = async () => (await readdir(join(root, 'work'), { recursive: true })).join();
+  await expect(open('share')).rejects.toThrow('contains no data of a Krill');
+  expect(await copied()).toBe('content');
+  await rm(join(root, 'work/content'), { recursive: true });
+  await put('share/krill/data');
+  await open('share');
+  expect(await copied()).not.toContain('other.tgz');
+});

@@ -1,6 +1,6 @@
 import { cp, lstat, mkdir, open, realpath, stat } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { hourMs, onVolume, type UnpackedData, UserError } from '@krillmanager/core';
+import { hourMs, onVolume, rethrowAs, type UnpackedData, UserError } from '@krillmanager/core';
 import {
   hashFile,
   orWhenMissing,
@@ -37,7 +37,7 @@ export async function openBackup(file: string, work: string): Promise<OpenedBack
   const copy = join(content, 'data');
   // A pipe can be read only once.
   if (found.isFile()) await refuseEncrypted(file);
-  if (found.isDirectory()) await copyFiles(await realpath(file), copy);
+  if (found.isDirectory()) await copyKrill(file, copy);
   else await unpack(file, content);
   // Before anything is read. From here on, no path below `content` leads out of it.
   const links = await removeLinks(content);
@@ -77,6 +77,17 @@ export async function openBackup(file: string, work: string): Promise<OpenedBack
 
 /** Krill's log may be far larger than its data. */
 const logs = { patterns: ['*.log', '*.log[.-]*'], name: /\.log(?:[.-][^/]*)?$/ };
+
+/** Only Krill's data and its krill.conf: the directory may have much else, or be the wrong one. */
+async function copyKrill(directory: string, copy: string): Promise<void> {
+  const source = await realpath(directory);
+  const { data, configuration } = await findData(source, directory);
+  for (const path of new Set([data, configuration ?? data])) {
+    await copyFiles(path, join(copy, relative(source, path))).catch(
+      rethrowAs(`cannot copy ${path}`, 'nothing was changed; check the free space of this server'),
+    );
+  }
+}
 
 /** Sockets are no part of Krill's state. */
 async function copyFiles(from: string, to: string): Promise<void> {
