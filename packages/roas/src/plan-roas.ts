@@ -22,7 +22,9 @@ export interface RoaStep {
   readonly commented: readonly Roa[];
 }
 
-/** @throws NodeErrors (usage) with all wrong rows, also those that only Krill would refuse */
+const maxFindings = 100;
+
+/** @throws NodeErrors (usage) with the first wrong rows, also those that only Krill would refuse */
 export function planRoas(file: RoaFile, observed: ObservedCas): readonly RoaStep[] {
   const wrong = [...file.wrong];
   const steps: RoaStep[] = [];
@@ -57,10 +59,15 @@ export function planRoas(file: RoaFile, observed: ObservedCas): readonly RoaStep
   }
   // A ROA that moves to another CA should appear there before it vanishes here.
   if (wrong.length === 0) return steps.sort((a, b) => a.removed.length - b.removed.length);
+  const rows =
+    wrong.length > maxFindings
+      ? `these rows and ${count(wrong.length - maxFindings, 'other')}`
+      : 'these rows';
   throw new NodeErrors(
-    'nothing was changed; correct these rows, and run the command again',
+    `nothing was changed; correct ${rows}, and run the command again`,
     wrong
       .sort((a, b) => a.line - b.line)
+      .slice(0, maxFindings)
       .map(
         ({ line, why }) =>
           new UserError(`${file.unit} ${line}: ${why}`, { exitCode: exitCodes.usage }),

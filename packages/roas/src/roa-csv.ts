@@ -2,7 +2,16 @@ import { isIP } from 'node:net';
 import { stringify } from 'csv-stringify/sync';
 import { type CsvRecord, readRecords } from './csv-records.ts';
 import { type Roa, sortRoas } from './roa.ts';
-import { type Cells, type Column, columnOf, columns, parseRow, type RoaTable } from './roa-rows.ts';
+import {
+  type Cells,
+  type Column,
+  columnOf,
+  columns,
+  maxRows,
+  parseRow,
+  type RoaTable,
+  tooManyRows,
+} from './roa-rows.ts';
 
 /** A spreadsheet may take these for a formula, a number, a truth value or a date. */
 const notPlainText =
@@ -30,7 +39,15 @@ export function readCsvTable(text: string): RoaTable | null {
   // A comment may name the columns, too. So a header that begins with "#" is the second choice.
   const header = findHeader(text, () => true) ?? findHeader(text, () => false);
   if (header === null) return null;
-  const found = readRecords(text, header.delimiter, (line) => isComment(line, header));
+  const content = withoutEmptyEnd(text, header.delimiter);
+  if (
+    !content
+      .matchAll(/\r\n?|\n/g)
+      .drop(maxRows)
+      .next().done
+  )
+    throw tooManyRows('lines');
+  const found = readRecords(content, header.delimiter, (line) => isComment(line, header));
   const rows = found.records.flatMap((record) => {
     const { line, fields } = record;
     if (fields?.join() === header.text) return [];
@@ -45,6 +62,15 @@ export function readCsvTable(text: string): RoaTable | null {
     rows,
     commentLines: found.commentLines.filter((line) => line !== header.line),
   };
+}
+
+/** A spreadsheet may save all of its million rows. */
+function withoutEmptyEnd(text: string, delimiter: string): string {
+  const filler = `${delimiter} \r\n`;
+  let end = text.length;
+  while (end > 0 && filler.includes(text.charAt(end - 1))) end -= 1;
+  const lineEnd = text.slice(end).search(/[\r\n]/);
+  return lineEnd < 0 ? text : text.slice(0, end + lineEnd);
 }
 
 const headerWithinChars = 16_384;

@@ -5,7 +5,9 @@ import {
   columns,
   formHint,
   hasMaxLength,
+  maxRows,
   type RoaTable,
+  tooManyRows,
 } from './roa-rows.ts';
 
 /**
@@ -19,6 +21,7 @@ export function readJsonTable(value: unknown): RoaTable {
     const form = isSlurm ? "SLURM, a validator's exceptions" : 'JSON without a list "roas"';
     throw usageError(`the file is ${form}`, formHint);
   }
+  if (list.length > maxRows) throw tooManyRows('entries');
   const entries = list.map(cellsOf);
   const readable = entries.filter((cells) => typeof cells !== 'string');
   // Without a readable entry, no column is missing.

@@ -2,6 +2,7 @@ import { gzipSync } from 'node:zlib';
 import { expect, test } from '@jest/globals';
 import { UserError } from '@krillmanager/core';
 import * as fc from 'fast-check';
+import { planRoas } from './plan-roas.ts';
 import { type Roa, roaText } from './roa.ts';
 import { formatCsv } from './roa-csv.ts';
 import { parseRoaList } from './roa-list.ts';
@@ -277,4 +278,24 @@ test('a damaged file gives valid ROAs or a message, and cut JSON is never read',
   );
   for (let end = 1; end < json.length; end += 1)
     expect(() => read(json.slice(0, end))).toThrow('JSON with an error');
+});
+
+test.each([',,,,\r\n', '\n'])('a million empty rows %j at the end are skipped', (row) => {
+  expect(read(plain + row.repeat(1_000_000))).toEqual(read(plain));
+});
+
+test.each([
+  ['lines', header + 'a,1,10.0.0.0/8,8,\n'.repeat(150_001)],
+  ['entries', JSON.stringify(Array(150_001).fill({}))],
+])('too many %s are refused before they are read', (units, text) => {
+  expect(() => read(text)).toThrow(`the file has more than 150,000 ${units}`);
+});
+
+test('only the first wrong rows are listed, and the others are counted', () => {
+  expect(() => planRoas(read(header + 'a,x,,,\n'.repeat(250)), new Map())).toThrow(
+    expect.objectContaining({
+      message: expect.stringContaining('these rows and 150 others'),
+      findings: Array(100).fill(expect.any(UserError)),
+    }),
+  );
 });

@@ -21,6 +21,15 @@ export function columnOf(name: string): Column | undefined {
 
 export const formHint = `nothing was changed; save it as CSV that begins with ${columns.join()}`;
 
+/** More would take many seconds and gigabytes. */
+export const maxRows = 150_000;
+
+export const tooManyRows = (units: 'lines' | 'entries') =>
+  usageError(
+    `the file has more than ${maxRows.toLocaleString('en')} ${units}`,
+    "nothing was changed; leave only your own ROAs in a validator's list, or use one file for each CA",
+  );
+
 export type Cells = Partial<Record<Column, string>>;
 
 /** What a reader of CSV or JSON finds. */

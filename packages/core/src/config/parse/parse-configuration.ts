@@ -1,4 +1,4 @@
-import { type Document, parseDocument, stringify } from 'yaml';
+import { type Document, Lexer, parseDocument, stringify } from 'yaml';
 import { isObject } from '../../base/canonical-json.ts';
 import { messageOf } from '../../base/user-error.ts';
 import { type Configuration, configurationSchema } from '../schema.ts';
@@ -26,11 +26,12 @@ export interface ConfigurationSources {
 
 /**
  * Flags win over the environment, the environment over the file, the file over defaults.
- * @throws UserError that names every fault at once with its place: file, line and column, or the
+ * @throws UserError that names the faults at once, each with its place: file, line and column, or the
  *   variable or flag that it came from.
  */
 export function parseConfiguration(sources: ConfigurationSources): Configuration {
   const { file, environment = {}, flags = [], defaults = {} } = sources;
+  refuseHuge(file);
   const document = parseDocument(withPlainQuotes(file?.text ?? '{}'), textOnlyOptions);
   const syntaxErrors = syntaxFaults(document);
   const fatalErrors = syntaxErrors.filter(({ readable }) => !readable);
@@ -54,6 +55,23 @@ export function parseConfiguration(sources: ConfigurationSources): Configuration
   const allFaults = [...variables.faults, ...syntaxErrors, ...placedFaults];
   if (!result.success || allFaults.length > 0) throw invalid(file, allFaults);
   return result.data;
+}
+
+/** The parser compares each key with all others, and each fault is looked up in the file. */
+const sizeLimits = [
+  { what: 'keys', tokens: [':', '?'], max: 1000 },
+  { what: 'list items', tokens: ['-', ','], max: 20_000 },
+];
+
+function refuseHuge(file: NamedText | null): void {
+  for (const { what, tokens, max } of sizeLimits) {
+    const found = Iterator.from(new Lexer().lex(file?.text ?? '')).filter((token) =>
+      tokens.includes(token),
+    );
+    if (found.drop(max).next().done) continue;
+    const problem = `has more than ${max.toLocaleString('en')} ${what}: is it another program's file?`;
+    throw invalid(file, [{ where: nameOf(file), what: problem }]);
+  }
 }
 
 /**

@@ -86,3 +86,19 @@ access: { krill: "192.0.2.0/24, 2001:db8::/32" }
     expect(faults(smallest.replace('own', ''))).toEqual([expect.stringMatching(/found nothing$/)]);
   });
 });
+
+describe("another program's file", () => {
+  const withKeys = (count: number) =>
+    smallest + Array.from({ length: count }, (_, at) => `key${at}: 1\n`).join('');
+
+  test('gets the first faults, and a count of the others', () => {
+    expect(faults(withKeys(150)).slice(99)).toEqual([
+      expect.stringContaining('key99: is not known'),
+      'and 50 more',
+    ]);
+  });
+
+  test('is refused unread if it is huge', () => {
+    expect(faults(withKeys(20_000))).toEqual([expect.stringContaining('more than 1,000 keys')]);
+  });
+});

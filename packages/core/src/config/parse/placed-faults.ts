@@ -43,13 +43,17 @@ function keyOffset(document: Document.Parsed, path: KeyPath): number | null {
 /** The key as the document's value names it. A number or an empty key is allowed. */
 const textOf = ({ value }: Scalar): string => (value === null ? '' : String(value));
 
-/** All faults, sorted from the top of the file to its end. */
+const maxShown = 100;
+
+/** The first faults, from the top of the file to its end. */
 export function invalid(file: NamedText | null, faults: readonly PlacedFault[]): UserError {
   const lines = faults
     .toSorted((a, b) => offsetIn(a) - offsetIn(b))
+    .slice(0, maxShown)
     .map(
       ({ where, what }) => `  ${typeof where === 'string' ? where : place(where, file)} ${what}`,
     );
+  if (faults.length > maxShown) lines.push(`  and ${faults.length - maxShown} more`);
   return usageError(
     `${nameOf(file)} is not valid:\n${lines.join('\n')}`,
     'correct the lines above and run the command again; "krillmanager config schema" has all keys',
