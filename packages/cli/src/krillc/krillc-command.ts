@@ -86,6 +86,7 @@ export async function krillcCommand(context: Context, ...argv: readonly string[]
       stdout: (chunk) => writeText(machine.stdout, chunk),
       stderr: (chunk) => writeText(machine.stderr, chunk),
     });
+    if (code === killedCode) say(killed);
     const [file, ...otherFiles] = files;
     if (
       code !== 0 &&
@@ -103,6 +104,12 @@ export async function krillcCommand(context: Context, ...argv: readonly string[]
     await rm(copyDir, { recursive: true, force: true });
   }
 }
+
+const memoryMiB = 256;
+/** 128 + SIGKILL. Docker has removed the container by then, so it cannot be asked for the cause. */
+const killedCode = 137;
+const killed = `✗ krillc was killed, most likely because Krill's answer does not fit into its ${memoryMiB} MiB
+  for the ROAs of a large CA, use "krillmanager roas export"`;
 
 /** Krill answers "Ok" to a change that relying parties do not get. */
 async function warnOfHold({ machine, say }: Context, settings: ClusterSettings): Promise<void> {
@@ -170,7 +177,7 @@ export const krillcSpec = (
   user: '0:0',
   capabilities: [],
   mounts: [writable(socket, socket), ...files.map((file) => readable(file))],
-  memoryBytes: 256 * mebibyte,
+  memoryBytes: memoryMiB * mebibyte,
   pids: limits.krillPids,
   nofile: 1024,
   stopSignal: 'SIGTERM',
