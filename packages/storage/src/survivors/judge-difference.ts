@@ -132,9 +132,17 @@ function isUnaccepted(source: Survivor, { path, sink }: Difference, found: Entry
   const directoryMs = source.entries.get(dirname(path))?.modifiedMs ?? Number.NaN;
   const isLost = (entry: Entry): boolean =>
     source.powerCut.mayHaveHit(entry) && entry.modifiedMs > directoryMs;
-  const entriesBelow = () => [...sink.entries].filter(([each]) => each.startsWith(`${path}/`));
-  return isLost(found) && (!found.isDirectory || entriesBelow().every(([, each]) => isLost(each)));
+  if (!found.isDirectory) return isLost(found);
+  // What is in a directory is always newer than its creation. So only the sink shows when that was.
+  const sinksDirectoryMs = sink.entries.get(dirname(path))?.modifiedMs ?? Number.NaN;
+  return (
+    sinksDirectoryMs > directoryMs + clockSkewMs &&
+    [...sink.entries].every(([each, entry]) => !`${each}/`.startsWith(`${path}/`) || isLost(entry))
+  );
 }
+
+/** Each brick dates a change by its own clock. */
+const clockSkewMs = 1000;
 
 /** Whether the source has other traces of that deletion, which one lost file cannot leave. */
 function showsDeletion(comparison: Comparison, difference: Difference, found: Entry): boolean {

@@ -67,6 +67,14 @@ test.each(['1 2', '2 1'])(
   },
 );
 
+test('a power cut does not explain the loss of an old directory, however much was replaced since', async () => {
+  const ca = `${data}/cas/other`;
+  const history = `crash compaction 2 3 2, kill 1, repair, lose 2 ${ca}, compaction`;
+  expect(await runRepair(await after(history, 'arbiter'))).toMatchObject({
+    doubts: [{ path: ca, cause: 'no-known-cause' }],
+  });
+});
+
 const contentsOf = ({ bricks }: Cluster, path: string) =>
   bricks.map(({ entries }) => entries.get(path)?.hash);
 

@@ -24,18 +24,23 @@ function storeOf(brick: Brick) {
   return keyStore(local as HostFiles, 'model', (_id, text) => text === intactKey);
 }
 
-const filesOf = ({ entries }: Brick, untilMs = Number.POSITIVE_INFINITY): BrickFiles => ({
+const filesOf = ({ entries }: Brick, isListed = (_ms: number) => true): BrickFiles => ({
   list: async (directory) =>
     [...entries].flatMap(([path, { modifiedMs }]) =>
-      dirname(path) === directory && modifiedMs <= untilMs ? basename(path) : [],
+      dirname(path) === directory && isListed(modifiedMs) ? basename(path) : [],
     ),
   read: async (path) => entries.get(path)?.hash ?? null,
 });
 
 /** An agent takes as long as it may: a minute. At a boot, it stores all keys before any heal. */
 export async function storeNewKeys(cluster: Cluster, brick: Brick, isBoot = false): Promise<void> {
-  const untilMs = isBoot ? undefined : cluster.nowMs + cluster.clockErrorMs - minuteMs;
-  if (!brick.isArbiter) await storeKeys(storeOf(brick), filesOf(brick, untilMs), 'new');
+  // A key from before the clock went back is dated in the future. The agent's timer ignores that.
+  const ageMs = (ms: number): number => {
+    const clockMs = cluster.nowMs + cluster.clockErrorMs;
+    return (ms > clockMs ? cluster.nowMs : clockMs) - ms;
+  };
+  const files = filesOf(brick, (ms) => isBoot || ageMs(ms) >= minuteMs);
+  if (!brick.isArbiter) await storeKeys(storeOf(brick), files, 'new');
 }
 
 export function spoilStoredKey(brick: Brick, key: string): void {
