@@ -56,6 +56,7 @@ export const withoutKeys = ({ local }: Pick<TaskPorts, 'local'>): TaskPorts['key
   findCopies: async () => new Map(),
   handOver: async () => undefined,
   ...{
+    changedAt: refuse,
     fingerprint: refuse,
     findMissing: refuse,
     listOn: refuse,

@@ -1,3 +1,4 @@
+import { lstat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { json, text } from 'node:stream/consumers';
 import {
@@ -69,6 +70,9 @@ export function keyPorts(machine: AskingMachine, brick: string = paths.brick) {
       if (self === null || brickIds.size === 0) return null;
       return brickIds.has(self) && self !== settings?.storage.arbiter;
     },
+    /** When a name last came or went among the brick's keys; null without their directory. */
+    changedAt: async (): Promise<number | null> =>
+      (await orWhenMissing(null, lstat(join(brick, onVolume.krillKeys))))?.ctimeMs ?? null,
     /** It changes with any key in the brick or in the store. */
     fingerprint: async (): Promise<string> =>
       text(runListing(brick, fingerprintScript, [(await openStore()).directory])),

@@ -9,6 +9,8 @@ import { keyTasks } from './keys.ts';
 async function nodeWith(hasDataBrick: boolean | null) {
   const state = {
     fingerprint: 'a',
+    changedAt: 1,
+    listings: 0,
     runs: 0,
     handovers: 0,
     lostKeys: [] as KrillKey[],
@@ -19,7 +21,14 @@ async function nodeWith(hasDataBrick: boolean | null) {
   const tasks = tryTasks(keyTasks, {
     keys: {
       openStore: async () => store,
-      brickFiles: { list: async () => ['NEW'], read: async () => 'key' },
+      brickFiles: {
+        list: async () => {
+          state.listings += 1;
+          return ['NEW'];
+        },
+        read: async () => 'key',
+      },
+      changedAt: async () => state.changedAt,
       hasDataBrick: async () => hasDataBrick,
       fingerprint: async () => state.fingerprint,
       handOver: async () => {
@@ -47,6 +56,17 @@ test.each([
     expect([await store.list(), state.runs, state.handovers]).toEqual([ids, runs, handovers]);
   },
 );
+
+test('the keys are listed twice after each change of their directory', async () => {
+  const { state, tasks } = await nodeWith(true);
+  const listingsAfterMinute = async () => {
+    for (let round = 0; round < 6; round += 1) await tasks.after(10_000);
+    return state.listings;
+  };
+  expect(await listingsAfterMinute()).toBe(2);
+  state.changedAt = 2;
+  expect(await listingsAfterMinute()).toBe(4);
+});
 
 test('the job runs within two minutes of a change, and otherwise once a day', async () => {
   const { state, tasks } = await nodeWith(true);

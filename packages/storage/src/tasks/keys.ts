@@ -22,14 +22,25 @@ export const keyTasks = (ports: Ports): readonly Task[] => [
   handOverKeys(ports),
 ];
 
-const storeNewKeys = ({ keys }: Ports): Task => ({
-  name: 'key-store',
-  roles: membersOnly,
-  everyMs: 10_000,
-  timeoutMs: hourMs,
-  isNeeded: async () => (await keys.hasDataBrick()) === true,
-  run: async () => void (await storeKeys(await keys.openStore(), keys.brickFiles, 'new')),
-});
+/** Listing thousands of keys is the costly part, so it is left out while their directory rests. */
+function storeNewKeys({ keys }: Ports): Task {
+  // A file's time is coarse. So a key may follow a listing without changing it, but not two listings.
+  let completeAt: readonly (number | null)[] = [];
+  return {
+    name: 'key-store',
+    roles: membersOnly,
+    everyMs: 10_000,
+    timeoutMs: hourMs,
+    isNeeded: async () => (await keys.hasDataBrick()) === true,
+    run: async () => {
+      const changedAt = await keys.changedAt();
+      if (completeAt.length === 2 && completeAt.every((each) => each === changedAt)) return;
+      // A key that is being healed is not intact yet.
+      const damagedIds = await storeKeys(await keys.openStore(), keys.brickFiles, 'new');
+      completeAt = damagedIds.length > 0 ? [] : [...completeAt.slice(-1), changedAt];
+    },
+  };
+}
 
 /** The job reads the state of every CA, so it runs only if a key or Krill's data has been replaced. */
 function watchKeys({ actions, collectEvents, jobs, keys, monotonicMs }: Ports): Task {
