@@ -136,8 +136,8 @@ export async function readCertifiedKeys(
 const changesKeys = /^(?:key_|certificate_received|resource_class_|repo_updated)/;
 
 /**
- * Reads a CA's last stored state, and its commands since. Krill's API is no way to this: with each ROA
- * it gives the whole object that has it, so its answer grows with the square of their number.
+ * Reads a CA's last stored state, and its commands since. Krill's API is no way to this: unpatched,
+ * it repeats the whole object for each of its ROAs, so its answer grows with the square of their number.
  * @param sinceMs the times of later changes are wanted
  * @throws UnknownData
  */

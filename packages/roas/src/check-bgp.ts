@@ -14,7 +14,7 @@ export const notChecked = (why: string): BgpCheck => ({ invalid: [], notChecked:
 
 /** Krill's time grows with the square of the ROAs in the question. */
 const maxRoas = 20_000;
-/** With each ROA, Krill copies its whole object, which may have all prefixes of that AS. */
+/** With each ROA, an unpatched Krill copies its whole object, which may have all prefixes of that AS. */
 const maxCopiedPrefixes = 1_000_000;
 
 const tooLarge = notChecked("too many ROAs for Krill's comparison");
