@@ -1,4 +1,3 @@
-export { type ContainerMemory, containerMemory } from './container-memory.ts';
 export { containerLogs, type Frame, type ReadContainerLog } from './container-output.ts';
 export { dockerContainers } from './docker-containers.ts';
 export { dockerSwarm } from './docker-swarm.ts';

@@ -97,9 +97,9 @@ export {
   servedBelow,
 } from './served-files.ts';
 export { monotonicMs, readTimeSync, systemClock } from './system/clock.ts';
+export { type ContainerUsage, containerUsage } from './system/container-usage.ts';
 export { isProcessRunning } from './system/is-process-running.ts';
 export { keepMemorySmall } from './system/memory-keeper.ts';
-export { maxOpenFiles } from './system/open-files.ts';
 export { rarely } from './system/rarely.ts';
 export { removeSyncedWrites, timeSyncedWrite } from './system/synced-write.ts';
 export { sysctl } from './system/sysctl.ts';

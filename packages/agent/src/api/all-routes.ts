@@ -138,7 +138,7 @@ const metricsRoutes = ({
     others: () => link.seen().nodes,
     disks: readings.disks,
     copies: () => readings.storageState().bricks,
-    usage: serviceUsage(machine.memoryOf),
+    usage: serviceUsage,
     requests: probes.requests,
     tasks: () => [...tasks.metrics(), ...(link.health()?.metrics() ?? [])],
     krill: krillMetrics(machine.local, keptContext()),

@@ -1,16 +1,12 @@
 import { createHmac, randomBytes } from 'node:crypto';
 import type { Agents, Ip, PeerQueries, Role } from '@krillmanager/core';
 import { type NodeFacts, onVolume, paths, Secret } from '@krillmanager/core';
-import {
-  containerLogs,
-  containerMemory,
-  dockerContainers,
-  dockerSwarm,
-} from '@krillmanager/docker';
+import { containerLogs, dockerContainers, dockerSwarm } from '@krillmanager/docker';
 import {
   admitNodes,
   allListeningPorts,
   collectLocalFacts,
+  containerUsage,
   hasIpv6,
   hostFiles,
   hostNames,
@@ -68,7 +64,7 @@ const openAdapters = (role: Role, timeout: VolumeTimeout) => ({
   swarm: dockerSwarm(dockerSocket),
   containers: dockerContainers(dockerSocket),
   readLog: containerLogs(dockerSocket),
-  memoryOf: containerMemory(dockerSocket),
+  memoryOf: async (id: string) => (await containerUsage([id])).get(id)?.memory ?? null,
   pool: glusterPool(),
   glusterd: glusterd(hostFiles(), systemdUnits()),
   ...openStore(role, { ...ownVolume, ...timeout }),

@@ -1,6 +1,5 @@
 import { limits, type NodeStatus } from '@krillmanager/core';
-import type { ContainerMemory } from '@krillmanager/docker';
-import { maxOpenFiles } from '@krillmanager/host';
+import { containerUsage } from '@krillmanager/host';
 
 /** The names are those of the metrics. */
 export interface ServiceUsage {
@@ -12,21 +11,14 @@ export interface ServiceUsage {
 }
 
 /** The usage and the limits of each running service. */
-export const serviceUsage =
-  (memoryOf: ContainerMemory) =>
-  async (parts: NodeStatus['parts']): Promise<readonly ServiceUsage[]> => {
-    const runningParts = parts.filter((part) => part.running);
-    const files = await maxOpenFiles(runningParts.map(({ id }) => id)).catch(() => new Map());
-    return Promise.all(
-      runningParts.map(async ({ name, id }) => {
-        const memory = await memoryOf(id).catch(() => null);
-        return {
-          service: name,
-          memory_bytes: memory?.usedBytes,
-          memory_limit_bytes: memory?.limitBytes,
-          open_files: files.get(id),
-          open_files_limit: limits.nofile,
-        };
-      }),
-    );
-  };
+export async function serviceUsage(parts: NodeStatus['parts']): Promise<readonly ServiceUsage[]> {
+  const runningParts = parts.filter((part) => part.running);
+  const usage = await containerUsage(runningParts.map(({ id }) => id));
+  return runningParts.map(({ name, id }) => ({
+    service: name,
+    memory_bytes: usage.get(id)?.memory?.usedBytes,
+    memory_limit_bytes: usage.get(id)?.memory?.limitBytes,
+    open_files: usage.get(id)?.openFiles,
+    open_files_limit: limits.nofile,
+  }));
+}

@@ -20,7 +20,7 @@ export const checkKrillMemory = ({
     const singletons = await containers.singletons();
     const krill = singletons.find(({ name, running }) => name === 'krill' && running);
     // A kernel may lack the memory controller.
-    const memory = krill && (await memoryOf(krill.id).catch(() => null));
+    const memory = krill && (await memoryOf(krill.id));
     if (!memory) return {};
     const toMiB = (bytes: number): number => Math.round(bytes / mebibyte);
     const usage = `Krill uses ${toMiB(memory.usedBytes)} of its ${toMiB(memory.limitBytes)} MiB`;
