@@ -92,6 +92,7 @@ export * from './status/copy-state.ts';
 export * from './status/distance.ts';
 export * from './status/enrolment.ts';
 export * from './status/former-defaults.ts';
+export * from './status/heal-progress.ts';
 export * from './status/held-together.ts';
 export * from './status/held-update.ts';
 export * from './status/krill-key.ts';

@@ -85,6 +85,6 @@ about('before an old brick goes', () => {
 
 test('a heal that stalls shows its count, and names the volume', async () => {
   const { error, told } = await wait(() => all, 7);
-  expect(told).toEqual(['7 entries to heal']);
+  expect(told).toEqual(['a brick is healing: 7 known files to go']);
   expect(String(error)).toContain('the bricks of volume v to heal');
 });

@@ -21,6 +21,7 @@ import {
   type FileRepair,
   formatBrick,
   healOptions,
+  healProgress,
   type Ip,
   isIp,
   type NodeStatus,
@@ -284,6 +285,7 @@ async function awaitHealed(
   // A heal may take hours, so progress restarts the timeout. Krill's writes make the count go up
   // and down, so only a count that was not seen before is progress.
   const seenCounts = new Set<number>();
+  const describeHeal = healProgress(() => clock.now());
   const isHealed = async (): Promise<boolean> => {
     const onlineCount = (await pool.onlineBricks(volume)).length;
     if (onlineCount < brickCount)
@@ -291,7 +293,7 @@ async function awaitHealed(
     const pendingCount = await pool.healPending(volume);
     if (pendingCount === null) throw new Error('a brick does not say what it lacks');
     seenCounts.add(pendingCount);
-    progress(pendingCount === 0 ? undefined : `${pendingCount} entries to heal`);
+    progress(pendingCount === 0 ? undefined : describeHeal(pendingCount));
     return pendingCount === 0;
   };
   await until(isHealed, {

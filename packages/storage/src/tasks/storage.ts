@@ -1,7 +1,13 @@
-import { type Fault, fault, type Ip, membersOnly, minuteMs } from '@krillmanager/core';
+import {
+  type Fault,
+  fault,
+  healProgress,
+  type Ip,
+  membersOnly,
+  minuteMs,
+} from '@krillmanager/core';
 import type { NodeView, Task } from '@krillmanager/tasks';
 import { volumeFault } from '@krillmanager/tasks';
-import { healProgress } from './heal-progress.ts';
 import { isHealing } from './is-healing.ts';
 import type { StoragePorts } from './poll-storage.ts';
 import { pollStorage, storagePollMs } from './poll-storage.ts';

@@ -1,11 +1,13 @@
-import { count, durationText, healingNote, minuteMs } from '@krillmanager/core';
+import { count } from '../base/count.ts';
+import { durationText, minuteMs } from '../base/units.ts';
+import { healingNote } from './copy-state.ts';
 
 /** The pace is that of this time. */
 const windowMs = 5 * minuteMs;
 /** Krill's own writes change the count by a few files. */
 const minHealed = 20;
 
-/** @returns gets the files that a brick is known to lack, and gives the note for `status` */
+/** @returns gets the files that a brick is known to lack, and says how long that will take */
 export function healProgress(monotonicMs: () => number): (files: number) => string {
   let samples: readonly { readonly files: number; readonly atMs: number }[] = [];
   return (files) => {
