@@ -36,14 +36,23 @@ export const overSocket = (
 ): KrillTransport =>
   overHttp('http://localhost', async () => ({ socketPath, timeoutMs, largestBytes }));
 
-/** On this address, this node's NGINX forwards to Krill, wherever it runs. */
-export const throughNginx = (
+/**
+ * On this address, this node's NGINX forwards to Krill, wherever it runs. The token is read once,
+ * so make a new transport for each piece of work.
+ */
+export function throughNginx(
   files: Pick<VolumeFiles, 'read'>,
   timeoutMs = usualMs,
-): KrillTransport =>
-  overHttp(`https://127.0.0.2:${nginxHealthPort}`, async () => ({
+): KrillTransport {
+  const readOptions = async () => ({
     timeoutMs,
     servername: krillTlsName,
     ca: (await files.read(onVolume.authority)) ?? '',
     headers: { authorization: `Bearer ${(await files.read(onVolume.krillToken))?.trim()}` },
-  }));
+  });
+  let options: Awaited<ReturnType<typeof readOptions>> | undefined;
+  return overHttp(`https://127.0.0.2:${nginxHealthPort}`, async () => {
+    options ??= await readOptions();
+    return options;
+  });
+}

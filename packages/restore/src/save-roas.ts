@@ -22,7 +22,7 @@ export async function saveRoas(
     const returning = new Set(await listCas(restored));
     const found = new Map<string, readonly Roa[]>();
     for (const ca of await listCas(data)) {
-      const roas = await readRoas(data, ca).catch((error: unknown) =>
+      const roas = await readRoas({ data }, ca).catch((error: unknown) =>
         say(`! ${messageOf(error)}; they are not saved`),
       );
       if (roas?.length) found.set(ca, roas);

@@ -7,25 +7,27 @@ import {
   usageError,
 } from '@krillmanager/core';
 import { type BgpCheck, checkBgp, notChecked } from './check-bgp.ts';
+import { mapCas } from './map-cas.ts';
 import { observeCa } from './observe-ca.ts';
-import { type ObservedCa, type ObservedCas, type RoaStep, updateOf } from './plan-roas.ts';
+import { type ObservedCas, type RoaStep, updateOf } from './plan-roas.ts';
 import type { RoaContext } from './ports.ts';
+import { openRoaSource } from './read-roas.ts';
 import type { RoaFile } from './roa-rows.ts';
 import type { WantedRoas } from './served-roas.ts';
 
 export async function observeCas({ machine }: RoaContext, { rows }: RoaFile): Promise<ObservedCas> {
-  const { api, data: openData } = machine.roaSources();
-  const data = await openData();
+  const { api } = machine.roaSources();
+  const source = await openRoaSource(machine);
   const silent = rethrowAs(
     'cannot ask Krill for its CAs',
     'see "krillmanager status", then run the same command again',
   );
   const named = new Set(rows.map(({ ca }) => ca));
-  const observed = new Map<string, ObservedCa>();
   const explained = { ca: (ca: string) => api.ca(ca).catch(silent) };
-  for (const ca of named.intersection(new Set(await api.cas().catch(silent))))
-    observed.set(ca, await observeCa(explained, data, ca));
-  return observed;
+  const cas = named.intersection(new Set(await api.cas().catch(silent)));
+  return new Map(
+    await mapCas(cas, async (ca) => [ca, await observeCa(explained, source, ca)] as const),
+  );
 }
 
 export function requireOneCall(step: RoaStep, settings: ClusterSettings): void {

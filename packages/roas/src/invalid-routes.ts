@@ -20,7 +20,7 @@ export async function findInvalidRoutes(api: KrillApi, data: string): Promise<Ro
     void notChecked.push({ ca, why: messageOf(error) });
   const observed = new Map<string, ObservedCa>();
   for (const ca of (await api.cas()).toSorted()) {
-    const found = await observeCa(api, data, ca).catch(skip(ca));
+    const found = await observeCa(api, { data }, ca).catch(skip(ca));
     if (found !== undefined) observed.set(ca, found);
   }
   const isAuthorised = authorisedBy([...observed.values()]);

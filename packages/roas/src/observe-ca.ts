@@ -1,14 +1,14 @@
 import { withinResources } from '@krillmanager/core';
 import type { KrillApi } from '@krillmanager/krill-api';
+import type { DataWithCopy } from '@krillmanager/krill-data';
 import type { ObservedCa } from './plan-roas.ts';
 import { readRoas } from './read-roas.ts';
 
-/** @param data Krill's data directory */
 export async function observeCa(
   api: Pick<KrillApi, 'ca'>,
-  data: string,
+  source: DataWithCopy,
   ca: string,
 ): Promise<ObservedCa> {
   const { ipv4, ipv6 } = (await api.ca(ca)).resources;
-  return { present: await readRoas(data, ca), holds: withinResources(`${ipv4},${ipv6}`) };
+  return { present: await readRoas(source, ca), holds: withinResources(`${ipv4},${ipv6}`) };
 }

@@ -9,6 +9,8 @@ export interface RoaPorts extends Pick<Ports, 'agents' | 'clock' | 'files' | 'kr
   readonly roaSources: () => {
     readonly api: KrillApi;
     readonly data: () => Promise<string>;
+    /** The same in this node's brick, if that is complete. It may lack the latest changes. */
+    readonly copy: () => Promise<string>;
     readonly served: () => Promise<string>;
   };
 }

@@ -3,14 +3,25 @@ import { buffer } from 'node:stream/consumers';
 import { configuredRoa } from '@krillmanager/audit';
 import { mebibyte, rethrowAs, usageError } from '@krillmanager/core';
 import { errorCode } from '@krillmanager/host';
-import { readCaConfiguration } from '@krillmanager/krill-data';
+import {
+  type DataWithCopy,
+  readCaConfiguration,
+  readPreferringCopy,
+} from '@krillmanager/krill-data';
+import type { RoaPorts } from './ports.ts';
 import { parseRoaText, type Roa } from './roa.ts';
 import { parseRoaList } from './roa-list.ts';
 import type { RoaFile } from './roa-rows.ts';
 
-/** The configured ROAs of a CA. Krill need not run. @param data Krill's data directory */
-export async function readRoas(data: string, ca: string): Promise<readonly Roa[]> {
-  const { roas, comments } = await readCaConfiguration(data, ca).catch(
+export async function openRoaSource(machine: Pick<RoaPorts, 'roaSources'>): Promise<DataWithCopy> {
+  const { data, copy } = machine.roaSources();
+  return { data: await data(), copy: await copy() };
+}
+
+/** The configured ROAs of a CA. Krill need not run. */
+export async function readRoas(source: DataWithCopy, ca: string): Promise<readonly Roa[]> {
+  const read = (data: string) => readCaConfiguration(data, ca);
+  const { roas, comments } = await readPreferringCopy(source, ca, read).catch(
     rethrowAs(
       `cannot read the ROAs of CA ${ca}`,
       'see "krillmanager status", or export them from an earlier backup',

@@ -23,6 +23,7 @@ import {
 import { readSnapshotPath } from '@krillmanager/host';
 import { readCertifiedKeys } from '@krillmanager/krill-data';
 import { acceptUpdate, awaitPublished, awaitServed } from '@krillmanager/plan';
+import { mapCas } from './map-cas.ts';
 import type { ObservedCas } from './plan-roas.ts';
 import type { RoaContext } from './ports.ts';
 import { parseRoaText, type Roa, roaText } from './roa.ts';
@@ -60,11 +61,11 @@ export async function compareServed(
   const hasRepository = settings.krill.mode !== 'third-party';
   const repository = repositoryUris(settings).rsync;
   const caAt = new Map<string, string>();
-  for (const ca of hasRepository ? observed.keys() : []) {
+  await mapCas(hasRepository ? observed.keys() : [], async (ca) => {
     for (const { manifestUri } of await readCertifiedKeys(data, ca)) {
       if (manifestUri.startsWith(repository)) caAt.set(dirname(manifestUri), ca);
     }
-  }
+  });
   const here = new Set(caAt.values());
   const elsewhere = [...observed.keys()].filter((ca) => !here.has(ca));
   const payloads =

@@ -23,7 +23,12 @@ test.each([
         replace: (machine) => ({
           ...(time === 'real' && { clock: systemClock }),
           release: async () => ({ ...(await machine.release()), krillPatches }),
-          roaSources: () => ({ api: krill.api, data: async () => '', served: async () => '' }),
+          roaSources: () => ({
+            api: krill.api,
+            data: async () => '',
+            copy: async () => '',
+            served: async () => '',
+          }),
         }),
       }).catch((error: UserError) => ({ code: 1, stdout: error.message, stderr: error.hint }));
       return `${code === 0 ? 'ok' : 'failed'}: ${stdout}${stderr}`;

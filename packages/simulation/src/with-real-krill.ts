@@ -58,6 +58,7 @@ export async function withRealKrill(cas: number, roas: number) {
       roaSources: () => ({
         api,
         data: async () => krill.data,
+        copy: async () => krill.data,
         served: async () => join(publish, 'rrdp'),
       }),
       localBackupSource: async () => ({

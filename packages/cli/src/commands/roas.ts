@@ -1,9 +1,10 @@
 import { resolve } from 'node:path';
 import { openBackup } from '@krillmanager/backup/archive/open-backup';
 import { exitCodes, UserError, usageError } from '@krillmanager/core';
-import { byVersion, listCas } from '@krillmanager/krill-data';
-import { readRoaFile, readRoas } from '@krillmanager/roas/read-roas';
-import { type Roa, sortRoas } from '@krillmanager/roas/roa';
+import { byVersion, type DataWithCopy, listCas } from '@krillmanager/krill-data';
+import { mapCas } from '@krillmanager/roas/map-cas';
+import { openRoaSource, readRoaFile, readRoas } from '@krillmanager/roas/read-roas';
+import { sortRoas } from '@krillmanager/roas/roa';
 import { formatCsv } from '@krillmanager/roas/roa-csv';
 import { settingsToChange } from '../configuration/present-settings.ts';
 import { applyRoas } from '../roas/apply-roas.ts';
@@ -18,25 +19,27 @@ export async function roasExport(context: Context): Promise<number> {
   if (from === undefined) {
     // Without the volume, the list would be empty.
     await settingsToChange(machine);
-    return printRoas(context, await machine.roaSources().data());
+    return printRoas(context, await openRoaSource(machine));
   }
   return machine.withWorkDirectory(async (work) => {
     const { data, krillVersion } = await openBackup(resolve(from), work);
     // An earlier Krill has its last changes in other files, so they would be missing.
-    if (byVersion(krillVersion ?? '0', '0.14') >= 0) return printRoas(context, data);
+    if (byVersion(krillVersion ?? '0', '0.14') >= 0) return printRoas(context, { data });
     throw new UserError(`cannot read the ROAs in ${from}: it is not from Krill 0.14 or later`, {
       hint: 'list them with "krillc roas list" on that Krill',
     });
   });
 }
 
-async function printRoas({ options: { ca }, print }: Context, data: string): Promise<number> {
-  const cas = await listCas(data);
+async function printRoas(
+  { options: { ca }, print }: Context,
+  source: DataWithCopy,
+): Promise<number> {
+  const cas = await listCas(source.data);
   if (ca !== undefined && !cas.includes(ca)) {
     throw usageError(`there is no CA ${ca}`, 'leave out --ca to see the ROAs of all CAs');
   }
-  const found: (readonly Roa[])[] = [];
-  for (const each of ca === undefined ? cas : [ca]) found.push(await readRoas(data, each));
+  const found = await mapCas(ca === undefined ? cas : [ca], (each) => readRoas(source, each));
   const roas = sortRoas(found.flat());
   print({ roas }, formatCsv(roas));
   return exitCodes.ok;

@@ -148,6 +148,7 @@ function openParts(machine: Machine) {
     roaSources: () => ({
       api: krillApi(throughNginx(machine.files, 5 * minuteMs)),
       data: async () => join(await viewWithoutLinks(paths.volume), onVolume.krillData),
+      copy: presentData,
       served: async () => join(await viewWithoutLinks(paths.publish), 'rrdp'),
     }),
     bricks,

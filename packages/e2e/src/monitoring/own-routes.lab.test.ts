@@ -58,7 +58,12 @@ let krill: Awaited<ReturnType<typeof startLocalKrill>>;
 let settings: ReturnType<typeof settingsWith>;
 let imagesAgeDays = 89;
 
-const roaSources = () => ({ api: krill.api, data: async () => krill.data, served: async () => '' });
+const roaSources = () => ({
+  api: krill.api,
+  data: async () => krill.data,
+  copy: async () => krill.data,
+  served: async () => '',
+});
 const check = () =>
   checkRoutesJob.run(undefined, { machine: { roaSources }, say: () => undefined });
 const tasks = tryTasks(routeTasks, {
