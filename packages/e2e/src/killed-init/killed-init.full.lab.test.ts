@@ -22,6 +22,9 @@ jest.setTimeout(10 * minuteMs);
  */
 const steps: readonly (readonly [string, number])[] = [
   ['agent.enable .1', 1000],
+  ['firewall.open .1', 50],
+  ['node.enrol .2', 30],
+  ['node.enrol .3', 30],
   ['names.assign', 100],
   ['trust.set', 150],
   ['pool.probe .2', 100],

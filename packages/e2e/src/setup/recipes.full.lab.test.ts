@@ -90,7 +90,7 @@ test('Ansible forms a cluster of one, and a second run changes nothing', async (
 });
 
 test('Ansible adds two servers, and a second run changes nothing', async () => {
-  expect(await changesOf(hosts)).toEqual([2, 6, 6]);
+  expect(await changesOf(hosts)).toEqual([1, 6, 6]);
   expect(await nodesNow()).toEqual(addresses);
   expect(await changesOf(hosts)).toEqual([0, 0, 0]);
 });
@@ -195,7 +195,7 @@ test('a customer gets a CA, manages only its ROAs, and leaves', async () => {
     (blocksOf('logins.md', 'sh')[0] ?? '').replace('joe@example.net', 'noc@customer.example'),
     { stdin: 'word' },
   );
-  await cluster.init();
+  await lab.sh('h1', 'krillmanager init', { timeoutMs: 10 * minuteMs });
   const browser = await openKrill(cluster.ip('h3'), cluster.outside);
   try {
     await browser.logIn('noc@customer.example', 'word');
