@@ -77,7 +77,7 @@ export async function checkBrickAtBoot(
   }
 }
 
-/** A key may have come just before the power cut, and the heal may take it from this brick. */
+/** The store may lack a key or have a damaged one, and the heal may take it from this brick. */
 async function storeLastKeys(keys: KeyPorts): Promise<void> {
-  if (await keys.hasDataBrick()) await storeKeys(await keys.openStore(), keys.brickFiles, 'new');
+  if (await keys.hasDataBrick()) await storeKeys(await keys.openStore(), keys.brickFiles, 'all');
 }

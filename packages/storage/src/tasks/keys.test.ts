@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { dayMs, type KrillKey, minuteMs } from '@krillmanager/core';
+import { dayMs, type KrillKey, minuteMs, rootOnly } from '@krillmanager/core';
 import { jobDoes, tryTasks } from '@krillmanager/tasks/testing/try-tasks';
 import { FakeHostFiles } from '@krillmanager/testkit/fakes/fake-host-files';
 import { repairKeysJob } from '../jobs.ts';
@@ -66,6 +66,24 @@ test('the keys are listed twice after each change of their directory', async () 
   expect(await listingsAfterMinute()).toBe(2);
   state.changedAt = 2;
   expect(await listingsAfterMinute()).toBe(4);
+});
+
+test('a node without the volume stores a damaged key again', async () => {
+  const local = new FakeHostFiles();
+  const store = keyStore(local, 'cluster', (_id, text) => text === 'key');
+  await store.offer('NEW', 'key');
+  await local.write(`${store.directory}/NEW`, 'damaged', rootOnly);
+  const tasks = tryTasks(keyTasks, {
+    keys: {
+      openStore: async () => store,
+      brickFiles: { list: async () => ['NEW'], read: async () => 'key' },
+      hasDataBrick: async () => true,
+      changedAt: async () => 1,
+      fingerprint: async () => 'a',
+    },
+  });
+  await tasks.look({ volume: null });
+  expect(await store.read('NEW')).toBe('key');
 });
 
 test('the job runs within two minutes of a change, and otherwise once a day', async () => {

@@ -19,6 +19,7 @@ type Ports = Pick<StorageTaskPorts, 'actions' | 'collectEvents' | 'jobs' | 'keys
 export const keyTasks = (ports: Ports): readonly Task[] => [
   storeNewKeys(ports),
   watchKeys(ports),
+  mendStore(ports),
   handOverKeys(ports),
 ];
 
@@ -66,6 +67,24 @@ function watchKeys({ actions, collectEvents, jobs, keys, monotonicMs }: Ports): 
       return last === null ? {} : findingsOf(last);
     },
     explain: failsAfter(5 * minuteMs, 'keys'),
+  };
+}
+
+/** Without the volume, no job runs. But the heal at the node's return may take a key from its brick. */
+function mendStore({ keys }: Ports): Task {
+  let lastFingerprint: string | null = null;
+  return {
+    name: 'key-store-check',
+    roles: membersOnly,
+    everyMs: 2 * minuteMs,
+    timeoutMs: hourMs,
+    isNeeded: async ({ volume }) => volume === null && (await keys.hasDataBrick()) === true,
+    run: async () => {
+      const fingerprint = await keys.fingerprint();
+      if (fingerprint !== lastFingerprint)
+        await storeKeys(await keys.openStore(), keys.brickFiles, 'all');
+      lastFingerprint = fingerprint;
+    },
   };
 }
 

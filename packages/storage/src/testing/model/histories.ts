@@ -29,6 +29,7 @@ import {
   changeName,
   copyTree,
   cutPower,
+  failsCheck,
   isBelow,
   setDirty,
   sync,
@@ -265,12 +266,18 @@ function adoptState(cluster: Cluster, isConfirmed: boolean): void {
     if (lacks.has(path) && entry?.gfid === cluster.accepted.get(path)?.gfid) continue;
     if (entry === undefined) cluster.accepted.delete(path);
     else if (isConfirmed || !path.includes('/wal-') || cluster.openPaths.has(path))
-      cluster.accepted.set(path, entry);
+      cluster.accepted.set(path, intactVersionOf(cluster, path, entry));
   }
   const isOpen = (path: string): boolean =>
     new Set(cluster.bricks.map(({ entries }) => entries.get(path)?.gfid)).size > 1;
   cluster.openPaths = new Set([...cluster.openPaths].filter(isOpen));
 }
+
+/** Krill goes on with a file, and not with its damage. */
+const intactVersionOf = ({ bricks }: Cluster, path: string, entry: Entry): Entry =>
+  bricks
+    .flatMap(({ entries, isArbiter }) => (isArbiter ? [] : (entries.get(path) ?? [])))
+    .find((each) => failsCheck(entry) && each.gfid === entry.gfid && !failsCheck(each)) ?? entry;
 
 /** No repair has taken part in a merge. It may undo a deletion, but not the operator's choice. */
 const healerOf = (cluster: Cluster, own?: Brick): Healer => ({

@@ -32,7 +32,10 @@ const filesOf = ({ entries }: Brick, isListed = (_ms: number) => true): BrickFil
   read: async (path) => entries.get(path)?.hash ?? null,
 });
 
-/** An agent takes as long as it may: a minute. At a boot, it stores all keys before any heal. */
+/**
+ * An agent takes as long as it may for a new key: a minute. At a boot, it stores all keys before any heal.
+ * It mends its store before the next event here, and within two minutes in reality.
+ */
 export async function storeNewKeys(cluster: Cluster, brick: Brick, isBoot = false): Promise<void> {
   // A key from before the clock went back is dated in the future. The agent's timer ignores that.
   const ageMs = (ms: number): number => {
@@ -40,7 +43,7 @@ export async function storeNewKeys(cluster: Cluster, brick: Brick, isBoot = fals
     return (ms > clockMs ? cluster.nowMs : clockMs) - ms;
   };
   const files = filesOf(brick, (ms) => isBoot || ageMs(ms) >= minuteMs);
-  if (!brick.isArbiter) await storeKeys(storeOf(brick), files, 'new');
+  if (!brick.isArbiter) await storeKeys(storeOf(brick), files, 'all');
 }
 
 export function spoilStoredKey(brick: Brick, key: string): void {
