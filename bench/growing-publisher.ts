@@ -35,7 +35,7 @@ try {
     places,
     settings,
     delayMs: 0,
-    can: { limitsObjects: false },
+    can: { limitsObjects: false, keepsScratchLocal: false },
   };
   const guard = new PublisherGuard(given, new AbortController().signal);
   const customer = await OutsidePublisher.add(krill.socket, 'customer');

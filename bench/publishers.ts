@@ -129,7 +129,7 @@ async function footprint(): Promise<void> {
   const script = `for pid in $(pgrep -f '^[^ ]*krill'); do
       echo $(grep VmHWM /proc/$pid/status) $(tr '\\0' ' ' </proc/$pid/cmdline | cut -c-70)
     done
-    du -sh /proc/$(pgrep -x krill)/root/var/krill/data/repo/rsync ${paths.brick} ${paths.state}/publish/*`;
+    du -sh ${paths.brick} ${paths.state}/publish/*`;
   console.log((await lab.tryExec(host, ['sh', '-c', script], patient)).stdout);
 }
 

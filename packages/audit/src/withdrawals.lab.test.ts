@@ -44,7 +44,14 @@ async function start(krillSettings: Partial<ClusterSettings['krill']> = { mode: 
   if (settings.krill.mode === 'repository')
     krillc(`pubserver server init --rrdp https://rrdp.lab/rrdp/ --rsync ${repository}`);
   const guard = new PublisherGuard(
-    { api: krill.api, places, settings, delayMs: 0, can: { limitsObjects: true }, say() {} },
+    {
+      api: krill.api,
+      places,
+      settings,
+      delayMs: 0,
+      can: { limitsObjects: true, keepsScratchLocal: false },
+      say() {},
+    },
     new AbortController().signal,
   );
   /** Waits for a snapshot with all that Krill has accepted, and offers it to krillsync. */

@@ -17,7 +17,7 @@ export async function withStoreLock<T>(
   wanted: AbortSignal,
   use: () => Promise<T>,
 ): Promise<T> {
-  const directory = join(data, layout.locks, store);
+  const directory = join(process.env['KRILL_LOCK_DIR'] ?? join(data, layout.locks), store);
   await mkdir(directory, { recursive: true });
   await using file = await open(join(directory, 'lockfile.lock'), 'a');
   // The lock belongs to the open file, so it stays after the program has ended.

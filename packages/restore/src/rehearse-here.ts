@@ -7,6 +7,7 @@ import {
   executable,
   hardwareSigners,
   krillSpec,
+  localScratch,
   mebibyte,
   printable,
   readable,
@@ -104,11 +105,16 @@ export async function runRehearsal(
   how: 'start' | 'exercise',
 ): Promise<Rehearsal> {
   await mkdir(trustAnchor, { recursive: true });
-  // Krill syncs each file of its rsync tree, at every serial.
+  // An unpatched Krill writes its rsync tree in any case, and at every serial.
   const treeBytes = settings.limits.krillRsyncTreeMiB * mebibyte;
   const rsyncTree = tmpfs(`${rehearsalPlaces.data}/repo/rsync`, treeBytes);
+  const krill = krillSpec(release, '', settings);
   const spec = {
-    ...krillSpec(release, '', settings),
+    ...krill,
+    env: {
+      ...krill.env,
+      ...(how === 'start' && { KRILL_SKIP_RSYNC: localScratch.KRILL_SKIP_RSYNC }),
+    },
     name: `krill-rehearsal-${process.pid}`,
     argv: [executable(release), 'krill-rehearsal', how],
     // The unpacked files belong to root.

@@ -10,7 +10,7 @@
 
 import { rm, stat } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type ClusterSettings, krillNumber, messageOf } from '@krillmanager/core';
+import { type ClusterSettings, krillNumber, localScratch, messageOf } from '@krillmanager/core';
 import { orWhenMissing, ownAddresses, writeDurably } from '@krillmanager/host';
 import { krillApi, overSocket } from '@krillmanager/krill-api';
 import { adoptRepository, prepareData } from '@krillmanager/krill-data';
@@ -27,6 +27,7 @@ import {
   isOnFuse,
 } from './guard-volume.ts';
 import { beginInitialisation } from './initialise.ts';
+import { krillCapabilities } from './krill/krill-capabilities.ts';
 import { krillAddresses, krillKeys, secondsBetweenSerials } from './krill/krill-configuration.ts';
 import { failedWriteCode } from './krill/krill-process.ts';
 import { runKrill } from './krill/run-krill.ts';
@@ -47,6 +48,7 @@ import { awaitWitnesses } from './reissue/await-witnesses.ts';
 import { awaitClock } from './reissue/clock.ts';
 import { recordColdStart } from './reissue/reissue-record.ts';
 import type { Supervision, Task } from './supervision.ts';
+import { MountsDetached, watchMounts } from './unpatched/watch-mounts.ts';
 
 /** The container's exit code if the volume was the cause. */
 export const volumeTroubleCode = 75;
@@ -75,7 +77,8 @@ export async function supervise(supervision: Supervision): Promise<number> {
     say(messageOf(error instanceof Error && error.name === 'AbortError' ? error.cause : error));
     return volumeTroubleCode;
   } finally {
-    if (signal.aborted) say('ended as asked');
+    if (signal.aborted)
+      say(signal.reason instanceof MountsDetached ? signal.reason.message : 'ended as asked');
   }
 }
 
@@ -211,6 +214,9 @@ export async function runKrillSupervisor(argv: readonly string[]): Promise<numbe
   const [clusterId = ''] = argv;
   const stop = new AbortController();
   for (const name of ['SIGTERM', 'SIGINT'] as const) process.once(name, () => stop.abort());
+  // Krill inherits these variables, and this process takes Krill's locks by them.
+  if (krillCapabilities().keepsScratchLocal) Object.assign(process.env, localScratch);
+  else void watchMounts(stop);
   // krillsync runs as another user, and must be able to read the files that Krill publishes.
   process.umask(0o022);
   const code = await supervise({
@@ -223,6 +229,7 @@ export async function runKrillSupervisor(argv: readonly string[]): Promise<numbe
     majoritySeen: majorityReader(places.majority),
     lookEveryMs,
   });
+  stop.abort();
   // A normal exit waits for all threads, and one of them may wait for the volume for ever.
   if (code === volumeTroubleCode) process.kill(process.pid, 'SIGKILL');
   return code;

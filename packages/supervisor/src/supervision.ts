@@ -12,7 +12,7 @@ export interface Supervision {
   readonly clusterId: string;
   /** Writes one line to the container's log. Never a secret. */
   readonly say: (line: string) => void;
-  /** Aborted by SIGTERM. */
+  /** Aborted by SIGTERM, or if the container has to be replaced. */
   readonly signal: AbortSignal;
   /** Whether a directory is on the replicated volume. */
   readonly isVolume: (path: string) => Promise<boolean>;

@@ -48,7 +48,7 @@ export async function openIncidents(life: Life, krills: TwoKrills, node: Node) {
     say: () => undefined,
   };
   // Each of the customer's objects has to reach the validators, not only its first.
-  const can = { limitsObjects: false };
+  const can = { limitsObjects: false, keepsScratchLocal: false };
   const guard = new PublisherGuard(
     { ...supervision, can, settings: ours.settings, delayMs: 0 },
     neverAborted,

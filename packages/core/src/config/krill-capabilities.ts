@@ -12,6 +12,7 @@ const patchFor = {
   limitsObjects: 'object-limits',
   verifiesFirst: 'verify-first',
   delaysRevocation: 'revocation-wait',
+  keepsScratchLocal: 'local-scratch',
 } as const;
 
 /** Those that keep data, or keep it published. The others only save time. */

@@ -391,9 +391,9 @@ export const configurationSchema = z.strictObject({
     })
     .optional(),
   limits: section({
-    krillMiB: memory('Krill, including its rsync tree', 2048),
+    krillMiB: memory('Krill and its supervisor', 2048),
     krillRsyncTreeMiB: memory(
-      "Krill's own rsync tree, which counts towards `limits.krillMiB`",
+      'the rsync tree of an unpatched Krill, which counts towards `limits.krillMiB`',
       1024,
     ),
     nginxMiB: memory('NGINX', 512),

@@ -35,6 +35,19 @@ export const krillGraceSeconds = krillStopSeconds + lockReleaseSeconds;
 const checkPauseSeconds = 4;
 const pauseUnlessFirst = `test -e /tmp/checked && sleep ${checkPauseSeconds}; : >/tmp/checked`;
 
+/**
+ * Krill rewrites its whole rsync tree at every change, and nothing reads it. Its own locks work only
+ * between its threads. On the volume, each would cost requests to all bricks, and a Krill that is
+ * killed while it holds one could block the volume's client (docs/adr/0003).
+ */
+export const localScratch = { KRILL_SKIP_RSYNC: '1', KRILL_LOCK_DIR: '/tmp/locks' } as const;
+
+/** In place of that, for a Krill that ignores those variables. */
+export const krillMemoryMounts = {
+  rsyncTree: '/var/krill/data/repo/rsync',
+  locks: '/var/krill/data/.locks',
+} as const;
+
 /** `paths.messages` as Krill's container sees it. */
 const krillMessages = '/var/log/krill';
 
@@ -94,12 +107,8 @@ export function krillSpec(
       ...(settings.log.remote === undefined ? [] : [writable(paths.messages, krillMessages)]),
       ...operatorsFiles(settings),
       tmpfs('/tmp'),
-      // Krill rewrites its whole rsync tree at every change. Nothing reads it.
-      tmpfs('/var/krill/data/repo/rsync', settings.limits.krillRsyncTreeMiB * mebibyte),
-      // Krill's own locks work only between its own threads. On the volume, each would cost
-      // requests to all copies. A Krill that is killed while it holds one could block the volume's
-      // client (docs/adr/0003).
-      tmpfs('/var/krill/data/.locks', mebibyte),
+      tmpfs(krillMemoryMounts.rsyncTree, settings.limits.krillRsyncTreeMiB * mebibyte),
+      tmpfs(krillMemoryMounts.locks, mebibyte),
     ],
     memoryBytes: settings.limits.krillMiB * mebibyte,
     pids: limits.krillPids,

@@ -1,5 +1,6 @@
 import { readdir } from 'node:fs/promises';
-import { mountAt, mountNamespaceOf, processesIn, readProcFile } from './client-process.ts';
+import { mountAt } from '@krillmanager/host';
+import { mountNamespaceOf, processesIn, readProcFile } from './client-process.ts';
 
 /** A killed process that cannot end because a call on the volume hangs. */
 export interface HeldProcess {

@@ -4,12 +4,14 @@ import { type MountState, paths, UserError, type VolumeMount } from '@krillmanag
 import {
   type Argv,
   hostNames,
+  type MountEntry,
+  mountAt,
   ownAddresses,
   rememberedSince,
   runCommand,
   systemctl,
 } from '@krillmanager/host';
-import { clientsOf, killClients, type MountEntry, mountAt } from './client-process.ts';
+import { clientsOf, killClients } from './client-process.ts';
 import { heldProcesses, heldWatch } from './held-processes.ts';
 import { answersWithin, connectedBricksProbe, mountProbe } from './mount-probe.ts';
 import { prepareMountPoint, volumeServer, writeDropIn } from './volume-server.ts';

@@ -23,6 +23,7 @@ import type { Supervision, Task } from '../supervision.ts';
 import { StaleSuspensions } from '../suspensions/stale-suspensions.ts';
 import { exchangePostponer } from '../unpatched/postpone-exchanges.ts';
 import { StandIn } from '../unpatched/stand-in.ts';
+import { MountsDetached } from '../unpatched/watch-mounts.ts';
 import { describeStart, describeTestbed, followStart } from '../watch/follow-start.ts';
 import { watchCa } from '../watch/watch-ca.ts';
 import { dumpWatch } from '../watch/watch-dump.ts';
@@ -130,6 +131,7 @@ async function describeExit(
 ): Promise<string> {
   if (how === 'SIGKILL' && (await hasOomKill(places)))
     return 'the kernel killed it for lack of memory; see limits.krillMiB';
+  if (signal.reason instanceof MountsDetached) return signal.reason.message;
   if (signal.aborted) return 'Docker has stopped its container';
   if (failure !== undefined) return `its initialisation failed (${how})`;
   return code === failedWriteCode ? `a write failed, ${how}` : how;

@@ -25,6 +25,12 @@ test('higher limits end it', () => {
   ).toEqual([]);
 });
 
+test('a Krill without an rsync tree needs no memory for one', () => {
+  expect(named(roas(100_000), { limits: { krillMiB: 16_384 }, serials: 1 })).toEqual([]);
+  expect(findOutgrown({ big: roas(100_000) }, { krillMiB: 2048 })).toBeUndefined();
+  expect(findOutgrown({ big: roas(100_000) }, room.limits)).toBeDefined();
+});
+
 test('it is named earlier if the disk is small, or if its snapshots come often', () => {
   expect(named(roas(10_000), { freeBytes: 1000 * mebibyte })).toEqual(['big disk']);
   expect(named(roas(10_000), { serials: 300 })).toEqual(['big disk']);

@@ -1,8 +1,9 @@
-import { type ClusterSettings, mebibyte } from '@krillmanager/core';
+import { mebibyte } from '@krillmanager/core';
 import type { RepositoryStats } from '@krillmanager/krill-api';
 
 export interface Room {
-  readonly limits: Pick<ClusterSettings['limits'], 'krillMiB' | 'krillRsyncTreeMiB'>;
+  /** Without the second one if Krill writes no rsync tree. */
+  readonly limits: { readonly krillMiB: number; readonly krillRsyncTreeMiB?: number };
   /** Of the volume. */
   readonly freeBytes: number;
   /** The number of serials in the last ten minutes. Nodes keep their snapshots, even on a full disk. */
@@ -24,7 +25,7 @@ const pageBytes = 4096;
 const treeBytes = ({ objects, size }: Size): number => 2 * Math.max(size, objects * pageBytes);
 /** Krill has each object several times while it writes a serial (docs/performance.md). */
 const memoryFactor = 8;
-const memoryBytes = (each: Size): number => memoryFactor * each.size + treeBytes(each);
+const heapBytes = ({ size }: Size): number => memoryFactor * size;
 /** A serial is a snapshot, its compressed copy and an rsync tree. Krill's own files are some more. */
 const diskBytes = ({ size }: Size, serials: number): number => 3 * size * (serials + 3);
 
@@ -39,24 +40,35 @@ const fullShare = 0.8;
 const totalOf = (publishers: RepositoryStats['publishers'], cost: (each: Size) => number): number =>
   Object.values(publishers).reduce((sum, each) => sum + cost(each), 0);
 
-const memoryCosts = [
-  ['krillMiB', memoryBytes],
-  ['krillRsyncTreeMiB', treeBytes],
-] as const;
+interface MemoryLimit {
+  readonly key: keyof Room['limits'];
+  readonly bytes: number;
+  readonly cost: (each: Size) => number;
+}
+
+function memoryLimits({ krillMiB, krillRsyncTreeMiB }: Room['limits']): readonly MemoryLimit[] {
+  const total = { key: 'krillMiB', bytes: krillMiB * mebibyte, cost: heapBytes } as const;
+  if (krillRsyncTreeMiB === undefined) return [total];
+  return [
+    { ...total, cost: (each) => heapBytes(each) + treeBytes(each) },
+    { key: 'krillRsyncTreeMiB', bytes: krillRsyncTreeMiB * mebibyte, cost: treeBytes },
+  ];
+}
 
 /** The publishers that would not fit any more if they grew to three times their size, largest first. */
 export function findOversized(
   publishers: RepositoryStats['publishers'],
   { limits, freeBytes, serials }: Room,
 ): readonly OversizedPublisher[] {
-  const diskCost = ['disk', (each: Size) => diskBytes(each, serials)] as const;
-  const resources = [...memoryCosts, diskCost].map(([fills, cost]) => {
+  const diskCost = (each: Size) => diskBytes(each, serials);
+  const disk = { key: 'disk', bytes: freeBytes, cost: diskCost } as const;
+  const resources = [...memoryLimits(limits), disk].map(({ key, bytes, cost }) => {
     const total = totalOf(publishers, cost);
-    const room = fills === 'disk' ? freeBytes : limits[fills] * mebibyte - total;
-    return { fills, cost, maxCost: Math.max(minBytes, minShare * total, room / 2) };
+    const room = key === 'disk' ? bytes : bytes - total;
+    return { fills: key, cost, maxCost: Math.max(minBytes, minShare * total, room / 2) };
   });
   return Object.entries(publishers)
-    .toSorted(([, a], [, b]) => memoryBytes(b) - memoryBytes(a))
+    .toSorted(([, a], [, b]) => b.size - a.size)
     .flatMap(([publisher, each]) => {
       const fills = resources.find(({ cost, maxCost }) => cost(each) > maxCost)?.fills;
       return fills ? [{ publisher, objects: each.objects, size: each.size, fills }] : [];
@@ -67,9 +79,10 @@ export type OutgrownLimits = NonNullable<ReturnType<typeof findOutgrown>>;
 
 /** The limits that all publishers together nearly fill; undefined if there is none. */
 export function findOutgrown(publishers: RepositoryStats['publishers'], limits: Room['limits']) {
-  const needs = memoryCosts
-    .map(([key, cost]) => ({ key, mebibytes: totalOf(publishers, cost) / mebibyte }))
-    .filter(({ key, mebibytes }) => mebibytes > fullShare * limits[key]);
+  const needs = memoryLimits(limits).flatMap(({ key, bytes, cost }) => {
+    const total = totalOf(publishers, cost);
+    return total > fullShare * bytes ? [{ key, mebibytes: total / mebibyte }] : [];
+  });
   if (needs.length === 0) return undefined;
   return {
     needs,

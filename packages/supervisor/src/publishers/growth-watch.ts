@@ -1,6 +1,6 @@
 import { statfs } from 'node:fs/promises';
 import { minuteMs } from '@krillmanager/core';
-import { findOutgrown, findOversized } from './find-oversized.ts';
+import { findOutgrown, findOversized, type Room } from './find-oversized.ts';
 import type { GuardContext, Repository } from './guard-context.ts';
 import { oversizedFault, type PublisherProblems } from './publisher-faults.ts';
 
@@ -20,6 +20,11 @@ export class GrowthWatch {
     return this.#problems;
   }
 
+  get #limits(): Room['limits'] {
+    const { settings, can } = this.#context;
+    return can.keepsScratchLocal ? { krillMiB: settings.limits.krillMiB } : settings.limits;
+  }
+
   async look(repository: Repository): Promise<void> {
     const oversized = await this.#findOversized(repository);
     this.#problems = { oversized, outgrown: this.#findOutgrown(repository) };
@@ -27,14 +32,14 @@ export class GrowthWatch {
 
   async #findOversized({ stats, localNames }: Repository): Promise<PublisherProblems['oversized']> {
     const { publishers, serial } = stats;
-    const { places, settings, say } = this.#context;
+    const { places, say } = this.#context;
     const atMs = performance.now();
     const isRecent = (each: { atMs: number; serial: number }) =>
       atMs - each.atMs < 10 * minuteMs && each.serial <= serial;
     this.#serials = [...this.#serials.filter(isRecent), { atMs, serial }];
     const { bavail, bsize } = await statfs(places.data);
     const serials = serial - (this.#serials[0]?.serial ?? serial);
-    const room = { limits: settings.limits, freeBytes: bavail * bsize, serials };
+    const room = { limits: this.#limits, freeBytes: bavail * bsize, serials };
     const entries = [];
     for (const each of findOversized(publishers, room)) {
       const oldEntry = this.#problems.oversized.find(
@@ -49,7 +54,7 @@ export class GrowthWatch {
   }
 
   #findOutgrown({ stats: { publishers }, localNames }: Repository): PublisherProblems['outgrown'] {
-    const outgrown = findOutgrown(publishers, this.#context.settings.limits);
+    const outgrown = findOutgrown(publishers, this.#limits);
     const ownObjects = [...localNames].reduce(
       (sum, name) => sum + (publishers[name]?.objects ?? 0),
       0,

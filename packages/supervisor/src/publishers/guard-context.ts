@@ -9,7 +9,7 @@ export interface GuardContext extends Pick<Supervision, 'api' | 'say'> {
     'data' | 'removed' | 'refusedDeltas' | 'publisherList' | 'actions' | 'pause'
   >;
   readonly settings: Pick<ClusterSettings, 'krill' | 'limits' | 'defaultsVersion'>;
-  readonly can: Pick<KrillCapabilities, 'limitsObjects'>;
+  readonly can: Pick<KrillCapabilities, 'limitsObjects' | 'keepsScratchLocal'>;
   /** How long Krill may collect changes for one serial. */
   readonly delayMs: number;
 }

@@ -74,7 +74,14 @@ function guardedKrill(formedWith = defaultsVersion) {
   } as GuardContext['settings'];
   const start = () =>
     new PublisherGuard(
-      { api, places, settings, delayMs: 0, can: { limitsObjects: true }, say() {} },
+      {
+        api,
+        places,
+        settings,
+        delayMs: 0,
+        can: { limitsObjects: true, keepsScratchLocal: false },
+        say() {},
+      },
       new AbortController().signal,
     );
   let guard = start();

@@ -100,7 +100,12 @@ async function start(secondsBetweenSerials = 0, port = 0) {
     ends.defer(() => over.abort());
     const made = new PublisherGuard(
       // As with an unpatched Krill, so that one customer can show each removal.
-      { ...given, can: { limitsObjects: false }, settings: { ...settings, ...changes }, ...more },
+      {
+        ...given,
+        can: { limitsObjects: false, keepsScratchLocal: false },
+        settings: { ...settings, ...changes },
+        ...more,
+      },
       over.signal,
     );
     const told = () =>
