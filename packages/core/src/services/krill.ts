@@ -28,12 +28,21 @@ const lockReleaseSeconds = 10;
 /** After this time, Docker kills a container that it stops. */
 export const krillGraceSeconds = krillStopSeconds + lockReleaseSeconds;
 
-/**
- * Docker before 25 has no separate interval for the start. If the first check is early, all checks
- * are frequent. So from the second check on, the pause is inside the check.
- */
 const checkPauseSeconds = 4;
-const pauseUnlessFirst = `test -e /tmp/checked && sleep ${checkPauseSeconds}; : >/tmp/checked`;
+const checkTimeoutSeconds = 5;
+const roundsWhileHealthy = 12;
+
+/**
+ * Each check by Docker starts `runc`, and syncs the container's state to the disk. So after a success,
+ * one check asks Krill every 5 s for a minute, and ends at the first failure. Docker before 25 has no
+ * separate interval for the start, so from the second check on, the pause is inside the check.
+ */
+export const krillHealthCheck = `ask() { test -e ${krillWaiting} || timeout ${checkTimeoutSeconds} krillc health; }
+test -e /tmp/checked && sleep ${checkPauseSeconds}; : >/tmp/checked
+if rm /tmp/healthy 2>/dev/null; then
+  for _ in $(seq ${roundsWhileHealthy - 1}); do ask || exit 1; sleep ${checkPauseSeconds + 1}; done
+fi
+ask && : >/tmp/healthy || exit 1`;
 
 /**
  * Krill rewrites its whole rsync tree at every change, and nothing reads it. Its own locks work only
@@ -117,10 +126,10 @@ export function krillSpec(
     stopGraceSeconds: krillGraceSeconds,
     health: {
       // A waiting container is healthy, because it is ready to take over.
-      argv: ['sh', '-c', `${pauseUnlessFirst}; test -e ${krillWaiting} || exec krillc health`],
+      argv: ['sh', '-c', krillHealthCheck],
       // Swarm reports "running" after the first successful check, which takes at least this long.
       intervalSeconds: 1,
-      timeoutSeconds: 5 + checkPauseSeconds,
+      timeoutSeconds: roundsWhileHealthy * (checkTimeoutSeconds + checkPauseSeconds + 1),
       // While Krill starts, however long, the supervisor keeps the file that marks it as waiting.
       startSeconds: 300,
       // The supervisor replaces a hanging Krill, and marks a busy one as waiting. This limit is for

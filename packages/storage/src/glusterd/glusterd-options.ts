@@ -93,6 +93,9 @@ export const glusterd = (files: HostFiles, units: Units): Glusterd => ({
   takePlace: (self, pool, isAccepted) => takePlace(self, pool, isAccepted, files),
   forgetPool: () => forgetPool(files),
   hasFailed: async () => {
+    // The agent asks every 10 s, and a question to systemd starts a process.
+    const pid = Number(await files.read('/run/glusterd.pid'));
+    if (pid > 0 && (await files.read(`/proc/${pid}/comm`)) === 'glusterd\n') return false;
     const { stdout } = await runCommand(systemctl('show', '--value', '--property=SubState', unit));
     return ['failed', 'auto-restart'].includes(stdout.trim());
   },
