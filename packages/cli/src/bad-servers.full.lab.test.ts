@@ -102,7 +102,7 @@ describe('servers that are not ready are all named, each with what to do', () =>
     for (const { on, first } of rows) if (first) await lab.sh(on, first);
     for (const { on, make } of rows) await lab.sh(on, make);
     const answer = (await refused(() => init(both))).replace(/^Waiting for .*\n/gm, '');
-    for (const { on, mend } of rows) await lab.sh(on, mend);
+    for (const { on, repair } of rows) await lab.sh(on, repair);
     for (const { finding } of rows) expect(answer).toContain(finding);
     expect(answer).toMatchSnapshot();
   });

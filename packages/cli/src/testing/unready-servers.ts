@@ -6,7 +6,7 @@ interface UnreadyServer {
   /** Runs on all servers of a round before any `make`. */
   readonly first?: string;
   readonly make: string;
-  readonly mend: string;
+  readonly repair: string;
   readonly finding: string;
 }
 
@@ -39,35 +39,35 @@ export const unreadyServers = (
       what: 'a Swarm of its own',
       on: 'h2',
       make: 'docker swarm init --advertise-addr 127.0.0.1',
-      mend: 'docker swarm leave --force',
+      repair: 'docker swarm leave --force',
       finding: `${ip('h2')} is a member of another Docker Swarm`,
     },
     {
       what: 'data where the brick is to be',
       on: 'h2',
       make: 'mkdir -p /srv/krillmanager/brick/photos',
-      mend: 'rm -r /srv/krillmanager/brick',
+      repair: 'rm -r /srv/krillmanager/brick',
       finding: `/srv/krillmanager/brick on ${ip('h2')} is not empty`,
     },
     {
       what: 'a port that another program has',
       on: 'h2',
       make: 'systemd-run --quiet --unit=taken python3 -m http.server 443; until ss -ltn | grep -q :443; do sleep 0.1; done',
-      mend: 'systemctl stop taken',
+      repair: 'systemctl stop taken',
       finding: `another program listens on port 443 of ${ip('h2')}`,
     },
     {
       what: 'a Docker that is down',
       on: 'h3',
       make: 'systemctl stop docker.socket docker',
-      mend: 'systemctl start docker.socket docker',
+      repair: 'systemctl start docker.socket docker',
       finding: `Docker does not answer on ${ip('h3')}`,
     },
     {
       what: 'a disk that is nearly full',
       on: 'h3',
       make: 'fallocate --length $(($(df --output=avail --block-size=1 /var/lib | tail -1) - 1500000000)) /var/lib/ballast',
-      mend: 'rm /var/lib/ballast',
+      repair: 'rm /var/lib/ballast',
       finding: `${ip('h3')} has only`,
     },
   ],
@@ -76,7 +76,7 @@ export const unreadyServers = (
       what: 'a cluster that it remembers',
       on: 'h2',
       make: `mkdir -p /var/lib/krillmanager/local; echo '{"id":"another","epoch":1}' > /var/lib/krillmanager/local/cluster.json`,
-      mend: 'rm /var/lib/krillmanager/local/cluster.json',
+      repair: 'rm /var/lib/krillmanager/local/cluster.json',
       finding: `${ip('h2')} belongs to cluster another`,
     },
     {
@@ -84,7 +84,7 @@ export const unreadyServers = (
       on: 'h2',
       make: `echo '{"live-restore":true}' > /etc/docker/daemon.json; systemctl reload docker
         until docker info --format '{{.LiveRestoreEnabled}}' | grep -q true; do sleep 0.1; done`,
-      mend: `echo '{"live-restore":false}' > /etc/docker/daemon.json; systemctl reload docker
+      repair: `echo '{"live-restore":false}' > /etc/docker/daemon.json; systemctl reload docker
         until docker info --format '{{.LiveRestoreEnabled}}' | grep -q false; do sleep 0.1; done`,
       finding: `Docker on ${ip('h2')} runs with live-restore`,
     },
@@ -92,7 +92,7 @@ export const unreadyServers = (
       what: 'a glusterd that is down',
       on: 'h3',
       make: 'systemctl stop glusterd',
-      mend: 'systemctl start glusterd',
+      repair: 'systemctl start glusterd',
       finding: `glusterd does not answer on ${ip('h3')}`,
     },
   ],
@@ -102,7 +102,7 @@ export const unreadyServers = (
       on: 'h2',
       first: opened,
       make: `gluster --mode=script peer probe ${ip('h3')}; ${named}`,
-      mend: left,
+      repair: left,
       finding: `${ip('h2')} belongs to another storage pool`,
     },
     {
@@ -110,7 +110,7 @@ export const unreadyServers = (
       on: 'h3',
       first: opened,
       make: named,
-      mend: left,
+      repair: left,
       finding: `${ip('h3')} belongs to another storage pool`,
     },
   ],
@@ -119,21 +119,21 @@ export const unreadyServers = (
       what: 'a glusterd that is down where init runs',
       on: 'h1',
       make: 'systemctl stop glusterd',
-      mend: 'systemctl start glusterd',
+      repair: 'systemctl start glusterd',
       finding: `glusterd does not answer on ${ip('h1')}`,
     },
     {
       what: 'a port of another server',
       on: 'h2',
       make: 'systemd-run --quiet --unit=taken python3 -m http.server 443; until ss -ltn | grep -q :443; do sleep 0.1; done',
-      mend: 'systemctl stop taken',
+      repair: 'systemctl stop taken',
       finding: `another program listens on port 443 of ${ip('h2')}`,
     },
     {
       what: 'a Docker of another server',
       on: 'h3',
       make: 'systemctl stop docker.socket docker',
-      mend: 'systemctl start docker.socket docker',
+      repair: 'systemctl start docker.socket docker',
       finding: `Docker does not answer on ${ip('h3')}`,
     },
   ],
@@ -142,28 +142,28 @@ export const unreadyServers = (
       what: 'a slave that waits for another master',
       on: 'h2',
       make: `${startSlave} --master=${ip('h3')}`,
-      mend: startSlave,
+      repair: startSlave,
       finding: `${ip('h2')} accepts only the master ${ip('h3')}`,
     },
     {
       what: 'one with another join secret',
       on: 'h3',
       make: 'krillmanager --slave=1 init',
-      mend: startSlave,
+      repair: startSlave,
       finding: `lacks the join secret of ${ip('h3')}`,
     },
     {
       what: 'a copied server',
       on: 'h2',
       make: copied,
-      mend: renewed,
+      repair: renewed,
       finding: 'have the same identity in GlusterFS',
     },
     {
       what: 'its copy',
       on: 'h3',
       make: copied,
-      mend: renewed,
+      repair: renewed,
       finding: 'have the same machine ID',
     },
   ],

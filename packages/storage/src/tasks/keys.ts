@@ -19,7 +19,7 @@ type Ports = Pick<StorageTaskPorts, 'actions' | 'collectEvents' | 'jobs' | 'keys
 export const keyTasks = (ports: Ports): readonly Task[] => [
   storeNewKeys(ports),
   watchKeys(ports),
-  mendStore(ports),
+  repairStore(ports),
   handOverKeys(ports),
 ];
 
@@ -71,7 +71,7 @@ function watchKeys({ actions, collectEvents, jobs, keys, monotonicMs }: Ports): 
 }
 
 /** Without the volume, no job runs. But the heal at the node's return may take a key from its brick. */
-function mendStore({ keys }: Ports): Task {
+function repairStore({ keys }: Ports): Task {
   let lastFingerprint: string | null = null;
   return {
     name: 'key-store-check',

@@ -34,7 +34,7 @@ const filesOf = ({ entries }: Brick, isListed = (_ms: number) => true): BrickFil
 
 /**
  * An agent takes as long as it may for a new key: a minute. At a boot, it stores all keys before any heal.
- * It mends its store before the next event here, and within two minutes in reality.
+ * It repairs its store before the next event here, and within two minutes in reality.
  */
 export async function storeNewKeys(cluster: Cluster, brick: Brick, isBoot = false): Promise<void> {
   // A key from before the clock went back is dated in the future. The agent's timer ignores that.
