@@ -33,7 +33,13 @@ import { watchFreshness } from './status/watch-freshness.ts';
 import { openTasks, startTasks } from './tasks/all-tasks.ts';
 import { openProbes } from './tasks/probes.ts';
 import { agentReadings } from './tasks/readings.ts';
-import { keepBarrierPeers, loopPorts, watchServing, watchSilentVolume } from './wire-parts.ts';
+import {
+  keepBarrierPeers,
+  loopPorts,
+  watchServing,
+  watchSilentVolume,
+  watchVolume,
+} from './wire-parts.ts';
 
 /** The daemon on every node. It ends when the signal is aborted. */
 export async function runAgent(
@@ -49,7 +55,10 @@ export async function runAgent(
   const warn = (line: string) => log.warn(line);
   const state = newAgentState();
   const readings = agentReadings();
-  const wakeUp = new WakeUp();
+  const volume = watchVolume(adapters.files);
+  timers.defer(volume.close);
+  // Whoever asks for this node's state gets what the volume has now.
+  const wakeUp = new WakeUp(volume.forget);
   const lookSoon = () => wakeUp.request();
   // Otherwise the agent ends after its pause of up to 30 s, which is longer than systemd waits.
   signal.addEventListener('abort', lookSoon, { once: true });
@@ -61,11 +70,12 @@ export async function runAgent(
   const { isDiskStalled } = readings;
   const actions = await openAutomation({ ...adapters, isDiskStalled, say: warn });
   const containers = { ...adapters.containers, list: services.list };
-  const machine = { ...adapters, actions, containers };
+  const machine = { ...adapters, files: volume.files, actions, containers };
   const ports = loopPorts(machine, release, readings);
 
   // The parts that observe this node and the others.
   const link = clusterLink({ ...machine, ...readings, volume: machine.files, log, lookSoon });
+  volume.trustWhile(link.areBricksInSync);
   const admission = watchAdmission({ ...machine, link, say });
   const reverts = revertWatch(
     { ...machine, isBarred: admission.isBarred },

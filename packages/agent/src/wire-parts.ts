@@ -1,10 +1,12 @@
 /** Connects single parts of the agent to the real server. `runAgent` gives them their order. */
 import { agentReports, paths, usualSettings } from '@krillmanager/core';
 import { barrierPeers, keepPeerList } from '@krillmanager/health/heartbeats/barrier-peers';
+import { renewHintsEveryMs, volumeChanges } from '@krillmanager/health/heartbeats/volume-changes';
 import { lagAfterMs } from '@krillmanager/health/lag/lag';
 import { membershipWatch } from '@krillmanager/health/membership/membership-watch';
 import { reportedNames } from '@krillmanager/health/peer-table';
 import { type InstalledRelease, monotonicMs } from '@krillmanager/host';
+import { cachedReads } from '@krillmanager/storage/volume/cached-reads';
 import { keptContext } from '@krillmanager/tls/certificates/kept-context';
 import type { Logger } from 'pino';
 import type { AgentParts, AgentState } from './api/agent-parts.ts';
@@ -32,6 +34,29 @@ export function watchServing(adapters: Machine, state: Readonly<AgentState>, rea
     readSyncHealth,
   });
   return { serving, services: watchServices(adapters.containers, checks) };
+}
+
+/** The volume's files, which are read again only after a change. krillsync learns of changes, too. */
+export function watchVolume(files: Machine['files']) {
+  let areBricksInSync = (): boolean => false;
+  const changes = volumeChanges({
+    brick: paths.brick,
+    hintDirectory: paths.heartbeats,
+    areBricksInSync: () => areBricksInSync(),
+    monotonicMs,
+  });
+  const timer = setInterval(changes.renewHints, renewHintsEveryMs);
+  return {
+    ...cachedReads(files, changes.changedAt, monotonicMs),
+    /** Until this is called, every read goes to the volume. */
+    trustWhile: (condition: () => boolean): void => {
+      areBricksInSync = condition;
+    },
+    close: (): void => {
+      clearInterval(timer);
+      changes.close();
+    },
+  };
 }
 
 export const loopPorts = (

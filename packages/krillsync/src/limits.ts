@@ -103,6 +103,7 @@ export const peerLiveMs = 4000;
 /** An older peer list is ignored. */
 export const peerListFreshMs = 3000;
 export const peerPollMs = 50;
+export const peerEagerPollMs = 20;
 export const markerStaleMs = 3600_000;
 export const barrierTimeoutSeconds = 5;
 /** The process that reads markers hangs if it has not reported for this long. */

@@ -111,6 +111,8 @@ export function clusterLink(ports: LinkPorts) {
     majority,
     isCutOff: (): boolean => peers?.heartbeats.isCutOff() ?? false,
     withKrillPortTaken,
+    areBricksInSync: (): boolean =>
+      lastView?.volume != null && (peers?.health.areBricksInSync() ?? false),
     swarmDrained,
     /** Null while the node has no heartbeats. */
     health: (): Pick<

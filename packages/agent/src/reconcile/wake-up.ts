@@ -11,11 +11,17 @@ const pauseToTickRatio = 4;
 
 /** Ends the pause of the agent's loop when a request arrives, so that the caller waits less. */
 export class WakeUp {
+  readonly #onRequest: () => void;
   #isRequested = false;
   #wake: (() => void) | null = null;
 
+  constructor(onRequest: () => void = () => undefined) {
+    this.#onRequest = onRequest;
+  }
+
   /** Call it when a request arrives. */
   request(): void {
+    this.#onRequest();
     this.#isRequested = true;
     this.#wake?.();
   }

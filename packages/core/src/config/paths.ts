@@ -217,6 +217,9 @@ export const agentReports = {
   witnesses: 'witnesses.json',
   /** The other nodes for which krillsync waits. */
   barrierPeers: 'barrier-peers',
+  /** Counters of changes on the volume, with the names that krillsync's `--poll-hints` expects. */
+  notificationChanges: 'notification-changes',
+  barrierChanges: 'barrier-changes',
   served: 'served.json',
 } as const;
 

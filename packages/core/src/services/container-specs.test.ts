@@ -150,6 +150,7 @@ describe('krillsync', () => {
       '--cleanup-after=7200',
       '--barrier-dir=/barrier',
       '--barrier-peers=/run/krillmanager/heartbeats/barrier-peers',
+      '--poll-hints=/run/krillmanager/heartbeats',
       '--max-removal=20',
       '--max-removal-least=10',
       '--hold-margin=14400',

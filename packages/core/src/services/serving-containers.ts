@@ -78,6 +78,7 @@ const volumeMounts = [
 const barrierOptions = [
   '--barrier-dir=/barrier',
   `--barrier-peers=${paths.heartbeats}/${agentReports.barrierPeers}`,
+  `--poll-hints=${paths.heartbeats}`,
 ];
 
 export const krillsyncSpec: MakeSpec = (release, settings) => ({

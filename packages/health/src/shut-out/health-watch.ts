@@ -20,6 +20,7 @@ import type { OwnBrick } from '@krillmanager/storage/brick/own-brick';
 import { brickPinger, connectToBrick } from '@krillmanager/storage/brick/ping-brick';
 import type { NodeView } from '@krillmanager/tasks';
 import { pulse } from '../pulse.ts';
+import { areBricksInSync } from './bricks-in-sync.ts';
 import type { Decision } from './decide/decide-shut-out.ts';
 import { degradedFaults } from './decide/degraded-faults.ts';
 import { enforceShutOut } from './enforce-shut-out.ts';
@@ -31,7 +32,7 @@ import { tickMs } from './measure/strain.ts';
 import { shutOutVoter } from './shut-out-voter.ts';
 import { failingStrain } from './thresholds.ts';
 
-export interface HealthPorts extends HandOverPorts, Pick<LinkPorts, 'way' | 'hears'> {
+export interface HealthPorts extends HandOverPorts, Pick<LinkPorts, 'way' | 'hears' | 'peerTable'> {
   readonly brick: OwnBrick;
   readonly actions: Actions & { readonly isPauseAssumed: () => boolean };
   readonly setDiskStalled: (isStalled: boolean) => void;
@@ -41,6 +42,9 @@ export interface HealthPorts extends HandOverPorts, Pick<LinkPorts, 'way' | 'hea
 
 /** The leader's loop sets the labels, and after a shut-out the Swarm may first have to elect one. */
 const electionMs = 30_000;
+
+/** Reports come every second. */
+const currentReportMs = 3000;
 
 const linkProbes = {
   pingerOf: (peer: Ip, portOf: () => number | undefined) =>
@@ -116,6 +120,14 @@ export function watchHealth(ports: HealthPorts, self: Ip, firstSettings: Cluster
     if (isNews || (awaitsLeader && monotonicMs() - unfitChangedAtMs < electionMs)) ports.lookSoon();
   };
 
+  const brickOf = (ip: Ip) => {
+    if (ip === self) return node.health().brick;
+    const report = ports.peerTable.healthReports.of(ip);
+    return report && monotonicMs() - report.atMs <= currentReportMs
+      ? report.value.brick
+      : undefined;
+  };
+
   const timer = setInterval(() => {
     // If the agent itself is starved, late answers say nothing about disk or brick.
     if (monotonicMs() - tickedAtMs < 1.5 * tickMs) node.tick();
@@ -138,6 +150,7 @@ export function watchHealth(ports: HealthPorts, self: Ip, firstSettings: Cluster
       mtu = await mtuOf(self);
     },
     bricks: node.bricks,
+    areBricksInSync: () => shutOut() === null && areBricksInSync(self, node.bricks(), brickOf),
     answer: voter.answer,
     readmit: voter.readmit,
     isDrained: voter.isDrained,

@@ -59,6 +59,30 @@ test('no marker changes for over an hour, and a serial changes each once', () =>
   expect(pass(60)).toEqual({ writes: 3, peers: [2] });
 });
 
+test('while its hint stands still, a node lists the directory only every 15 s', () => {
+  const { dir, nodes, now } = restingCluster();
+  const order = {
+    marker: { name: 'a', staged: { session, serial: 1 }, time: 1 },
+    isWaiting: false,
+  };
+  const awaitedAt = (second: number, hint: number, isWaiting = false) =>
+    nodes.a.exchange({ ...order, isWaiting }, ['b', 'c'], now() + 1000 * second, hint).awaited
+      ?.serial;
+  const lookUntil = (from: number, to: number) =>
+    Array.from({ length: to - from + 1 }, (_, index) => awaitedAt(from + index, 7));
+  const setAwaited = (serial: number) => {
+    rmSync(join(dir, `awaited~${session}~${serial - 1}`), { force: true });
+    writeFileSync(join(dir, `awaited~${session}~${serial}`), '');
+  };
+  lookUntil(0, 3);
+  setAwaited(1);
+  expect(lookUntil(4, 18).indexOf(1)).toBe(14);
+  setAwaited(2);
+  expect([awaitedAt(19, 7), awaitedAt(20, 7, true)]).toEqual([1, 2]);
+  setAwaited(3);
+  expect(awaitedAt(21, 8)).toBe(3);
+});
+
 test('a node that is off or has no volume is not waited for, and the others rest', () => {
   const { dir, pass, lose } = restingCluster();
   lose();

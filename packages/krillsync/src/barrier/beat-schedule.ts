@@ -6,19 +6,13 @@
  * doubts its list asks for beats, and all nodes beat while one asks. So a missing or incomplete list
  * costs writes, but no node is overlooked. Earlier releases have no list, and always ask.
  */
-import { readFileSync, statSync } from 'node:fs';
-import { peerBeatMs, peerListFreshMs, peerLiveMs } from '../limits.ts';
+import { peerBeatMs, peerLiveMs } from '../limits.ts';
+import { readRenewed } from '../poll-hints.ts';
 import { isMarkerName, type Marker } from './marker-directory.ts';
 
 /** @returns undefined if the file is missing, or its writer has stopped renewing it. */
-export function readPeerList(file: string): readonly string[] | undefined {
-  try {
-    if (Math.abs(Date.now() - statSync(file).mtimeMs) > peerListFreshMs) return undefined;
-    return readFileSync(file, 'utf8').split('\n').filter(isMarkerName);
-  } catch {
-    return undefined;
-  }
-}
+export const readPeerList = (file: string): readonly string[] | undefined =>
+  readRenewed(file)?.split('\n').filter(isMarkerName);
 
 interface Observation {
   readonly name: string;

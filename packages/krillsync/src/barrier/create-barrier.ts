@@ -12,13 +12,13 @@ import { PeerBarrier } from './peer-barrier.ts';
 
 /** The barrier of a daemon that shares a directory with other nodes. The caller has to close it. */
 export function peerBarrier(choice: BarrierChoice, stateDir: string, log: Log): PeerBarrier {
-  const { dir, timeoutSeconds, peersFile, name = ownName(stateDir) } = choice;
+  const { dir, timeoutSeconds, peersFile, hintFile, name = ownName(stateDir) } = choice;
   log.info('waiting for the others at a barrier', { dir, name });
   return new PeerBarrier({
     name,
     newName: () => (choice.name === undefined ? storeNewName(stateDir) : newName(choice.name)),
     timeoutMs: timeoutSeconds * 1000,
-    exchange: new MarkerProcess({ dir, peersFile, log }),
+    exchange: new MarkerProcess({ dir, peersFile, hintFile, log }),
     clock: {
       now: () => performance.now(),
       sleep: (ms, signal) => sleep(Math.max(0, ms), undefined, { signal }),

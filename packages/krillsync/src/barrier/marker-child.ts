@@ -1,7 +1,8 @@
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 import { messageOf } from '../krillsync-error.ts';
-import { peerBeatMs, peerPollMs } from '../limits.ts';
+import { peerBeatMs, peerEagerPollMs, peerPollMs } from '../limits.ts';
+import { hintedPolls, readHint } from '../poll-hints.ts';
 import { type BeatMode, beatSchedule, readPeerList } from './beat-schedule.ts';
 import { type Look, type Marker, MarkerDirectory } from './marker-directory.ts';
 
@@ -21,17 +22,32 @@ export function markerKeeper(dir: string) {
   let counter = Math.floor(Math.random() * 1_000_000_000);
   let mode: BeatMode = 'ask';
   let written = { content: '', at: -Infinity };
+  const polls = hintedPolls();
+  let lastLook: Look | undefined;
   const writeIfDue = (marker: Order['marker'], now: number): void => {
     const content = JSON.stringify([marker, mode === 'ask']);
     const beats = mode !== 'rest' || !directory.hasOwn();
     if (content === written.content && !(beats && now - written.at >= peerBeatMs * 0.9)) return;
     counter += 1;
+    lastLook = undefined;
     directory.write({ ...marker, counter, ...(mode !== 'ask' && { needsNoBeats: true }) });
     written = { content, at: now };
   };
-  return ({ marker, isWaiting }: Order, listed: Look['listed'], now: number): Look => {
+  const read = (listed: Look['listed'], now: number, hint: number | undefined): Look => {
+    lastLook = undefined;
+    lastLook = directory.read(now, listed);
+    polls.polled(hint, now);
+    return lastLook;
+  };
+  return (
+    { marker, isWaiting }: Order,
+    listed: Look['listed'],
+    now: number,
+    hint?: number,
+  ): Look => {
     writeIfDue(marker, now);
-    const look = directory.read(now, listed);
+    const isQuiet = mode === 'rest' && !isWaiting && !polls.isDue(hint, now);
+    const look = (isQuiet && lastLook) || read(listed, now, hint);
     mode = schedule({ name: marker.name, markers: look.markers, listed, isWaiting }, now);
     // A question and its answer both have to arrive while this node still counts as alive.
     writeIfDue(marker, now);
@@ -49,20 +65,28 @@ export async function runMarkerChild(
   input: Readable,
   output: Writable,
   peersFile?: string,
+  hintFile?: string,
 ) {
   const exchange = markerKeeper(dir);
   const tell = (report: Report) => output.write(`${JSON.stringify(report)}\n`);
   let timer: NodeJS.Timeout | undefined;
+  let orderedAt = 0;
   const look = (order: Order) => {
     clearTimeout(timer);
     try {
       const listed = peersFile === undefined ? undefined : readPeerList(peersFile);
-      tell(exchange(order, listed, performance.now()));
+      const hint = hintFile === undefined ? undefined : readHint(hintFile);
+      tell(exchange(order, listed, performance.now(), hint));
     } catch (error) {
       tell({ failed: messageOf(error) });
     }
-    timer = setTimeout(look, order.isWaiting ? peerPollMs : peerBeatMs, order);
+    // Healthy nodes have a small serial almost at the same time.
+    const waitingMs = performance.now() - orderedAt < peerBeatMs ? peerEagerPollMs : peerPollMs;
+    timer = setTimeout(look, order.isWaiting ? waitingMs : peerBeatMs, order);
   };
-  for await (const line of createInterface({ input })) look(JSON.parse(line));
+  for await (const line of createInterface({ input })) {
+    orderedAt = performance.now();
+    look(JSON.parse(line));
+  }
   clearTimeout(timer);
 }

@@ -13,6 +13,8 @@ import type { MarkerExchange } from './peer-barrier.ts';
 export interface MarkerProcessOptions {
   readonly dir: string;
   readonly peersFile?: string | undefined;
+  /** It counts only with `peersFile`, because markers change every second without that. */
+  readonly hintFile?: string | undefined;
   readonly log: Log;
   /** For tests: a program that takes orders and returns reports, with its arguments. */
   readonly argv?: readonly [string, ...string[]];
@@ -85,8 +87,12 @@ export class MarkerProcess implements MarkerExchange {
 
   /** Starts this program again. A single executable knows its commands by its name. */
   #own(): readonly [string, ...string[]] {
-    const { dir, peersFile } = this.#options;
-    const call = ['marker-child', dir, ...(peersFile === undefined ? [] : [peersFile])];
+    const { dir, peersFile, hintFile = [] } = this.#options;
+    const call = [
+      'marker-child',
+      dir,
+      ...(peersFile === undefined ? [] : [peersFile, hintFile].flat()),
+    ];
     if (isSea()) return [process.execPath, ...call];
     return [process.execPath, fileURLToPath(new URL('../main.ts', import.meta.url)), ...call];
   }

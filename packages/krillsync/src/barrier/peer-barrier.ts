@@ -1,7 +1,7 @@
 import type { HeldVersion } from '../checks/hold-record.ts';
 import type { Log } from '../command/log.ts';
 import { Superseded } from '../krillsync-error.ts';
-import { peerLiveMs, peerPollMs } from '../limits.ts';
+import { peerEagerPollMs, peerLiveMs, peerPollMs } from '../limits.ts';
 import type { Version } from '../rrdp/rrdp-root.ts';
 import type { Barrier, BarrierReport, Proposal, Wait } from './barrier.ts';
 import type { Look, Marker } from './marker-directory.ts';
@@ -133,7 +133,8 @@ export class PeerBarrier implements Barrier {
         log.debug('dropped for a newer version', { session, serial, newer: newer.serial });
         throw new Superseded(`another node has serial ${newer.serial} already`);
       }
-      await clock.sleep(peerPollMs, stop);
+      // Without a newer version, a round only compares what is in memory.
+      await clock.sleep(newer ? peerPollMs : peerEagerPollMs / 4, stop);
     }
   }
 

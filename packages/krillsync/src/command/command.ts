@@ -28,14 +28,14 @@ export interface KrillsyncIo extends Screen {
  * usage.
  */
 export async function runKrillsync(argv: readonly string[], io: KrillsyncIo): Promise<number> {
-  const [first, dir, peersFile] = argv;
+  const [first, dir, peersFile, hintFile] = argv;
   const faultOfStdout = watchErrors(io.stdout);
   // If the log cannot be written, e.g. on a full disk, the command must continue.
   watchErrors(io.stderr);
   try {
     if (first === 'marker-child' && dir !== undefined) {
       const { runMarkerChild } = await import('../barrier/marker-child.ts');
-      await runMarkerChild(dir, process.stdin, process.stdout, peersFile);
+      await runMarkerChild(dir, process.stdin, process.stdout, peersFile, hintFile);
       return 0;
     }
     const code = await dispatch(parseOptions(argv, io), io);

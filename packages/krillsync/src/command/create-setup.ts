@@ -1,8 +1,11 @@
+import { join } from 'node:path';
 import { fixedDelay } from '../barrier/barrier.ts';
 import { barrierPollMs, httpsPollMs, pollMs } from '../limits.ts';
+import { hintNames } from '../poll-hints.ts';
 import { parseNotification } from '../rrdp/notification.ts';
 import type { Setup } from '../setup.ts';
 import { directorySource } from '../source/directory-source.ts';
+import { hintedSource } from '../source/hinted-source.ts';
 import type { Source } from '../source/source.ts';
 import { ThreadPool } from '../tree/thread-pool.ts';
 import { type Gate, scriptsGate } from '../update/gate.ts';
@@ -66,7 +69,12 @@ async function openHoldPeers(options: Options, userAgent: string, log: Log) {
 
 async function openSource(options: Options, userAgent: string): Promise<Source> {
   const { source, notification, stateDir, dryRun, insecure, caFile } = options;
-  if (source.kind === 'directory') return directorySource(source.dir, options.pollWithoutListing);
+  if (source.kind === 'directory') {
+    const { pollWithoutListing, pollHints } = options;
+    const directory = directorySource(source.dir, pollWithoutListing);
+    if (pollHints === undefined) return directory;
+    return hintedSource(directory, join(pollHints, hintNames.notification));
+  }
   const { httpsSource, sourceMemory } = await import('../source/https-source.ts');
   const common = {
     insecure,

@@ -159,6 +159,10 @@ export function defineOptions({ stdout, stderr, version }: Screen) {
     .option('--repair', 'with --verify: repair what is damaged')
     .option('--watch', 'keep running, and update whenever the source changes')
     .option(
+      '--poll-hints <dir>',
+      'poll the source directory and the barrier rarely, while another program counts their changes in this directory',
+    )
+    .option(
       '--poll-without-listing',
       'do not list the source directory at each poll (listing refreshes the cache of a network file system)',
     )

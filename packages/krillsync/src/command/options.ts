@@ -6,6 +6,7 @@ import { isMarkerName } from '../barrier/marker-directory.ts';
 import type { RemovalRule } from '../checks/hold-rule.ts';
 import { KrillsyncError, messageOf } from '../krillsync-error.ts';
 import { barrierTimeoutSeconds } from '../limits.ts';
+import { hintNames } from '../poll-hints.ts';
 import { type NotificationUri, parseNotificationUri, withoutCredentials } from '../rrdp/uri.ts';
 import { defineOptions, type Flags, type Screen } from './define-options.ts';
 import { overlapOf } from './separate-directories.ts';
@@ -27,6 +28,7 @@ export interface BarrierChoice {
   /** Seconds. */
   readonly timeoutSeconds: number;
   readonly peersFile?: string;
+  readonly hintFile?: string;
 }
 
 /** The checked options, and what follows from several of them. */
@@ -185,6 +187,7 @@ function createBarrier(flags: Flags): BarrierChoice | undefined {
     name: barrierName,
     timeoutSeconds: barrierDeadline ?? barrierTimeoutSeconds,
     ...(barrierPeers !== undefined && { peersFile: resolve(barrierPeers) }),
+    ...(flags.pollHints !== undefined && { hintFile: resolve(flags.pollHints, hintNames.barrier) }),
   };
 }
 

@@ -35,6 +35,7 @@ export async function watch(setup: Setup, options: WatchOptions): Promise<void> 
   (setup.followsPeers ? parkHold : resumeHold)(setup.stateDir);
   const watcher = createWatcher(setup, options);
   options.onLookAgain?.(watcher.lookAgain);
+  setup.source.onChange?.(watcher.endPause);
   const heartbeat = setInterval(watcher.reportHealth, healthEveryMs);
   try {
     // A hanging read from a network file system must not prevent the end.

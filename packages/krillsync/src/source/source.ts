@@ -24,6 +24,8 @@ export interface Source {
   open(path: string): Promise<SourceFile>;
   /** A value that changes whenever the file may have changed. */
   stamp(path: string): Promise<string>;
+  /** Sets the function that is called when a poll is likely to find a change. */
+  onChange?(listener: () => void): void;
   /** With several origins: calls `read` with one after the other, until it throws no SourceError. */
   tryEach?<T>(read: (origin: Source) => Promise<T>): Promise<T>;
 }

@@ -1,0 +1,56 @@
+/*
+ * A hint is a local file in which another program counts the changes of something on a shared file
+ * system. While the count stands still, krillsync polls that rarely.
+ *
+ * Invariant: a hint only decides when to poll. One that is missing, empty or not renewed counts as a
+ * change. A wrong one delays a poll, by 15 s at most.
+ */
+import { readFileSync, statSync } from 'node:fs';
+import { peerListFreshMs } from './limits.ts';
+
+/** The names of the hints in the directory of `--poll-hints`. */
+export const hintNames = {
+  notification: 'notification-changes',
+  barrier: 'barrier-changes',
+} as const;
+
+/** The longest time between two polls. */
+const quietPollMs = 15_000;
+
+/** A network file system may show the former state for this long. */
+const settleMs = 2500;
+
+/** @returns undefined if the file is missing, or its writer has stopped renewing it. */
+export function readRenewed(file: string): string | undefined {
+  try {
+    const isFresh = Math.abs(Date.now() - statSync(file).mtimeMs) <= peerListFreshMs;
+    return isFresh ? readFileSync(file, 'utf8') : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+export function readHint(file: string): number | undefined {
+  const text = readRenewed(file)?.trim() ?? '';
+  return /^[0-9]{1,15}$/.test(text) ? Number(text) : undefined;
+}
+
+/** Decides whether a poll is due. Times are monotonic milliseconds. */
+export function hintedPolls() {
+  let last: { readonly hint: number | undefined; readonly sinceMs: number } | undefined;
+  /** The last poll that has seen all changes up to its hint. */
+  let settled: { readonly hint: number; readonly atMs: number } | undefined;
+  return {
+    isDue: (hint: number | undefined, nowMs: number): boolean =>
+      settled === undefined || settled.hint !== hint || nowMs - settled.atMs >= quietPollMs,
+    /** @param hasNews whether this poll has found something else than the one before */
+    polled: (hint: number | undefined, atMs: number, hasNews = false): void => {
+      if (last === undefined || last.hint !== hint) last = { hint, sinceMs: atMs };
+      const hasSeenTheChange = hasNews && settled !== undefined && hint === settled.hint + 1;
+      const isSettled =
+        hasSeenTheChange || settled?.hint === hint || atMs - last.sinceMs >= settleMs;
+      if (hint === undefined || (hasNews && !isSettled)) settled = undefined;
+      else if (isSettled) settled = { hint, atMs };
+    },
+  };
+}
