@@ -44,5 +44,7 @@ function print(): void {
   console.log(`${ips.length} nodes, ${calls} calls, load ${loadavg()[0]?.toFixed(1)}`);
   console.log('ms, p50 p90 p99');
   console.log(`API call until Krill answers:               ${row(answers)}`);
+  const afterAnswer = latencies.map((ms, call) => ms - (answers[call] ?? 0));
+  console.log(`that answer until the last node serves it:   ${row(afterAnswer)}`);
   console.log(`API call until the last node serves the ROA: ${row(latencies)}`);
 }

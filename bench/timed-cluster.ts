@@ -37,7 +37,7 @@ export const { lab } = cluster;
 /** Krill leaves a second between two serials for each 2 MB of the snapshot. */
 const pauseMs = (size: Case): number => 3000 + 1.5 * objectsOf(size);
 
-export async function form(size: Case): Promise<void> {
+export async function form(size: Case, nodes = hosts): Promise<void> {
   const isLarge = objectsOf(size) > maxMade;
   const { cas, roas } = isLarge ? { cas: 1, roas: 1 } : size;
   const configuration = {
@@ -45,13 +45,13 @@ export async function form(size: Case): Promise<void> {
     krill: { mode: 'testbed', cas, roas },
     tls: { mode: 'private' },
   };
-  await cluster.prepare(hosts, JSON.stringify(configuration));
-  await cluster.init();
+  await cluster.prepare(nodes, JSON.stringify(configuration));
+  await cluster.initWith(nodes.slice(1));
   if (isLarge) await putRegistry(lab, size);
   await cluster.awaitHealthy('h1', patient.timeoutMs);
   await cluster.trust('h1');
   // A round trip passes the links of two hosts.
-  for (const host of hosts) await lab.delay(host, size.roundTripMs / 2);
+  for (const host of nodes) await lab.delay(host, size.roundTripMs / 2);
 }
 
 export async function medianOfRoas(size: Case): Promise<number> {
@@ -180,10 +180,15 @@ os.remove('written')`;
   const heal = await secondsOf(awaitWhole);
   // It fails unless the bricks are equal.
   await lab.exec('h1', ['krillmanager', 'compare-copies', '--dry-run'], patient);
+  return [init, init + heal, await timeOfTarPipe()];
+}
+
+/** The floor for filling a brick. */
+export async function timeOfTarPipe(): Promise<number> {
   const pipe = `mkdir /root/piped && tar -C ${paths.brick} -c krill | tar -C /root/piped -x && sync -f /root`;
-  const floor = await secondsOf(() => lab.sh('h1', pipe, patient));
+  const seconds = await secondsOf(() => lab.sh('h1', pipe, patient));
   await lab.sh('h1', 'rm -r /root/piped', patient);
-  return [init, init + heal, floor];
+  return seconds;
 }
 
 /** New keys make the first two agents back up at once. That also packs the history. */
