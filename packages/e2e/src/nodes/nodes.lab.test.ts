@@ -82,11 +82,6 @@ describe('another list of nodes', () => {
       const after = await krillTask();
       expect(after).toBe(before.endsWith(' h2') ? after : before);
       expect(after).not.toMatch(/ h2$/);
-      // The change of the bricks has detached each mount on the volume from Krill's container.
-      await lab.sh('h1', "krillc roas update --ca benchmark-0 --add '10.0.0.0/24-24 => 64999'");
-      await cluster.awaitHealthy();
-      const scratch = ['.locks', 'repo/rsync'].map((name) => `${paths.volume}/krill/data/${name}`);
-      expect(await lab.sh('h1', `find ${scratch.join(' ')} -mindepth 1`)).toBe('');
       const bricks = await lab.sh('h1', 'gluster volume info krillmanager | grep -c "^Brick[0-9]"');
       expect(bricks.trim()).toBe('3');
       expect(await lab.sh('h1', 'gluster volume info; gluster peer status')).not.toMatch(
@@ -121,6 +116,9 @@ describe('another list of nodes', () => {
     const hasIt = (vrps: readonly string[]) => vrps.includes('10.0.1.0/24 => AS64997');
     for (const host of ['h1', 'h3', ...newcomers] as const)
       await eventually(() => cluster.vrpsOn(host), hasIt, minuteMs);
+    // The changes of the bricks have detached each mount on the volume from Krill's container.
+    const scratch = ['.locks', 'repo/rsync'].map((name) => `${paths.volume}/krill/data/${name}`);
+    expect(await lab.sh('h1', `find ${scratch.join(' ')} -mindepth 1`)).toBe('');
   });
 });
 
