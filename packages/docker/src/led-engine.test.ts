@@ -37,6 +37,17 @@ describe('a question for the leader of the Swarm', () => {
     expect(asked()).toBe(2);
   });
 
+  test('is put again if it has timed out in an election that is over by now', async () => {
+    const timeout = 'rpc error: code = DeadlineExceeded desc = context deadline exceeded';
+    const refusals = [new UserError(`listing: ${timeout}`, { cause: { statusCode: 500 } })];
+    const ask = async (what: string): Promise<unknown> => {
+      if (what !== 'listing') return { Swarm: { ControlAvailable: true, Error: '' } };
+      return refusals.length > 0 ? Promise.reject(refusals.pop()) : ['node'];
+    };
+    const engine = { ask } as unknown as Engine;
+    expect(await ledEngine(engine, 5000).ask('listing', list)).toEqual(['node']);
+  });
+
   test('fails in the words of dockerd when no leader is elected', async () => {
     const { engine, asked } = dockerd(Number.POSITIVE_INFINITY);
     await expect(ledEngine(engine, 50).find('listing', list)).rejects.toThrow(leaderless);

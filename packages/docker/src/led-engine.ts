@@ -1,4 +1,4 @@
-import { type Ip, isIp, parseIp, type SwarmMembership } from '@krillmanager/core';
+import { type Ip, isIp, messageOf, parseIp, type SwarmMembership } from '@krillmanager/core';
 import { type Engine, statusOf, until } from './engine.ts';
 import { electionTimeoutMs } from './policy.ts';
 
@@ -20,7 +20,10 @@ export function ledEngine(engine: Engine, timeoutMs = electionTimeoutMs): LedEng
       return await attempt();
     } catch (error) {
       const refused = (statusOf(error) ?? 0) >= 500;
-      if (!refused || (await isLed()) || !(await until(timeoutMs, isLed))) throw error;
+      // A request from during an election times out after 20 s, even if there is a leader by then.
+      const hasTimedOut = messageOf(error).includes('code = DeadlineExceeded');
+      const isElection = refused && (hasTimedOut || !(await isLed()));
+      if (!isElection || !(await until(timeoutMs, isLed))) throw error;
       return await attempt();
     }
   };
