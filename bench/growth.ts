@@ -11,7 +11,9 @@ import { awaitWhole, cluster, form, lab, timeOfTarPipe } from './timed-cluster.t
 const patient = { timeoutMs: 60 * minuteMs };
 const slaves = ['h2', 'h3'] as const;
 
-await form({ cas: 100, roas: 10, commands: Number(process.argv[2] ?? 6000), roundTripMs: 0 }, ['h1']);
+await form({ cas: 100, roas: 10, commands: Number(process.argv[2] ?? 6000), roundTripMs: 0 }, [
+  'h1',
+]);
 await lab.sh('h1', `rm -r ${paths.volume}/krill/data-before`, patient);
 await lab.up(3);
 for (const host of slaves) await cluster.prepareSlave(host);
@@ -24,5 +26,7 @@ const seconds = await secondsOf(async () => {
 });
 const floor = await timeOfTarPipe();
 console.log(`${files.trim()} files, load ${loadavg()[0]?.toFixed(1)}`);
-console.log(`until all three bricks are complete: ${seconds.toFixed(0)} s; floor: ${floor.toFixed(1)} s`);
+console.log(
+  `until all three bricks are complete: ${seconds.toFixed(0)} s; floor: ${floor.toFixed(1)} s`,
+);
 await lab.down();

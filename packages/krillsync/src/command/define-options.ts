@@ -4,7 +4,8 @@ import { timerMaxSeconds } from '../limits.ts';
 import type { TextOutput } from './log.ts';
 
 /** The options as given on the command line. Undefined options have no default here. */
-export type Flags = ReturnType<ReturnType<typeof defineOptions>['opts']>;
+export type Flags = ReturnType<ReturnType<typeof addCopyOptions>['opts']> &
+  ReturnType<ReturnType<typeof addRunOptions>['opts']>;
 
 export interface Screen {
   readonly stdout: TextOutput;
@@ -12,14 +13,30 @@ export interface Screen {
   readonly version?: string;
 }
 
-/** The names and defaults of the first three groups are those of krill-sync 0.3.1. */
 export function defineOptions({ stdout, stderr, version }: Screen) {
   // Only the types differ: these ones know the options.
   const untyped: unknown = new Command('krillsync');
-  const command = (untyped as TypedCommand)
+  const command = (untyped as TypedCommand<[], Flags>)
     .description('Keeps local copies of an RPKI repository, for an HTTPS server and for rsyncd.')
     .usage('[verify | accept] [options] <notification-uri>')
     .argument('[notification-uri...]', 'public https URI of the notification file')
+    .addHelpText('after', examples)
+    .exitOverride()
+    .configureOutput({
+      writeOut: (text) => void stdout.write(text),
+      writeErr: (text) => void stderr.write(text),
+      // Commander also throws the errors, and we report them like all others.
+      outputError() {},
+    });
+  // In two chains, because the type of a single one is too deep for the compiler.
+  addCopyOptions(untyped as TypedCommand);
+  addRunOptions(untyped as TypedCommand);
+  return version === undefined ? command : command.version(version, '-V, --version');
+}
+
+/** What is copied, and how. The names and defaults of the first three groups are those of krill-sync 0.3.1. */
+const addCopyOptions = (command: TypedCommand) =>
+  command
     .option(
       '--source-uri-base <base>',
       'read the RRDP files from this directory, or from this https URI, which must end in a slash',
@@ -153,7 +170,10 @@ export function defineOptions({ stdout, stderr, version }: Screen) {
       '--hold-peer-uri <base>',
       "with --hold-peer: https URI of the nodes' RRDP files, which must end in a slash",
       given,
-    )
+    );
+
+const addRunOptions = (command: TypedCommand) =>
+  command
     .option('--dry-run', 'print what an update would do, and do nothing')
     .option('--verify', 'check all served files against their hashes')
     .option('--repair', 'with --verify: repair what is damaged')
@@ -184,17 +204,7 @@ export function defineOptions({ stdout, stderr, version }: Screen) {
     )
     .option('--json', 'print one JSON object: the result; with --watch, one for each update')
     .option('-v, --verbose', 'print more; may be repeated', count, 0)
-    .option('-q, --quiet', 'print less', count, 0)
-    .addHelpText('after', examples)
-    .exitOverride()
-    .configureOutput({
-      writeOut: (text) => void stdout.write(text),
-      writeErr: (text) => void stderr.write(text),
-      // Commander also throws the errors, and we report them like all others.
-      outputError() {},
-    });
-  return version === undefined ? command : command.version(version, '-V, --version');
-}
+    .option('-q, --quiet', 'print less', count, 0);
 
 const examples = `
 Examples:
