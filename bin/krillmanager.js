@@ -1,15 +1,18 @@
 #!/usr/bin/env node
-// npm brings no container images and no units. So this only calls the release, if it is installed.
+// npm brings no container images and no units. So this calls the release, which `init` offers to build.
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { isInit, offerRelease } from './build-release.js';
 
 const program = '/opt/krillmanager/current/krillmanager';
+const argv = process.argv.slice(2);
+if (!existsSync(program) && isInit(argv)) await offerRelease(argv);
 if (!existsSync(program)) {
   process.stderr.write(
     `✗ the release of Krill Manager is not installed on this machine
-  npm installs krillsync only. A server of a cluster needs the Debian package or the release archive: see docs/install.md
+  on a server for a cluster, "krillmanager init" offers to build and install it
 `,
   );
   process.exit(1);
 }
-process.exitCode = spawnSync(program, process.argv.slice(2), { stdio: 'inherit' }).status ?? 1;
+process.exitCode = spawnSync(program, argv, { stdio: 'inherit' }).status ?? 1;
