@@ -1,28 +1,24 @@
-# Manual pages and shell completion, from what the commands say for --help.
+# Manual pages and shell completion. krillmanager prints its own. Those of the small commands come from their --help.
 
 # A command of the unpacked release, under its own name.
 call() {
   bash -c 'exec -a "$0" "$@"' "$1" "$release/krillmanager" "${@:2}"
 }
 
-# The commands of krillmanager that have options of their own.
-commands() {
-  call krillmanager --help | sed -n '/^Commands.*:$/,/^$/s/^  \([a-z]\{1,\}\) .*/\1/p'
+# from_definitions ROOT: krillmanager's own page and scripts.
+from_definitions() {
+  local main=(node_modules/node-linux-*/bin/node --disable-warning=ExperimentalWarning packages/cli/src/main.ts)
+  mkdir -p "$1"/usr/share/{man/man8,bash-completion/completions,zsh/vendor-completions}
+  "${main[@]}" man-page >"$1/usr/share/man/man8/krillmanager.8"
+  "${main[@]}" completion bash >"$1/usr/share/bash-completion/completions/krillmanager"
+  "${main[@]}" completion zsh >"$1/usr/share/zsh/vendor-completions/_krillmanager"
 }
 
 # manual NAME: prints its page.
 manual() {
-  local command
   printf '.TH %s 8 "" "Krill Manager %s" "System administration"\n' "${1^^}" "$version"
   printf '.SH NAME\n%s \\- %s\n.SH DESCRIPTION\n' "$1" "$(purpose "$1")"
   case $1 in
-    krillmanager)
-      call krillmanager --help | as_written
-      for command in $(commands); do
-        printf '.SH "KRILLMANAGER %s"\n' "${command^^}"
-        call krillmanager help "$command" | as_written
-      done
-      ;;
     krillc) call krillmanager help krillc | as_written ;;
     *) call "$1" --help | as_written ;;
   esac
@@ -31,7 +27,6 @@ manual() {
 
 purpose() {
   case $1 in
-    krillmanager) echo 'run Krill, NGINX and rsyncd on a cluster of servers' ;;
     krillc) echo "Krill's own command line, connected to the Krill of this cluster" ;;
     open-cluster-ports) echo 'open the ports that the servers of a cluster need' ;;
   esac
@@ -51,15 +46,8 @@ completion() {
 }
 
 words() {
-  local command
   call "$1" --help | options
-  case $1 in
-    krillsync) printf 'accept\nverify\n' ;;
-    krillmanager)
-      commands
-      for command in $(commands); do call krillmanager help "$command" | options; done
-      ;;
-  esac
+  [ "$1" != krillsync ] || printf 'accept\nverify\n'
 }
 
 options() { grep -o -- '--[a-z][a-z-]*[a-z]'; }

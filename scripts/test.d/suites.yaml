@@ -150,6 +150,15 @@ real-krill:
     - packages/{krill-api,core/src/config/parse/krill-,core/src/config/risks/krill-,core/src/config/krill-settings}
     - docker/{krill,images.lock.json}
     - packages/supervisor/src/{watch/watch-hang,watch/detect-hang,watch/krill-activity,trial}
+users:
+  needs: [krill, optimised]
+  minutes: 1
+  proves: With a real Krill, the role for ROAs changes nothing else. A new password, a removal and a new admin token end what was valid, and a restart does not
+  paths:
+    - packages/cli/src/{commands/users,users/}
+    - packages/{core/src/records/krill-logins,core/src/config/risks/krill-users,trial/src/applied-logins}
+    - packages/supervisor/src/krill/{end-logins,krill-configuration}
+    - docker/krill
 reissue:
   needs: [root, krill, routinator]
   minutes: 2
@@ -588,7 +597,7 @@ recipes:
   proves: The manual's playbook forms and grows a cluster, opens ufw, and replaces servers, but none unasked. Each validator gets its other URIs. The pages about a customer's CA, a key rollover and ASPA run as written
   paths:
     - packages/{core/src/config/repository-uris,cli/src/krillc}
-    - docs/{ansible,host-a-customer,logins,tasks-in-krill}.md
+    - docs/{ansible,host-a-customer,tasks-in-krill}.md
 recover:
   needs: [hosts, routinator]
   minutes: 13

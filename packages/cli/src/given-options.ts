@@ -7,6 +7,8 @@ type OfInit =
 type Text =
   | OfInit
   | 'config'
+  | 'role'
+  | 'passwordFile'
   | 'tail'
   | 'for'
   | 'since'
@@ -20,6 +22,8 @@ type Text =
   | 'krillConf';
 type Flag =
   | 'wizard'
+  | 'allowRevoked'
+  | 'keepPassword'
   | 'private'
   | 'useLetsEncryptStaging'
   | 'dryRun'

@@ -165,7 +165,18 @@ async function failed(error: unknown, argv: readonly string[]): Promise<number> 
   return reportError(error, { stderr, ...(asksForJson(argv) && { json: stdout }) });
 }
 
-const onlyShow = ['status', 'explain', 'probe', 'logs', 'events', 'config', 'version', 'help'];
+const onlyShow = [
+  'status',
+  'explain',
+  'probe',
+  'logs',
+  'events',
+  'config',
+  'version',
+  'help',
+  'completion',
+  'man-page',
+];
 /** A later word, or one after these options, may be a file or a CA with the name of a command. */
 const commandName = process.argv
   .slice(2)

@@ -12,7 +12,7 @@ import { drainCommand, undrainCommand } from './commands/drain.ts';
 import { editCommand } from './commands/edit.ts';
 import { eventsCommand } from './commands/events.ts';
 import { explainCommand } from './commands/explain.ts';
-import { helpCommand } from './commands/help.ts';
+import { completionCommand, helpCommand, manPageCommand } from './commands/help.ts';
 import { initCommand } from './commands/init.ts';
 import { leaveCommand } from './commands/leave.ts';
 import { logsCommand } from './commands/logs.ts';
@@ -30,6 +30,7 @@ import { roasApply, roasExport } from './commands/roas.ts';
 import { restartCommand, startCommand, stopCommand } from './commands/running.ts';
 import { statusCommand } from './commands/status.ts';
 import { upgradeCommand } from './commands/upgrade.ts';
+import { usersAdd, usersList, usersRemove, usersReplaceToken } from './commands/users.ts';
 import { versionCommand } from './commands/version.ts';
 import { withEvents } from './events/record-command.ts';
 import { givenOptions, nameOf, spellSlave, takeValuesOnce } from './given-options.ts';
@@ -92,6 +93,10 @@ const ofInit = [
     '--wizard',
     'ask for all that the other options leave open; on a terminal without a configuration, this is the default',
   ),
+  new Option(
+    '--allow-revoked',
+    'let the configuration bring back an admin token, user or password that was removed',
+  ),
 ];
 const ofCluster = [...ofInit, dryRun, yes, noInput, json];
 
@@ -147,6 +152,7 @@ export async function runProgram(
   if (loadRrdp !== undefined) addProbe(program, add, loadRrdp);
   addConfig(program, add);
   addRoas(program, add);
+  addUsers(program, add);
   // It checks the role itself, because `config user` needs no Krill.
   add(program, 'krillc', allRoles, [], krillcCommand)
     .description("Krill's own command line, connected to the Krill of this cluster")
@@ -160,12 +166,20 @@ export async function runProgram(
   add(program, 'version', allRoles, [json], versionCommand).description(
     'versions of Krill Manager and of Krill',
   );
+  add(program, 'completion', allRoles, [], (context, shell) =>
+    completionCommand(context, program, shell),
+  )
+    .description('print the script that completes commands and options in a shell')
+    .argument('<shell>', 'bash, zsh');
+  add(program, 'man-page', allRoles, [], (context) => manPageCommand(context, program)).description(
+    'print the man page of all commands, as roff',
+  );
   program.option('--version', 'print the version').on('option:version', () => {
     throw new CommanderError(0, 'krillmanager.version', '');
   });
   for (const command of program.commands.flatMap((each) => [each, ...each.commands])) {
     command.addHelpText('after', risksOf(command.name()));
-    command.addHelpText('after', examplesOf(command.name()));
+    command.addHelpText('after', examplesOf(nameOf(command)) || examplesOf(command.name()));
     takeValuesOnce(command);
   }
   takeValuesOnce(program);
@@ -363,6 +377,34 @@ function addRoas(program: Command, add: Add): void {
   add(roas, 'apply', membersOnly, [...ofApply, dryRun, yes, noInput, json], roasApply)
     .description('add and delete ROAs, so that each CA in the file has exactly those listed')
     .argument('<file>', "CSV with ca,asn,prefix,max_length,comment, or a validator's CSV or JSON");
+}
+
+function addUsers(program: Command, add: Add): void {
+  const users = program
+    .command('users')
+    .description("add, remove and list Krill's users, or replace its admin token");
+  const ofChange = [dryRun, yes, noInput, json];
+  const ofAdd = [
+    new Option(
+      '--role <role>',
+      'admin, readwrite, readonly, a role of auth_roles, or roas: it can change only the ROAs and ASPAs of --ca',
+    ),
+    new Option('--ca <names>', 'for the role roas: its CAs, separated by commas'),
+    new Option('--password-file <file>', 'default: ask for the password, or read standard input'),
+    new Option('--keep-password', 'change only the role or the CAs').conflicts('passwordFile'),
+  ];
+  add(users, 'add', membersOnly, [...ofAdd, ...ofChange], usersAdd)
+    .description('add a user, or change its password or role; Krill restarts')
+    .argument('<name>', 'such as joe@example.net');
+  add(users, 'remove', membersOnly, ofChange, usersRemove)
+    .description('remove a user, and end all open logins; Krill restarts')
+    .argument('<name>');
+  add(users, 'list', membersOnly, [json], usersList).description(
+    'show each user with its role and CAs',
+  );
+  add(users, 'replace-token', membersOnly, ofChange, usersReplaceToken).description(
+    'replace the admin token, and no other secret; Krill restarts',
+  );
 }
 
 function addConfig(program: Command, add: Add): void {

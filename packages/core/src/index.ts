@@ -62,6 +62,7 @@ export * from './ports/swarm.ts';
 export * from './records/acme-state.ts';
 export * from './records/applied-configuration.ts';
 export * from './records/container-reports.ts';
+export * from './records/krill-logins.ts';
 export * from './records/read-record.ts';
 export * from './records/reissue-records.ts';
 export * from './records/seed-records.ts';

@@ -14,6 +14,8 @@ const random: readonly string[] = [
 /** Tasks write these as time passes, whatever a command does. */
 const isLasting = ([path]: readonly [string, unknown]): boolean =>
   path !== onVolume.audit &&
+  // A repeated run replaces the random token once more.
+  path !== onVolume.revokedLogins &&
   !/\/(history|compared|routes|served|witnesses)\.json$|\/events\//.test(path);
 
 /** Everything that lasts, without random names. So equal results give equal text. */

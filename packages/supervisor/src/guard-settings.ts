@@ -5,7 +5,14 @@
  * operator what to do.
  */
 
-import { type ClusterSettings, field, openSettings, recordOf } from '@krillmanager/core';
+import {
+  type ClusterSettings,
+  field,
+  openSettings,
+  recordOf,
+  type StoredUsers,
+  storedUsersSchema,
+} from '@krillmanager/core';
 import { orWhenMissing, readText } from '@krillmanager/host';
 import { type KrillKeys, parseKrillSecrets } from './krill/krill-secrets.ts';
 import type { Places } from './paths.ts';
@@ -38,6 +45,10 @@ export async function readToken(places: Places): Promise<string> {
     todo: 'run "krillmanager init": it makes another one',
   });
 }
+
+/** What `users add` and `users remove` have decided. */
+export const readUsers = async (places: Places): Promise<StoredUsers> =>
+  (await readGuarded(places.users, storedUsersSchema))?.users ?? {};
 
 /** The keys of `krill.secretsFile`. */
 export async function readSecrets(places: Places, { krill }: ClusterSettings): Promise<KrillKeys> {

@@ -21,6 +21,7 @@ export function placesBelow(root: string) {
     permit: join(guard, 'permit.json'),
     token: join(guard, 'admin-token'),
     secrets: join(guard, 'secrets.toml'),
+    users: join(guard, 'users.json'),
     /** Exists until Krill has started with new settings. */
     former: join(guard, 'former.json'),
     reissueOrder: join(guard, 'reissue-order.json'),

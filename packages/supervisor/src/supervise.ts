@@ -18,7 +18,7 @@ import { stringify } from 'smol-toml';
 import { abortAfter, unlessAborted } from './abortable.ts';
 import { actionsOf } from './actions.ts';
 import { checkStartPermission } from './guard.ts';
-import { readSecrets, readSettings, readToken } from './guard-settings.ts';
+import { readSecrets, readSettings, readToken, readUsers } from './guard-settings.ts';
 import {
   assertDataNotStale,
   assertOwnVolume,
@@ -27,6 +27,7 @@ import {
   isOnFuse,
 } from './guard-volume.ts';
 import { beginInitialisation } from './initialise.ts';
+import { endOutdatedLogins } from './krill/end-logins.ts';
 import { krillCapabilities } from './krill/krill-capabilities.ts';
 import { krillAddresses, krillKeys, secondsBetweenSerials } from './krill/krill-configuration.ts';
 import { failedWriteCode } from './krill/krill-process.ts';
@@ -168,6 +169,7 @@ async function recheckStartConditions(supervision: Supervision): Promise<void> {
     await checkStartPermission(places);
     await readSecrets(places, await readSettings(places));
     await readToken(places);
+    await readUsers(places);
   };
   await unlessAborted(withVolumeTimeout(signal), runChecks());
 }
@@ -197,13 +199,16 @@ async function prepare(supervision: Supervision, doubt: string | null, signal: A
 }
 
 async function writeKrillConfiguration(
-  { places }: Supervision,
+  { places, say }: Supervision,
   settings: ClusterSettings,
   secondsBetweenSerials: number,
   signal: AbortSignal,
 ): Promise<void> {
   const [adminToken, secrets] = [await readToken(places), await readSecrets(places, settings)];
-  const keys = krillKeys(settings, { places, adminToken, secrets, secondsBetweenSerials });
+  const users = await readUsers(places);
+  const keys = krillKeys(settings, { places, adminToken, secrets, users, secondsBetweenSerials });
+  if (await endOutdatedLogins(places.data, keys, signal))
+    say('users have to log in again, because one may have been removed or changed');
   const text = stringify({ ...keys, ip: krillAddresses(settings, ownAddresses()) });
   await writeDurably(places.configuration, text, { mode: 0o600, wanted: signal });
 }

@@ -8,7 +8,7 @@ import {
   UserError,
   type VolumeFiles,
 } from '@krillmanager/core';
-import { appliedSecrets, settingsRisks } from './settings-risks.ts';
+import { appliedSecrets, knownUsers, settingsRisks } from './settings-risks.ts';
 
 interface Wanted {
   readonly settings: ServiceSettings;
@@ -27,11 +27,12 @@ export async function refuseNewRisks(
   files: Pick<VolumeFiles, 'read'>,
 ): Promise<readonly string[]> {
   const secrets = krillSecrets?.reveal() ?? (await appliedSecrets(settings, files));
-  const risks = settingsRisks(settings, secrets);
+  const users = present ? await knownUsers(files) : {};
+  const risks = settingsRisks(settings, secrets, users);
   if (risks.length === 0) return [];
   // Without the volume, the secrets count as unchanged: `init` may be about to repair its mount.
   const applied = present
-    ? settingsRisks(present, (await appliedSecrets(present, files)) ?? secrets)
+    ? settingsRisks(present, (await appliedSecrets(present, files)) ?? secrets, users)
     : [];
   const known = new Set(applied.map(({ what }) => what));
   const refused = risks.filter(({ what, isWarning }) => !isWarning && !known.has(what));

@@ -1,7 +1,7 @@
 import { allRoles, describeRisk, minuteMs } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
 import { hasSettings, settingsOf } from '@krillmanager/tasks';
-import { appliedSecrets, settingsRisks } from '@krillmanager/trial/settings-risks';
+import { appliedSecrets, knownUsers, settingsRisks } from '@krillmanager/trial/settings-risks';
 import type { TaskPorts } from './task-ports.ts';
 
 /** Settings that are applied already are never refused. Their risks get a note in `status`. */
@@ -13,7 +13,9 @@ export const checkSettings = ({ files }: Pick<TaskPorts, 'files'>): Task => ({
   isNeeded: hasSettings,
   run: async (view) => {
     const settings = settingsOf(view);
-    const risks = settingsRisks(settings, await appliedSecrets(settings, files));
+    const secrets = await appliedSecrets(settings, files);
+    const users = settings.publication ? {} : await knownUsers(files);
+    const risks = settingsRisks(settings, secrets, users);
     return { notes: risks.map(describeRisk) };
   },
 });

@@ -1,5 +1,8 @@
 import { exitCodes, usageError } from '@krillmanager/core';
 import type { Command } from 'commander';
+import { bashCompletion, zshCompletion } from '../render/completion.ts';
+import { manPage } from '../render/man-page.ts';
+import type { Context } from '../run/context.ts';
 
 /** Commands with a name of their own. main.ts shows their help. */
 const ownCommands = ['krillsync', 'open-cluster-ports'];
@@ -7,6 +10,24 @@ const ownCommands = ['krillsync', 'open-cluster-ports'];
 /** Help for the program, a command or a subcommand: `help config show`. */
 export async function helpCommand(program: Command, words: readonly string[]): Promise<number> {
   words.reduce(below, program).outputHelp();
+  return exitCodes.ok;
+}
+
+const completions = new Map([
+  ['bash', bashCompletion],
+  ['zsh', zshCompletion],
+]);
+
+export async function completionCommand({ machine }: Context, program: Command, shell: string) {
+  const script = completions.get(shell)?.(program);
+  if (script === undefined)
+    throw usageError(`there is no completion for "${shell}"`, 'choose bash or zsh');
+  machine.stdout.write(script);
+  return exitCodes.ok;
+}
+
+export async function manPageCommand({ machine }: Context, program: Command): Promise<number> {
+  machine.stdout.write(manPage(program));
   return exitCodes.ok;
 }
 

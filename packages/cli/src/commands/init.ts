@@ -24,6 +24,7 @@ const ofMasters = [
   'waitSlaves',
   'config',
   'wizard',
+  'allowRevoked',
 ] as const;
 
 /** Runs before all other checks, for every user. @throws UserError (usage) */

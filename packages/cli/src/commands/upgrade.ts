@@ -41,6 +41,7 @@ import {
   refuseConversion,
 } from '../upgrade/left-out.ts';
 import { releaseBefore } from '../upgrade/release-before.ts';
+import { refuseIgnoredUsers } from '../users/read-logins.ts';
 
 /**
  * Installs a release on all servers. Then its services follow. If it does not work, the release
@@ -97,6 +98,7 @@ export async function upgradeCommand(context: Context, given?: string): Promise<
     const { krillVersion, directory } = release;
     if (without.length > 0)
       refuseConversion(without, await dataVersion(context, release), krillVersion);
+    await refuseIgnoredUsers(machine, release);
     const schema = await machine.schemaOf(directory);
     return install(context, {
       settings,
@@ -110,6 +112,7 @@ export async function upgradeCommand(context: Context, given?: string): Promise<
     const { file, sha256, release } = await machine.openRelease(resolve(given), work);
     const { release: to, krillVersion } = release;
     const before = await fallbackFor({ to, without }, cluster, own, machine);
+    await refuseIgnoredUsers(machine, release);
     const schema = await machine.schemaOf(release.directory);
     const written = await dataVersion(context, release);
     refuseConversion(without, written, krillVersion);

@@ -26,6 +26,7 @@ import {
   withFinish,
 } from '@krillmanager/plan';
 import { refuseNewRisks } from '@krillmanager/trial/refuse-risks';
+import { configuredPasswords } from '../configuration/configured-passwords.ts';
 import type { Draft } from '../configuration/draft.ts';
 import { presentSettings } from '../configuration/present-settings.ts';
 import { newerThanFile } from '../configuration/replaced-file.ts';
@@ -245,7 +246,11 @@ async function requestedCluster(context: Context, draft?: Draft) {
   // A variable may have replaced the remote of a backup, so that one is read from the draft.
   const former = draft?.awaitsData ? parseConfiguration({ file: draft }) : present;
   const uploads = await refuseNewCleartext(services.backup.remote, former?.backup.remote, machine);
-  return { desired, warnings: [...risks, ...uploads] };
+  const logins = {
+    ...(await configuredPasswords(desired, present, machine.files)),
+    allowsRevoked: options.allowRevoked === true,
+  };
+  return { desired: { ...desired, ...logins }, warnings: [...risks, ...uploads] };
 }
 
 /** Another Krill converts the data for good. `upgrade` asks before that, and makes a backup. */

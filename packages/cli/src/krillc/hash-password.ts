@@ -1,9 +1,7 @@
-import { randomBytes, scryptSync } from 'node:crypto';
-import { text } from 'node:stream/consumers';
 import { parseArgs } from 'node:util';
-import { password as askPassword } from '@inquirer/prompts';
 import { exitCodes, messageOf, usageError } from '@krillmanager/core';
 import type { Context } from '../run/context.ts';
+import { hashPassword, inputPassword } from '../users/password.ts';
 
 /** Whether the arguments are those of `krillc config user`, and not of its help. */
 export const asksForUser = (argv: readonly string[]): boolean =>
@@ -18,9 +16,7 @@ const example = 'krillc config user --id joe@example.net >> /etc/krillmanager/se
  */
 export async function configUser({ machine }: Context, argv: readonly string[]): Promise<number> {
   const { id, role } = parse(argv);
-  const given = process.stdin.isTTY
-    ? await askPassword({ message: `Password of ${id}:` }, { output: process.stderr })
-    : await text(process.stdin);
+  const given = await inputPassword(`Password of ${id}:`);
   if (given.trim() === '') throw usageError('the password is empty', 'type one, or pipe it in');
   machine.stdout.write(userTable(id, given, role));
   return exitCodes.ok;
@@ -39,13 +35,9 @@ function parse(argv: readonly string[]): { id: string; role: string | undefined 
   }
 }
 
-/** A table of krill.conf. Krill checks a password by two rounds of scrypt with these parameters. */
+/** A table of krill.conf. */
 function userTable(id: string, password: string, role?: string): string {
-  const hash = (secret: string | Buffer, salt: string | Buffer): Buffer =>
-    scryptSync(secret, salt, 32, { N: 2 ** 13, r: 8, p: 1 });
-  const salt = randomBytes(32);
-  const first = hash(password.trim().normalize('NFKC'), `krill-lagosta-${id}`);
-  const keys = { password_hash: hash(first, salt).toString('hex'), salt: salt.toString('hex') };
+  const keys = hashPassword(id, password);
   const lines = Object.entries({ ...keys, ...(role && { role }) }).map(
     ([key, value]) => `${key} = ${JSON.stringify(value)}\n`,
   );

@@ -70,6 +70,17 @@ const ofCommands: Readonly<Record<string, readonly string[]>> = {
     'krillmanager restore /mnt/backups/krill.tgz',
     'krillmanager restore /var/lib/krill/data',
   ],
+  users: ['krillmanager users add joe@example.net --role admin', 'krillmanager users list'],
+  'users add': [
+    'krillmanager users add joe@example.net --role admin',
+    'krillmanager users add ci --role roas --ca example --password-file ci.password',
+    'krillmanager users add ci --ca example,other --keep-password --yes',
+  ],
+  'users remove': ['krillmanager users remove joe@example.net'],
+  'users list': ['krillmanager users list', 'krillmanager users list --json'],
+  'users replace-token': ['krillmanager users replace-token'],
+  completion: ['source <(krillmanager completion bash)', 'source <(krillmanager completion zsh)'],
+  'man-page': ['krillmanager man-page | man -l -'],
   reissue: ['krillmanager reissue --dry-run', 'krillmanager reissue'],
   'revoke-old-key': [
     'krillmanager revoke-old-key --dry-run example',

@@ -6,12 +6,12 @@ const groups = {
   'for maintenance': ['start', 'stop', 'restart', 'drain', 'undrain', 'pause', 'resume'],
   'for ROAs and CAs': ['roas', 'krillc', 'audit', 'publishers', 'accept', 'revoke-old-key'],
   'for backup and recovery': ['backup', 'restore', 'reissue', 'recover', 'compare-copies'],
-  'for TLS and keys': ['certs', 'renew', 'replace-keys'],
-  'about this program': ['help', 'version'],
+  'for logins, TLS and keys': ['users', 'certs', 'renew', 'replace-keys'],
+  'about this program': ['help', 'version', 'completion', 'man-page'],
 };
 
 /**
- * Groups the commands in the program's help. The package's manual page finds them by "Commands".
+ * Groups the commands in the program's help.
  * @param unlisted hidden options would not do, because commander does not suggest those after a typo
  */
 export function groupHelp(program: Command, unlisted: readonly Option[]): void {

@@ -174,6 +174,10 @@ export const onVolume = {
   krillToken: 'krill/guard/admin-token',
   /** The copy of `krill.secretsFile`. */
   krillSecrets: 'krill/guard/secrets.toml',
+  /** What `users add` and `users remove` have decided. */
+  krillUsers: 'krill/guard/users.json',
+  /** Fingerprints of former admin tokens and passwords, one on each line. */
+  revokedLogins: 'config/revoked-logins',
   /** Exists until Krill has started with other settings. */
   krillFormer: 'krill/guard/former.json',
   krillCertificate: 'krill/data/ssl/cert.pem',

@@ -186,10 +186,11 @@ describe('a new cluster with settings of its own', () => {
 });
 
 describe('as the manual says', () => {
-  const [users = '', openId = '', privateAuthority = ''] = blocksOf('logins.md', 'yaml');
+  const [users = ''] = blocksOf('logins.md', 'yaml', 'Users in the configuration');
+  const [openId = '', privateAuthority = ''] = blocksOf('logins.md', 'yaml', 'OpenID Connect');
 
   test('named users log in with their roles, and stay logged in after a failover', async () => {
-    const [command = ''] = blocksOf('logins.md', 'sh');
+    const [command = ''] = blocksOf('logins.md', 'sh', 'Users in the configuration');
     await lab.sh('h1', `rm -f ${secretsFile}`);
     await lab.sh('h1', command, { stdin: 'password of joe\n' });
     const terminal = lab.terminal('h1', ['sh', '-c', command.replace('joe', 'ann')], 80);

@@ -172,7 +172,8 @@ const own = '10.0.0.0/16 => AS64496';
 
 test('a customer gets a CA, manages only its ROAs, and leaves', async () => {
   const page = 'host-a-customer.md';
-  const [publish = '', adopt = '', roa] = blocksOf(page, 'sh', 'The CA runs in your Krill');
+  const blocks = blocksOf(page, 'sh', 'The CA runs in your Krill');
+  const [publish = '', adopt = '', roa, addUser = ''] = blocks;
   const [end] = blocksOf(page, 'sh', 'Remove the customer');
   // The page begins with a CA that has resources.
   const ours = (publish + adopt).replaceAll('example', 'testbed').replaceAll('customer', 'example');
@@ -185,20 +186,11 @@ test('a customer gets a CA, manages only its ROAs, and leaves', async () => {
   await run(roa);
   await vrps((found) => found.includes('10.1.0.0/16 => AS64500'));
 
-  const [role = ''] = blocksOf(page, 'yaml', 'The CA runs in your Krill');
-  const testbed = role.replace('krill:\n', 'krill:\n  mode: testbed\n  cas: 2\n  roas: 5\n');
-  await lab.sh('h1', `cat > ${paths.configuration}`, {
-    stdin: configuration.replace(/^krill:.*\n/m, testbed),
-  });
-  await lab.sh(
-    'h1',
-    (blocksOf('logins.md', 'sh')[0] ?? '').replace('joe@example.net', 'noc@customer.example'),
-    { stdin: 'word' },
-  );
-  await lab.sh('h1', 'krillmanager init', { timeoutMs: 10 * minuteMs });
+  const password = 'that of the customer';
+  await lab.sh('h1', addUser, { stdin: password, timeoutMs: 10 * minuteMs });
   const browser = await openKrill(cluster.ip('h3'), cluster.outside);
   try {
-    await browser.logIn('noc@customer.example', 'word');
+    await browser.logIn('noc@customer.example', password);
     await browser.shows('10.1.0.0/16');
     expect(await browser.addRoa('customer', '10.1.0.0/24', 64_500)).toBe(200);
     expect(await browser.addRoa('example', '10.0.0.0/24', 64_500)).toBe(403);

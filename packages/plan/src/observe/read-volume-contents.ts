@@ -14,6 +14,7 @@ import {
   parseIp,
   readRecord,
   readReissued,
+  readRevoked,
   readSettings,
   restoreSchema,
   Secret,
@@ -35,6 +36,7 @@ export async function readVolumeContents(
   const allNodes = [...new Set([...nodes, ...nodesWithRecords])];
   const token = await files.read(onVolume.krillToken);
   const secrets = await files.read(onVolume.krillSecrets);
+  const users = await files.read(onVolume.krillUsers);
   const account = await readRecord(files, onVolume.acmeAccount, acmeAccountSchema);
   const servingSpecs = await answersOf(nodes, (ip) =>
     readRecord(files, onVolume.wanted(ip), servingSchema),
@@ -80,6 +82,8 @@ export async function readVolumeContents(
       token: token?.trim() ? new Secret(token.trim()) : null,
     },
     krillSecrets: secrets === null ? null : new Secret(secrets),
+    krillUsers: users === null ? null : new Secret(users),
+    revokedLogins: await readRevoked(files),
     // Krill's former settings are kept until it has started with the new ones.
     hasFormerKrill: (await files.read(onVolume.krillFormer)) !== null,
     // Each file has the hash of the Krill settings that passed a trial on that node.

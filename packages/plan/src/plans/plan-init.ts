@@ -27,6 +27,7 @@ import {
 } from './plan-custom-settings.ts';
 import { onlyReplacesKrill, planKrill } from './plan-krill.ts';
 import { planLeaving, planUnfinishedRemovals } from './plan-leaving.ts';
+import { planRevocations } from './plan-logins.ts';
 import { planHandover, planMembers, planPromotions } from './plan-members.ts';
 import { planNode, planSwarm } from './plan-node.ts';
 import { type IsUnavailable, planFirstServing, planServing } from './plan-serving.ts';
@@ -64,6 +65,7 @@ export function planInit(rawObserved: Observed, rawDesired: Desired): Plan {
       ...trials.onMembers,
       // Krill's working settings are saved as a fallback before `planCluster` overwrites them.
       ...planKrillFallback(observed, desired),
+      ...planRevocations(observed, desired),
       ...planCluster(observed, desired),
       ...planMembersAndKrillFiles(observed, desired),
       ...trials.onNewNodes,

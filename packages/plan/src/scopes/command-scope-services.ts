@@ -10,6 +10,7 @@ import { checkRelease } from '../checks/check-node.ts';
 import { checkManager } from '../checks/preflight.ts';
 import { planKrillSecrets } from '../plans/plan-custom-settings.ts';
 import { hasKrillInitFailed, planKrillService } from '../plans/plan-krill.ts';
+import { planStoredUsers } from '../plans/plan-logins.ts';
 import { type IsUnavailable, planServing } from '../plans/plan-serving.ts';
 import type { Desired } from '../state/desired.ts';
 import type { Observed } from '../state/observed.ts';
@@ -71,7 +72,11 @@ export const planServices = (
   steps: [
     ...planSettings(observed, desired),
     ...(krill
-      ? [...planKrillSecrets(observed, desired), ...planKrillService(observed, desired)]
+      ? [
+          ...planKrillSecrets(observed, desired),
+          ...planStoredUsers(observed, desired),
+          ...planKrillService(observed, desired),
+        ]
       : []),
     ...planServing(observed, desired, isUnavailable),
   ],

@@ -5,6 +5,7 @@
 
 import { type Ip, isShutOut, type UserError } from '@krillmanager/core';
 import { serverWarnings } from '../checks/check-node-server.ts';
+import { checkRevoked } from '../checks/check-revoked.ts';
 import { preflight } from '../checks/preflight.ts';
 import { planInit } from '../plans/plan-init.ts';
 import type { Desired } from '../state/desired.ts';
@@ -40,7 +41,10 @@ export interface CommandScope {
 /** The scope of `init`, which may change any part of the cluster. */
 export const everything: CommandScope = ignoringShutOut({
   plan: planInit,
-  check: preflight,
+  check: (observed, desired) => [
+    ...preflight(observed, desired),
+    ...checkRevoked(observed, desired),
+  ],
   warnings: serverWarnings,
   asks: ['docker', 'gluster'],
 });

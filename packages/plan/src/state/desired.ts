@@ -26,6 +26,12 @@ export interface Desired {
   readonly adminToken?: Secret;
   /** The text of `krill.secretsFile`; absent: the one on the volume stays. */
   readonly krillSecrets?: Secret;
+  /** The record of the stored users, and the text of its step; absent: it stays. */
+  readonly users?: { readonly text: Secret; readonly change: string };
+  /** The users in the operator's files, by the fingerprints of their passwords. */
+  readonly passwords?: Readonly<Record<'wanted' | 'applied', ReadonlyMap<string, string>>>;
+  /** The operator's files may bring back a former admin token or password. */
+  readonly allowsRevoked?: boolean;
   readonly certificate?: GivenCertificate;
   readonly acmeFiles?: AcmeFiles;
   /** The file that `init` applies. Its comments may be secret. */

@@ -51,6 +51,10 @@ export interface VolumeContents {
   };
   /** The copy of `krill.secretsFile`. */
   readonly krillSecrets: Secret | null;
+  /** The record of the stored users. */
+  readonly krillUsers: Secret | null;
+  /** Fingerprints of former admin tokens and passwords. */
+  readonly revokedLogins: readonly string[];
   /** Other settings are published, and Krill has not started with them yet. */
   readonly hasFormerKrill: boolean;
   /** For each node, the hash of the settings with which Krill was tried there. */

@@ -52,6 +52,11 @@ const lines: { readonly [K in Step['kind']]: readonly [Extract<Step, { kind: K }
     { kind: 'authority.replace', destructive: true },
     "replace the cluster's TLS CA: clients that trust it need the new one, and the agents make new keys",
   ],
+  'krill.users': [{ kind: 'krill.users', change: 'remove the user joe' }, 'remove the user joe'],
+  'krill.revokePasswords': [
+    { kind: 'krill.revokePasswords', names: ['ann', 'joe'] },
+    'revoke the password of ann, joe: all users have to log in again',
+  ],
   'krill.endLogins': [
     { kind: 'krill.endLogins' },
     "remove the key of Krill's logins: users have to log in again",

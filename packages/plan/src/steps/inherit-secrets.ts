@@ -1,6 +1,6 @@
 /**
  * Takes over the secrets in a backup during a restore, so that the clients of the backed-up cluster
- * keep working: Krill's admin token, the cluster's private TLS CA (the "authority"), the TLS
+ * keep working: Krill's admin token and users, the cluster's private TLS CA (the "authority"), the TLS
  * certificate and the ACME account. The current secrets are saved first, for a rollback.
  *
  * `files` is this cluster's shared volume. `readBackup` reads the same paths from the backup.
@@ -12,7 +12,9 @@ import {
   type AcmeAccount,
   acmeAccountSchema,
   acmeStateSchema,
+  addRevoked,
   type ClusterSettings,
+  contentHash,
   covers,
   dayMs,
   formerSecretsSchema,
@@ -20,6 +22,7 @@ import {
   type Ports,
   readableToAll,
   readRecord,
+  readRevoked,
   rootOnly,
   Secret,
 } from '@krillmanager/core';
@@ -32,6 +35,7 @@ type ReadBackup = (path: string) => Promise<string | null>;
 /** The files that a restore may replace, with their permissions. A key precedes its certificate. */
 const replaceableFiles = {
   [onVolume.krillToken]: krillOnly,
+  [onVolume.krillUsers]: krillOnly,
   [onVolume.authorityKey]: rootOnly,
   [onVolume.authority]: readableToAll,
   [onVolume.certificateKey]: rootOnly,
@@ -55,7 +59,9 @@ export async function rollBackSecrets(files: Ports['files']): Promise<void> {
   const savedFiles = await readRecord(files, onVolume.formerSecrets, formerSecretsSchema);
   if (savedFiles === null) return;
   for (const [path, access] of Object.entries(replaceableFiles)) {
-    const text = savedFiles[path] ?? null;
+    const text = savedFiles[path];
+    // An earlier release has not saved this file, and has not replaced it either.
+    if (text === undefined) continue;
     await (text === null ? files.remove(path) : files.write(path, text, access));
   }
   await files.remove(onVolume.formerSecrets);
@@ -68,8 +74,7 @@ export async function inheritSecrets(
   ports: SecretPorts,
 ) {
   const { files } = ports;
-  const token = await readBackup(onVolume.krillToken);
-  if (token !== null) await files.write(onVolume.krillToken, token, krillOnly);
+  await inheritLogins(readBackup, ports);
   const [authority, key] = [
     await readBackup(onVolume.authority),
     await readBackup(onVolume.authorityKey),
@@ -83,6 +88,18 @@ export async function inheritSecrets(
   if (mode === 'own' || (mode === 'acme' && acmeState?.issued !== undefined)) return;
   if (mode === 'acme') await inheritAcmeAccount(readBackup, ports);
   await inheritCertificate(readBackup, authority, settings, ports);
+}
+
+/** An older backup brings back no token that this cluster has replaced, and no user that it has removed. */
+async function inheritLogins(readBackup: ReadBackup, { files }: SecretPorts): Promise<void> {
+  const token = await readBackup(onVolume.krillToken);
+  if (token !== null && !(await readRevoked(files)).includes(contentHash(token.trim())))
+    await files.write(onVolume.krillToken, token, krillOnly);
+  const users = await readBackup(onVolume.krillUsers);
+  if (users !== null && (await files.read(onVolume.krillUsers)) === null)
+    await files.write(onVolume.krillUsers, users, krillOnly);
+  const revoked = await readRevoked({ read: readBackup });
+  if (revoked.length > 0) await addRevoked(files, revoked);
 }
 
 /** Takes only the account's key. The ACME server's CA and the EAB key stay as configured here. */

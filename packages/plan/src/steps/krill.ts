@@ -16,9 +16,11 @@
  */
 
 import {
+  addRevoked,
   type ClusterRecord,
   type ClusterSettings,
   certificateDays,
+  contentHash,
   exitCodes,
   krillTlsName,
   krillUid,
@@ -41,6 +43,8 @@ export type KrillStep = Readonly<
   | { kind: 'krill.startOver'; destructive: true }
   | { kind: 'krill.token' }
   | { kind: 'krill.endLogins' }
+  | { kind: 'krill.users'; change: string }
+  | { kind: 'krill.revokePasswords'; names: readonly string[] }
   | { kind: 'krill.certify' }
   | { kind: 'krill.permit' }
   | { kind: 'service.apply'; spec: SingletonSpec }
@@ -79,11 +83,29 @@ export const krillHandlers: Handlers<KrillStep> = {
   },
   'krill.token': {
     describe: () => "give Krill's administrator another token",
-    apply: (_step, { ports, desired }) => writeToken(ports, desired),
+    apply: async (_step, { ports, desired }) => {
+      const formerToken = (await ports.files.read(onVolume.krillToken))?.trim();
+      if (formerToken) await addRevoked(ports.files, [contentHash(formerToken)]);
+      await writeToken(ports, desired);
+    },
   },
   'krill.endLogins': {
     describe: () => "remove the key of Krill's logins: users have to log in again",
     apply: (_step, { ports }) => ports.files.remove(onVolume.krillLogins),
+  },
+  'krill.users': {
+    describe: ({ change }) => change,
+    apply: async (_step, { ports, desired: { users } }) =>
+      users && ports.files.write(onVolume.krillUsers, users.text.reveal(), krillOnly),
+  },
+  'krill.revokePasswords': {
+    describe: ({ names }) =>
+      `revoke the password of ${names.join(', ')}: all users have to log in again`,
+    apply: (_step, { ports, desired: { passwords } }) =>
+      addRevoked(
+        ports.files,
+        [...(passwords?.applied.keys() ?? [])].filter((each) => !passwords?.wanted.has(each)),
+      ),
   },
   'krill.certify': {
     describe: () => 'issue another certificate for the connections between NGINX and Krill',

@@ -106,6 +106,8 @@ export const contents: VolumeContents = {
   },
   acmeFiles: null,
   krillSecrets: null,
+  krillUsers: null,
+  revokedLogins: [],
   hasFormerKrill: false,
   tried: new Map(),
   krill: { state: 'initialised', permit: false, prepared: true, token: new Secret('token') },

@@ -37,7 +37,7 @@ const temporaryFile = '(?:.+/)?\\.[^/]+\\.[\\da-f-]{36}';
 const expendableNames = anyOf(
   `${workDirectory}/.+`,
   `(?:${onVolume.krillLogins}|${data}-[^/]+|${onVolume.restoreLinks}|krill/removed)(?:/.+)?`,
-  `${onVolume.krillGuard}/(?!(?:cluster|settings|state)\\.json$|admin-token$|secrets\\.toml$).+`,
+  `${onVolume.krillGuard}/(?!(?:cluster|settings|state|users)\\.json$|admin-token$|secrets\\.toml$).+`,
   `(?:${onVolume.seed}|${onVolume.releases}|trial)(?:/.+)?`,
   `(?:${onVolume.join}|${onVolume.requests}|${onVolume.nodes})/.+`,
   // The patched Krill renames this to a command, or drops it after a crash.

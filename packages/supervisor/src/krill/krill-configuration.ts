@@ -11,9 +11,11 @@ import {
   messageBytes,
   proxyEnvironment,
   repositoryUris,
+  type StoredUsers,
   serialSeconds,
   settingsForKrill,
   usualObjectBytes,
+  withStoredUsers,
 } from '@krillmanager/core';
 import { snapshotBytes } from '@krillmanager/krill-data';
 import type { Places } from '../paths.ts';
@@ -25,6 +27,7 @@ interface Start {
   readonly adminToken: string;
   /** The keys of `krill.secretsFile`. */
   readonly secrets: KrillKeys;
+  readonly users?: StoredUsers;
   readonly secondsBetweenSerials: number;
 }
 
@@ -32,11 +35,11 @@ export const serviceUriOf = ({ domains }: ClusterSettings): string => `https://$
 
 /** The keys of krill.conf, without the addresses on which Krill listens. */
 export function krillKeys(settings: ClusterSettings, start: Start): KrillKeys {
-  const { places, adminToken, secrets, secondsBetweenSerials } = start;
+  const { places, adminToken, secrets, users = {}, secondsBetweenSerials } = start;
   const { logLevel, messages } = settingsForKrill(settings);
   const { api, publication, provisioning } = messageBytes(settings);
   const deltaSeconds = defaultOf('deltaSeconds', settings);
-  const operatorKeys = withSecrets(settings.krill.settings ?? {}, secrets);
+  const operatorKeys = withStoredUsers(withSecrets(settings.krill.settings ?? {}, secrets), users);
   return {
     post_limit_api: api,
     post_limit_rfc8181: publication,

@@ -13,6 +13,9 @@ import { scratchKeys, withScratchKrill } from './scratch-krill.ts';
  */
 export const keptSigners = '/kept-signers';
 
+const noLogins =
+  'this Krill was built without logins (its feature "multi-user"), as that of the quickstart is. Install a release from "scripts/build"';
+
 /** Krill asks an HSM again for 30 s. */
 const trialMs = 90_000;
 
@@ -34,6 +37,8 @@ export async function tryKrill(trial: KrillTrial, { work, kept }: TrialPlaces) {
   await cp(kept, data, { recursive: true });
   const known = await countSigners(data);
   const refusal = await runKrill(trial, secrets, work);
+  // With logins, Krill's message would name further values of auth_type.
+  if (refusal?.includes('expected "admin-token", found')) return noLogins;
   if (refusal !== null) {
     return secretValues(secrets).reduce((text, each) => text.replaceAll(each, '[secret]'), refusal);
   }

@@ -3,13 +3,13 @@ import type { Risk } from './risk.ts';
 
 type Table = Readonly<Record<string, unknown>>;
 
-const tableOf = (value: unknown): Table => (isObject(value) ? value : {});
+export const tableOf = (value: unknown): Table => (isObject(value) ? value : {});
 
 const reads = ['login', 'read', 'ca-list', 'pub-list', 'pub-read', 'rta-list'];
 const writes = ['update', 'aspas-update', 'ca-create', 'ca-update', 'pub-create', 'pub-delete'];
 
 /** As in Krill 0.16.1, src/daemon/http/auth/permission.rs. `auth_roles` replaces all three. */
-const builtInRoles = {
+export const builtInRoles = {
   admin: { permissions: ['any'] },
   readwrite: { permissions: [...reads, ...writes] },
   readonly: { permissions: reads },

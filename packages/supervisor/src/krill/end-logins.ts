@@ -1,0 +1,52 @@
+/**
+ * Ends open logins that their users should no longer have.
+ *
+ * A login of Krill is a token with a name and a role, encrypted with one key for all users. It never
+ * expires, and Krill does not check whether its user still exists. So only a new key ends it, and all
+ * others with it. Krill makes one at its start if there is none.
+ *
+ * Invariant: the file beside the key lists all who may have got a token under that key. It is in the
+ * same directory, so that a backup and a restore keep the two together.
+ */
+
+import { mkdir, readdir, rm } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { configuredUsers, contentHash, onVolume } from '@krillmanager/core';
+import { orWhenMissing, readText, writeDurably } from '@krillmanager/host';
+import type { KrillKeys } from './krill-secrets.ts';
+
+const listName = 'krillmanager-users';
+
+/** One for each user, with its password and role. All users of OpenID Connect share one. */
+const fingerprintsOf = (keys: KrillKeys): readonly string[] =>
+  keys['auth_type'] === 'openid-connect'
+    ? ['openid-connect']
+    : Object.entries(configuredUsers(keys)).map(contentHash).sort();
+
+/**
+ * Call it before Krill starts with these keys of krill.conf.
+ * @returns whether it has ended the logins
+ */
+export async function endOutdatedLogins(
+  data: string,
+  keys: KrillKeys,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const directory = join(data, basename(onVolume.krillLogins));
+  const list = join(directory, listName);
+  const current = fingerprintsOf(keys);
+  const text = await orWhenMissing(null, readText(list));
+  if (text === current.join('\n')) return false;
+  const names = await orWhenMissing([], readdir(directory));
+  const keyFiles = names.filter((name) => !name.startsWith(listName));
+  if (text === null && keyFiles.length === 0 && current.length === 0) return false;
+  // Without the list, as after 1.6.0, it is not known who has a token.
+  const isOutdated = text?.split('\n').some((each) => !current.includes(each)) ?? true;
+  signal.throwIfAborted();
+  await mkdir(directory, { recursive: true, mode: 0o700 });
+  for (const name of isOutdated ? keyFiles : [])
+    await rm(join(directory, name), { recursive: true });
+  // Its sync also makes the removal durable, before the new list has its name.
+  await writeDurably(list, current.join('\n'), { mode: 0o600, wanted: signal });
+  return isOutdated && keyFiles.length > 0;
+}
