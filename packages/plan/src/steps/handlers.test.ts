@@ -55,7 +55,7 @@ const lines: { readonly [K in Step['kind']]: readonly [Extract<Step, { kind: K }
   'krill.users': [{ kind: 'krill.users', change: 'remove the user joe' }, 'remove the user joe'],
   'krill.revokePasswords': [
     { kind: 'krill.revokePasswords', names: ['ann', 'joe'] },
-    'revoke the password of ann, joe: all users have to log in again',
+    'revoke the configured password of ann, joe, so that no older file brings it back',
   ],
   'krill.endLogins': [
     { kind: 'krill.endLogins' },

@@ -100,7 +100,7 @@ export const krillHandlers: Handlers<KrillStep> = {
   },
   'krill.revokePasswords': {
     describe: ({ names }) =>
-      `revoke the password of ${names.join(', ')}: all users have to log in again`,
+      `revoke the configured password of ${names.join(', ')}, so that no older file brings it back`,
     apply: (_step, { ports, desired: { passwords } }) =>
       addRevoked(
         ports.files,
