@@ -37,6 +37,9 @@ export function summaryText(summary: Summary): string {
       : `Cluster of ${count(nodes.length, 'node')} is ready.`,
     ...(nodes.length === 1 ? [alone] : []),
     ...(settings.stopped ? ['  It is stopped: "krillmanager start" starts it.'] : []),
+    ...(settings.drained ?? []).map(
+      (ip) => `  ${ip} is still drained: "krillmanager undrain ${ip}" puts it back into service.`,
+    ),
     ...addresses(settings),
     '  look    krillmanager status',
     ...next(summary),

@@ -1,6 +1,7 @@
 import {
   type Agents,
   type ClusterSummary,
+  type Ip,
   type NodeStatus,
   parseIp,
   plainStatusOfAll,
@@ -13,7 +14,11 @@ import type { ConfigurationDrift } from './configuration-drift.ts';
 export interface ClusterStatus extends ClusterSummary {
   /** Differences of this server's configuration file. Undefined: it has the applied settings. */
   readonly configuration?: ConfigurationDrift;
+  /** This server is a slave that no master has added yet. `master` is null if it accepts any. */
+  readonly waitingSlave?: { readonly master: Ip | null };
 }
+
+const loopback = parseIp('127.0.0.1');
 
 /** Asks the agents of all nodes. It works on every member and needs no manager. */
 export async function clusterStatus(
@@ -26,13 +31,18 @@ export async function clusterStatus(
     own.domains === null ? [] : checkNames(own.domains, own.nodes, resolve),
   ]);
   const summary = summarise(own, answers.unverified);
-  return { ...summary, notes: [...notes, ...summary.notes] };
+  const enrolment = own.cluster === null ? (await agents.facts(loopback))?.recruit : undefined;
+  return {
+    ...summary,
+    notes: [...notes, ...summary.notes],
+    ...(enrolment && { waitingSlave: { master: enrolment.master } }),
+  };
 }
 
 /** The status from this server's agent. @throws UserError if it does not answer */
 export async function ownStatus({ status }: Pick<Agents, 'status'>): Promise<NodeStatus> {
   // A busy server is slow.
-  const own = await status(parseIp('127.0.0.1'), 30_000);
+  const own = await status(loopback, 30_000);
   if (own !== null) return own;
   throw new UserError('the agent of this server does not answer', {
     hint: 'it may be starting, or the server may be overloaded: see "systemctl status krillmanager-agent". On a server that is in no cluster yet, "krillmanager init" starts it',

@@ -104,7 +104,12 @@ function storageText(node: NodeRow): string {
   return `storage ${health}${lacksChanges ? ` (${syncing ? 'syncing' : copy})` : ''}`;
 }
 
-function headline({ ok, stopped, copiesWhole, cluster, nodes, origins }: ClusterStatus): string {
+function headline(status: ClusterStatus): string {
+  const { ok, stopped, copiesWhole, cluster, nodes, origins, waitingSlave } = status;
+  if (waitingSlave) {
+    const master = waitingSlave.master === null ? 'a master' : `its master ${waitingSlave.master}`;
+    return `✗ this server is a slave that waits for ${master}: run "krillmanager init" there, with this server in its list`;
+  }
   if (cluster.id === null) return '✗ this server is in no cluster: see "krillmanager help init"';
   if (stopped) return '✗ stopped: "krillmanager start" starts it';
   if (!ok) return '✗ not all is well';
