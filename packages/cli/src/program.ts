@@ -191,7 +191,7 @@ function addCommands(program: Command, add: Add): void {
   add(program, 'init', allRoles, ofCluster, initCommand).description(
     'form the cluster, or add and remove nodes; can be repeated at any time',
   );
-  add(program, 'edit', allRoles, [yes, noInput, json], editCommand).description(
+  add(program, 'edit', allRoles, [dryRun, yes, noInput, json], editCommand).description(
     'change the applied configuration in an editor, on any manager',
   );
   const watch = new Option('--watch', 'repeat it every two seconds');

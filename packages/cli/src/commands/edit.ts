@@ -9,7 +9,7 @@ const name = 'krillmanager.yaml';
 
 /** Opens the applied configuration in an editor, and applies the changed text as `init` does. */
 export async function editCommand(context: Context): Promise<number> {
-  const { machine, say, print } = context;
+  const { machine, options, say, print } = context;
   machine.requireRoot('krillmanager edit');
   const before = await readApplied(context);
   const applied = parseConfiguration({ file: { name, text: before } });
@@ -18,6 +18,7 @@ export async function editCommand(context: Context): Promise<number> {
     (await machine.local.read(paths.configuration)) === null ? null : paths.configuration;
   const opened = await openText(name, before);
   let text = before;
+  const howToApply = `To apply your text later: krillmanager --config=${opened.file} init`;
   try {
     for (let code: number | null = null; ;) {
       text = await opened.edit();
@@ -27,12 +28,13 @@ export async function editCommand(context: Context): Promise<number> {
         code = exitCodes.ok;
       } else code = await applyDraft(context, { name, text }, { file, applied });
       if (code === null) continue;
-      await opened.remove();
+      if (options.dryRun && text !== before) say(howToApply);
+      else await opened.remove();
       return code;
     }
   } catch (error) {
     if (text === before) await opened.remove();
-    else say(`To apply your text later: krillmanager --config=${opened.file} init`);
+    else say(howToApply);
     throw error;
   }
 }

@@ -8,7 +8,7 @@ import {
 } from '@krillmanager/core';
 import { runCommand } from '@krillmanager/host';
 
-/** A configuration that takes the place of this server's file, and is saved before the first change. */
+/** A configuration that takes the place of this server's file. */
 export interface Draft extends NamedText {
   /**
    * The applied configuration that the draft changes, if it may come from another server. The
@@ -20,8 +20,8 @@ export interface Draft extends NamedText {
   /** Files that the draft names, by their paths. They are saved with it. */
   readonly files?: ReadonlyMap<string, Secret>;
   /**
-   * Asks whether to go on, if it has to, and saves the file. Later calls do nothing.
-   * @param isPlanned false: the cluster is as wanted, and only the file changes
+   * Asks once whether to go on, and saves the file when it is time.
+   * @param isPlanned false: the cluster is as wanted, and only the file is left to change
    */
   readonly accept: (isPlanned: boolean) => Promise<void>;
 }

@@ -1,10 +1,12 @@
 import { exitCodes, type NamedText, rootOnly, UserError } from '@krillmanager/core';
 import { askChoice, isTerminal, Stopped, WentBack } from '../ask.ts';
 import { type Draft, saveConfiguration } from '../configuration/draft.ts';
+import { presentSettings } from '../configuration/present-settings.ts';
 import type { Options } from '../given-options.ts';
 import { errorText } from '../render/report-error.ts';
 import type { Context } from '../run/context.ts';
 import { onFirst } from '../run/on-interrupt.ts';
+import { driftedKeys } from '../status/configuration-drift.ts';
 import { initMaster } from './init-master.ts';
 
 interface DraftOptions extends Pick<Draft, 'applied' | 'awaitsData' | 'files'> {
@@ -14,7 +16,8 @@ interface DraftOptions extends Pick<Draft, 'applied' | 'awaitsData' | 'files'> {
 
 /**
  * Applies a draft as `init` applies the configuration file. Before the first change it shows the
- * plan and asks, and then saves the file.
+ * plan and asks. The wizard's file is saved then, so that `init` can continue an interrupted run. An
+ * edit is saved only once the cluster has it, so that no later `init` meets a value that was refused.
  * @returns the exit code; null if the operator wants to change the draft, or has to
  */
 export async function applyDraft(
@@ -24,14 +27,17 @@ export async function applyDraft(
 ): Promise<number | null> {
   const { machine, options, say } = context;
   let isAccepted = false;
-  const accept = async (isPlanned: boolean): Promise<void> => {
-    if (isAccepted) return;
-    await requireGoOn(isPlanned, options);
+  const isEdit = more.applied !== undefined;
+  const save = async (): Promise<void> => {
     for (const [path, text] of more.files ?? [])
       await machine.local.write(path, text.reveal(), rootOnly);
     const kept =
       file === null ? null : await saveConfiguration(machine.local, { ...draft, name: file });
-    if (kept !== null) say(`The file before is now ${kept}`);
+    if (kept !== null) say(`The previous file is kept as ${kept}`);
+  };
+  const accept = async (isPlanned: boolean): Promise<void> => {
+    if (!isAccepted) await requireGoOn(isPlanned, options);
+    if (isEdit ? !isPlanned : !isAccepted) await save();
     isAccepted = true;
     stopListening();
   };
@@ -41,6 +47,7 @@ export async function applyDraft(
     return await Promise.race([initMaster(context, { ...draft, ...more, accept }), interrupted]);
   } catch (error) {
     if (error instanceof WentBack) return null;
+    if (isAccepted && isEdit && (await isApplied(draft, context))) await save();
     const canChange = error instanceof UserError && !(error instanceof Stopped) && isTerminal();
     if (isAccepted || !canChange) throw error;
     say(errorText(error));
@@ -49,6 +56,12 @@ export async function applyDraft(
   } finally {
     stopListening();
   }
+}
+
+/** A run may fail after it has stored the settings. `init` then completes it with the new file. */
+async function isApplied({ text }: NamedText, { machine }: Context): Promise<boolean> {
+  const settings = (await presentSettings(machine).catch(() => null))?.settings;
+  return settings != null && driftedKeys(text, settings)?.length === 0;
 }
 
 /** @returns false: the operator wants to change the draft. @throws Stopped */

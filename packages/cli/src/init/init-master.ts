@@ -101,7 +101,9 @@ export async function initMaster(context: Context, given?: Draft): Promise<numbe
   }).catch((error: unknown) =>
     bringFormerBack(context, error, {
       name: 'init',
-      remedy: 'your file still has the new settings: correct them, and run the command again',
+      remedy: given?.applied
+        ? 'correct the settings, and run the command again'
+        : 'your file still has the new settings: correct them, and run the command again',
     }),
   );
 }
@@ -181,6 +183,7 @@ async function printWhenServed(
     event: 'finished',
     ok: true,
     steps,
+    ...(desired.settings.drained && { drained: desired.settings.drained }),
     ...(requests && { requests }),
     ...(progress.ca && { ca: progress.ca }),
     ...(certificateProblem !== null && { certificateProblem }),
