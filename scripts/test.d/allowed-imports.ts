@@ -79,7 +79,7 @@ export const folderLayers: Readonly<Record<string, readonly string[]>> = {
     'ports',
     'records',
   ],
-  plan: ['state', 'observe', 'drain', 'steps', 'plans', 'checks', 'scopes', 'execute'],
+  plan: ['state', 'observe', 'drain', 'steps', 'plans', 'checks', 'scopes', 'review', 'execute'],
   storage: [
     'pool',
     'volume',

@@ -10,10 +10,11 @@ import {
   observe,
   type Plan,
   questionsOf,
+  reviewPlan,
   type Step,
 } from '@krillmanager/plan';
 import { requireOwnAddress } from '../configuration/present-settings.ts';
-import { fitItem } from '../render/fit-terminal.ts';
+import { planText, stepsText, withoutSecrets } from '../render/plan-text.ts';
 import { awaitLeader } from './await-leader.ts';
 import type { Context } from './context.ts';
 import { askJoinSecrets, knownJoinSecrets } from './join-secrets.ts';
@@ -68,7 +69,7 @@ export async function changeCluster(given: Context, command: ClusterCommand): Pr
   if (options.dryRun) {
     const observed = await lookWithSecrets(context, unlocked, scope);
     check(observed, unlocked);
-    const plan = scope.plan(observed, unlocked);
+    const plan = reviewed(scope.plan(observed, unlocked), observed, unlocked);
     context.print({ ...plan, ...command.planFields }, planText(plan, machine.stdout));
     return exitCodes.ok;
   }
@@ -85,8 +86,9 @@ export async function changeCluster(given: Context, command: ClusterCommand): Pr
       desired,
       observe: async () => firstLooks.pop() ?? look(),
       check: (observed) => check(observed, desired),
-      run: async (plan, { joinSecrets }) => {
-        if (!options.json) machine.stderr.write(planText(plan, machine.stderr));
+      run: async (plan, observed) => {
+        if (!options.json)
+          machine.stderr.write(planText(reviewed(plan, observed, desired), machine.stderr));
         confirmed ??= command.confirm?.();
         await confirmed;
         await requireConsent(
@@ -95,7 +97,7 @@ export async function changeCluster(given: Context, command: ClusterCommand): Pr
         );
         await runPlan(context, plan, lock, {
           desired,
-          joinSecrets,
+          joinSecrets: observed.joinSecrets,
           ...(command.warn && { warn: command.warn }),
         });
       },
@@ -107,6 +109,11 @@ export async function changeCluster(given: Context, command: ClusterCommand): Pr
     await lock.release();
   }
 }
+
+const reviewed = (plan: Plan, observed: Observed, desired: Desired) => ({
+  ...plan,
+  ...withoutSecrets(reviewPlan(plan, observed, desired)),
+});
 
 async function lookWithSecrets(
   context: Context,
@@ -160,7 +167,7 @@ export function refuse(findings: readonly UserError[]): void {
 /** @throws UserError (exit 5) if steps are left, after it has printed them */
 export function requireEmpty(left: Plan, stderr: Stream): void {
   if (left.steps.length === 0) return;
-  stderr.write(planText(left, stderr));
+  stderr.write(stepsText(left, stderr));
   throw new UserError(`${left.steps.length} steps are still needed after all steps were done`, {
     hint: 'run the same command again; if they stay, see "krillmanager status"',
     exitCode: exitCodes.notConverged,
@@ -184,7 +191,3 @@ export async function requireConsent(
     word: questions.map(({ word }) => word).join(', '),
   });
 }
-
-const planText = ({ steps }: Plan, screen: Stream): string =>
-  steps.map((step, at) => `${fitItem(`${at + 1}. `, describe(step), screen)}\n`).join('') ||
-  'nothing to do\n';

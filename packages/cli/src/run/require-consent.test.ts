@@ -21,12 +21,12 @@ test.each<readonly [string, readonly Step[], string]>([
   [
     'a brick whose node stays',
     [{ ...dropped, destructive: true }],
-    'Removing bricks needs a confirmation:\n  reduce volume v to 2 replicas: remove the one on a:/b',
+    'Removing bricks needs a confirmation:\n  reduce volume v to 2 replicas: remove the brick a:/b',
   ],
   [
     'a brick whose disk may only not be mounted',
     [{ kind: 'volume.resetBrick', volume: 'v', brick, destructive: true }],
-    'Filling empty bricks needs a confirmation:\n  fill the brick of volume v on a:/b again',
+    'Filling empty bricks needs a confirmation:\n  rebuild the empty brick a:/b of volume v',
   ],
   [
     "Krill's data, whose step shares its answer with a later one",

@@ -57,7 +57,9 @@ describe('another list of nodes', () => {
     const argv = cluster.initArgv(['h3', 'h4', 'h5']);
     const { code, stderr } = await lab.tryExec('h1', argv);
     expect(code).toBe(3);
-    expect(stderr).toMatch(/evict 10.93.0.2: it stops serving.* It loses \w+ backups? in/s);
+    expect(stderr).toMatch(
+      /remove 10.93.0.2 from the cluster: it stops serving.* It loses \w+ backups? in/s,
+    );
     expect((await cluster.status('h1')).nodes).toHaveLength(5);
   });
 

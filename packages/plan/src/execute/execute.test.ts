@@ -68,10 +68,10 @@ about('a plan that runs', () => {
     expect(error).toBeUndefined();
     expect(at.called).toEqual(['init 10.55.0.1', 'assign', 'mount krillmanager']);
     expect(events.map(brief)).toEqual([
-      'started 1/3 start a Swarm with manager 10.55.0.1',
-      'done 1/3 start a Swarm with manager 10.55.0.1',
-      'started 2/3 name 2 nodes in /etc/hosts',
-      'done 2/3 name 2 nodes in /etc/hosts',
+      'started 1/3 create a Docker Swarm with manager 10.55.0.1',
+      'done 1/3 create a Docker Swarm with manager 10.55.0.1',
+      'started 2/3 list 2 nodes in /etc/hosts',
+      'done 2/3 list 2 nodes in /etc/hosts',
       'started 3/3 mount volume krillmanager',
       'done 3/3 mount volume krillmanager',
     ]);
@@ -120,7 +120,7 @@ about('a step that fails', () => {
     });
     expect(error).toBeInstanceOf(UserError);
     expect(error).toMatchObject({
-      message: 'could not name 2 nodes in /etc/hosts: socket hang up',
+      message: 'could not list 2 nodes in /etc/hosts: socket hang up',
       cause,
     });
   });

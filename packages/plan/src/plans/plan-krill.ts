@@ -99,7 +99,8 @@ export function planKrillService(observed: Observed, desired: Desired): readonly
   const spec = krillSpec(release, cluster.id, settings);
   const steps: Step[] = [...prepareSteps, ...tokenSteps];
   if (krill.state === 'absent' && !krill.permit) steps.push({ kind: 'krill.permit' });
-  if (service?.specHash !== specHash(spec)) steps.push({ kind: 'service.apply', spec });
+  if (service?.specHash !== specHash(spec))
+    steps.push({ kind: 'service.apply', spec, ...(service && { isRestart: true }) });
   const isHealthy = krill.state === 'initialised' && service?.running === 1 && !isRefused(observed);
   // `hasFormerKrill`: the previous settings are kept as a fallback, until `krill.await` succeeds.
   if (!isHealthy || steps.length > 0 || observed.contents?.hasFormerKrill) {

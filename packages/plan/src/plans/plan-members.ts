@@ -186,7 +186,16 @@ export function planKrillEvacuation(observed: Observed, desired: Desired): reado
   );
   return [...leavingNodes(observed, desired), ...drainedNodes]
     .filter((ip) => swarmNodeOf(observed, ip)?.labels[krillLabel] !== undefined)
-    .map((node): Step => ({ kind: 'krill.vacate', node }));
+    .map((node) => ({
+      kind: 'krill.vacate',
+      node,
+      ...(runsKrill(observed, node) && { isFailover: true }),
+    }));
+}
+
+function runsKrill(observed: Observed, node: Ip): boolean {
+  const nodeId = swarmNodeOf(observed, node)?.id;
+  return observed.services.some((service) => service.name === 'krill' && service.nodeId === nodeId);
 }
 
 /**

@@ -8,10 +8,10 @@
  * Invariant: available nodes change their specification one at a time, so the others keep serving.
  */
 
-import { type Ip, servingHash } from '@krillmanager/core';
+import { type Ip, servingHash, servingNames } from '@krillmanager/core';
 import type { Desired } from '../state/desired.ts';
 import type { Observed } from '../state/observed.ts';
-import { serves } from '../steps/serving.ts';
+import { type RollReason, serves } from '../steps/serving.ts';
 import type { Step } from '../steps/step.ts';
 import { leftOutNodes } from './absent-nodes.ts';
 
@@ -76,7 +76,17 @@ export function planServing(
     ...[...outdatedNodes, ...stuckNodes].map((node): Step => {
       const hasOtherSpec = contents?.wanted.has(node) && !isAssigned(node);
       // Both kinds assign and wait. `roll` runs alone, and `await` on several nodes at once.
-      return { kind: hasOtherSpec ? 'serving.roll' : 'serving.await', node, hash, ...stopFlag };
+      return hasOtherSpec
+        ? { kind: 'serving.roll', node, hash, ...(stopFlag ?? rollReason(observed, desired)) }
+        : { kind: 'serving.await', node, hash, ...stopFlag };
     }),
   ];
+}
+
+function rollReason({ contents }: Observed, { settings }: Desired): RollReason {
+  if (contents?.settings?.stopped) return { isStart: true };
+  const restarted = servingNames(settings.krill.mode !== 'third-party').filter(
+    (name) => settings.restarts?.[name] !== contents?.settings?.restarts?.[name],
+  );
+  return restarted.length > 0 ? { restarted } : {};
 }

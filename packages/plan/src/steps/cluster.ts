@@ -56,7 +56,7 @@ const tlsCaName = 'Krill Manager';
 
 export const clusterHandlers: Handlers<ClusterStep> = {
   'cluster.found': {
-    describe: ({ cluster }) => `record the new id ${cluster.id}`,
+    describe: ({ cluster }) => `create the cluster with the id ${cluster.id}`,
     apply: async ({ cluster }, context) => {
       const { files } = context.ports;
       const existingCluster = await readRecord(files, onVolume.cluster, clusterSchema);
@@ -79,7 +79,7 @@ export const clusterHandlers: Handlers<ClusterStep> = {
   },
   'cluster.renew': {
     describe: ({ cluster }) =>
-      `begin epoch ${cluster.epoch} of the cluster: its servers leave the old Swarm`,
+      `begin epoch ${cluster.epoch} of the cluster: its nodes leave the old Swarm`,
     apply: async ({ cluster }, { ports: { files, agents, clock }, desired, progress }) => {
       await files.write(onVolume.cluster, JSON.stringify(cluster), readableToAll);
       // This server's agent leaves the old Swarm before it takes over the epoch.
@@ -97,7 +97,7 @@ export const clusterHandlers: Handlers<ClusterStep> = {
     },
   },
   'settings.publish': {
-    describe: ({ settings }) => `publish the settings for ${count(settings.nodes.length, 'node')}`,
+    describe: ({ settings }) => `save the settings for ${count(settings.nodes.length, 'node')}`,
     apply: async ({ settings }, { ports: { files } }) => {
       await writeKrillSettings(settings, files);
       await files.write(onVolume.settings, JSON.stringify(settings), readableToAll);
@@ -110,11 +110,12 @@ export const clusterHandlers: Handlers<ClusterStep> = {
     apply: async (_step, { ports }) => void (await createTlsCa(ports)),
   },
   'certificate.issue': {
-    describe: ({ names }) => `issue a certificate for ${names.join(', ')}`,
+    describe: ({ names }) =>
+      `issue a TLS certificate for ${names.join(', ')} from the cluster's TLS CA`,
     apply: ({ names }, { ports }) => issueCertificate(names, ports),
   },
   'certificate.copy': {
-    describe: ({ names }) => `use your certificate for ${names.join(', ')}`,
+    describe: ({ names }) => `install your TLS certificate for ${names.join(', ')}`,
     apply: async (_step, { ports, desired: { certificate } }) => {
       // The TLS CA is needed even with the operator's certificate, because NGINX verifies Krill by
       // it.
@@ -123,18 +124,18 @@ export const clusterHandlers: Handlers<ClusterStep> = {
     },
   },
   'acme.prepare': {
-    describe: ({ directory }) => `prepare the account at ${directory.split('/')[2]}`,
+    describe: ({ directory }) => `prepare the ACME account at ${directory.split('/')[2]}`,
     apply: (_step, { ports, desired: { acmeFiles } }) => prepareAcmeAccount(acmeFiles, ports),
   },
   'acme.order': {
-    describe: () => 'try to get the certificate by ACME',
+    describe: () => 'order the TLS certificate by ACME',
     apply: async (_step, { ports, progress, warn }) => {
       const problem = await ports.orderAcme(progress);
       if (problem !== null) warn?.(problem);
     },
   },
   'configuration.keep': {
-    describe: () => 'keep the applied configuration for "krillmanager edit"',
+    describe: () => 'store the configuration file for "krillmanager edit"',
     apply: async (_step, { ports: { files }, desired: { configuration, replaces, settings } }) => {
       if (configuration !== undefined) await keepAppliedText(configuration.reveal(), files);
       // Remember the settings that `edit` replaces: other servers' files may still have them.

@@ -35,22 +35,24 @@ export type CustomSettingsStep = Readonly<
   | { kind: 'krill.secrets' }
 >;
 
-const configurationKeys = { nginx: 'nginx.http or nginx.server', rsyncd: 'rsync.extra' } as const;
+const configurationKeys = { nginx: ['nginx.http', 'nginx.server'], rsyncd: ['rsync.extra'] };
 
 export const customSettingsHandlers: Handlers<CustomSettingsStep> = {
   'serving.try': {
-    describe: ({ service }) => `let ${service} check your lines`,
+    describe: ({ service }) =>
+      `test ${configurationKeys[service].join(' and ')} in a temporary container`,
     apply: async ({ service }, { ports, desired }) => {
       const refusal = await ports.tryServing(service, desired);
       if (refusal === null) return;
       throw usageError(
         `${service} refuses your lines: ${refusal}`,
-        `correct ${configurationKeys[service]}, and run the command again; no node has got these lines`,
+        `correct ${configurationKeys[service].join(' or ')}, and run the command again; no node has got these lines`,
       );
     },
   },
   'krill.try': {
-    describe: ({ nodes }) => `let a second Krill try your settings on ${nodes.join(', ')}`,
+    describe: ({ nodes }) =>
+      `test Krill's settings in a temporary container on ${nodes.join(', ')}`,
     apply: async ({ nodes, hash }, context) => {
       const { files } = context.ports;
       await files.directory(onVolume.trialSigners, privateDirectory);
@@ -66,7 +68,7 @@ export const customSettingsHandlers: Handlers<CustomSettingsStep> = {
     },
   },
   'krill.keepFormer': {
-    describe: () => "keep Krill's present settings, until it has started with the new ones",
+    describe: () => "save Krill's current settings, for a rollback if it does not start",
     apply: async (_step, { ports: { files } }) => {
       const settingsWithDefaults = openSettings((await readSettings(files)) ?? {});
       const { krill, proxy, limits, defaultsVersion = 1 } = settingsWithDefaults;
@@ -79,7 +81,7 @@ export const customSettingsHandlers: Handlers<CustomSettingsStep> = {
     },
   },
   'krill.secrets': {
-    describe: () => "bring Krill's secret settings on the volume up to date",
+    describe: () => "update Krill's secrets from krill.secretsFile",
     apply: async (_step, { ports: { files }, desired }) => {
       const text = await wantedSecrets(desired, files);
       if (text === null) await files.remove(onVolume.krillSecrets);

@@ -65,7 +65,7 @@ export const dataHandlers: Handlers<DataStep> = {
     },
   },
   'roas.save': {
-    describe: () => 'save the present ROAs in a file',
+    describe: () => 'export the current ROAs to a file',
     apply: ({ restored }, { ports, warn, progress }) => ports.saveRoas(restored, warn ?? progress),
   },
   'configuration.save': {
@@ -79,11 +79,11 @@ export const dataHandlers: Handlers<DataStep> = {
     },
   },
   'data.stage': {
-    describe: () => "copy the data to the volume, beside Krill's own",
+    describe: () => 'copy the restored data to the volume, while Krill keeps its current data',
     apply: ({ id, from }, context) => stageData(id, from, context),
   },
   'data.replace': {
-    describe: () => 'stop Krill and replace its data; the present data stays on the volume',
+    describe: () => 'stop Krill and replace its data; the old data stays on the volume',
     ask: () => ({ title: "Replacing Krill's data", word: 'restore' }),
     apply: ({ id, from }, context) => replaceData(id, from, context),
   },
@@ -99,7 +99,7 @@ export const dataHandlers: Handlers<DataStep> = {
   // the parent revokes the CA's certificates.
   'parents.rejoin': {
     describe: () =>
-      'if a parent has a newer key, leave it and join it again; it revokes its certificates',
+      "remove and re-add each parent that knows a newer key of its CA; that parent revokes the CA's certificates",
     ask: () => ({ title: 'Joining parents again', word: 'restore' }),
     apply: async ({ id, cas }, { ports: { rejoinParents, files }, progress }) => {
       await rejoinParents(cas, progress);
@@ -108,11 +108,11 @@ export const dataHandlers: Handlers<DataStep> = {
     },
   },
   'objects.reissue': {
-    describe: () => 'let all CAs reissue their manifests',
+    describe: () => 'reissue the manifests of all CAs',
     apply: ({ id }, context) => reissue(id, context),
   },
   'data.return': {
-    describe: () => 'stop Krill and give it its former data',
+    describe: () => 'stop Krill and roll back to its data from before the restore',
     apply: ({ id }, context) => rollBackData(id, context),
   },
 };

@@ -21,6 +21,7 @@ import {
   type Ipv4Network,
   isMember,
   type JoinMaterial,
+  krillLabelValues,
   memberSchema,
   onVolume,
   type PoolRecord,
@@ -53,7 +54,7 @@ export type JoinStep = Readonly<
 export const joinHandlers: Handlers<JoinStep> = {
   'join.open': {
     describe: ({ nodes }) =>
-      `share the join token with ${count(nodes.length, 'node')} over the volume`,
+      `share the Swarm's join token with ${count(nodes.length, 'node')} over the volume`,
     apply: async ({ managers, nodes }, context) => {
       const { swarm, files } = context.ports;
       const token = (await swarm.joinToken()).reveal();
@@ -84,7 +85,7 @@ export const joinHandlers: Handlers<JoinStep> = {
   },
   // Every server with access to the volume could read the token, so it is made invalid first.
   'join.close': {
-    describe: () => 'make the join token invalid and remove it from the volume',
+    describe: () => "revoke the Swarm's join token",
     apply: async (_step, { ports: { swarm, files } }) => {
       await swarm.rotateToken();
       for (const name of await files.list(onVolume.join)) {
@@ -93,7 +94,7 @@ export const joinHandlers: Handlers<JoinStep> = {
     },
   },
   'pool.probe': {
-    describe: ({ peer }) => `add ${peer} to the storage pool`,
+    describe: ({ peer }) => `add ${peer} to the GlusterFS pool`,
     // A probed peer's brick is refused until glusterd reports "Peer in Cluster".
     apply: async ({ peer }, { ports: { pool, clock, local }, progress }) => {
       await endBar(peer, local);
@@ -108,7 +109,8 @@ export const joinHandlers: Handlers<JoinStep> = {
     },
   },
   'pool.readmit': {
-    describe: ({ node }) => `give the new server ${node} its place in the storage pool`,
+    describe: ({ node }) =>
+      `add the new server ${node} to the GlusterFS pool, in place of the old one`,
     apply: async ({ node, pool: record }, context) => {
       const { ports, progress } = context;
       const { pool, clock, local } = ports;
@@ -128,7 +130,7 @@ export const joinHandlers: Handlers<JoinStep> = {
     },
   },
   'swarm.init': {
-    describe: ({ advertise }) => `start a Swarm with manager ${advertise}`,
+    describe: ({ advertise }) => `create a Docker Swarm with manager ${advertise}`,
     apply: ({ advertise, addressPool }, { ports: { swarm } }) => swarm.init(advertise, addressPool),
   },
   'swarm.promote': {
@@ -138,12 +140,15 @@ export const joinHandlers: Handlers<JoinStep> = {
   },
   'swarm.activate': {
     describe: ({ node }) =>
-      `let the Swarm start Krill on ${node} again: its availability is not "active"`,
+      `set the Swarm availability of ${node} to "active", so that Krill can run there`,
     apply: async ({ node }, { ports }) =>
       ports.swarm.setAvailability(await recordedNodeId(ports, node), 'active'),
   },
   'swarm.label': {
-    describe: ({ node, label, value }) => `label ${node} with ${label}=${value}`,
+    describe: ({ node, value }) =>
+      value === krillLabelValues.leads
+        ? `keep ${node} as the last choice for Krill, because it leads the Swarm`
+        : `allow Krill to run on ${node}`,
     apply: async ({ node, label, value }, { ports }) =>
       ports.swarm.setLabel(await recordedNodeId(ports, node), label, value),
   },

@@ -47,7 +47,7 @@ export type KrillStep = Readonly<
   | { kind: 'krill.revokePasswords'; names: readonly string[] }
   | { kind: 'krill.certify' }
   | { kind: 'krill.permit' }
-  | { kind: 'service.apply'; spec: SingletonSpec }
+  | { kind: 'service.apply'; spec: SingletonSpec; isRestart?: true }
   | { kind: 'service.remove'; name: string }
   | { kind: 'krill.await'; mode: ClusterSettings['krill']['mode'] }
 >;
@@ -59,7 +59,7 @@ const publicDirectory = { mode: 0o755, uid: krillUid, gid: krillUid } as const;
 
 export const krillHandlers: Handlers<KrillStep> = {
   'krill.prepare': {
-    describe: () => "create Krill's directories and its administrator's token on the volume",
+    describe: () => "prepare Krill's directories, admin token and TLS certificate on the volume",
     apply: async ({ cluster }, { ports, desired }) => {
       await makeDirectories(ports);
       if ((await ports.files.read(onVolume.krillToken)) === null) await writeToken(ports, desired);
@@ -71,7 +71,7 @@ export const krillHandlers: Handlers<KrillStep> = {
   },
   'krill.startOver': {
     describe: () =>
-      'start Krill over: its initialisation was interrupted, and the keys, CAs and trust anchor that it made are moved aside on the volume',
+      "restart Krill's interrupted initialisation from scratch: its keys, CAs and trust anchor are moved aside on the volume",
     ask: () => ({ title: "Starting Krill's initialisation over", word: 'start over' }),
     apply: async (_step, { ports }) => {
       const { files } = ports;
@@ -82,7 +82,7 @@ export const krillHandlers: Handlers<KrillStep> = {
     },
   },
   'krill.token': {
-    describe: () => "give Krill's administrator another token",
+    describe: () => "replace Krill's admin token",
     apply: async (_step, { ports, desired }) => {
       const formerToken = (await ports.files.read(onVolume.krillToken))?.trim();
       if (formerToken) await addRevoked(ports.files, [contentHash(formerToken)]);
@@ -90,7 +90,7 @@ export const krillHandlers: Handlers<KrillStep> = {
     },
   },
   'krill.endLogins': {
-    describe: () => "remove the key of Krill's logins: users have to log in again",
+    describe: () => 'end all login sessions in Krill: users have to log in again',
     apply: (_step, { ports }) => ports.files.remove(onVolume.krillLogins),
   },
   'krill.users': {
@@ -108,26 +108,26 @@ export const krillHandlers: Handlers<KrillStep> = {
       ),
   },
   'krill.certify': {
-    describe: () => 'issue another certificate for the connections between NGINX and Krill',
+    describe: () => 'replace the TLS certificate between NGINX and Krill',
     apply: (_step, { ports }) => issueKrillCertificate(ports),
   },
   'krill.permit': {
-    describe: () => 'permit the one initialisation of Krill',
+    describe: () => 'allow Krill to create new keys at its first start',
     apply: async (_step, { ports: { files, randomToken } }) => {
       const permit = JSON.stringify({ id: randomToken().reveal() });
       await files.write(onVolume.krillPermit, permit, krillOnly);
     },
   },
   'service.apply': {
-    describe: ({ spec }) => `run ${spec.name} once in the Swarm`,
+    describe: ({ isRestart }) => (isRestart ? 'restart Krill' : 'start Krill'),
     apply: ({ spec }, { ports: { swarm } }) => swarm.applyService(spec),
   },
   'service.remove': {
-    describe: ({ name }) => `stop ${name} and take it out of the Swarm`,
+    describe: () => 'stop Krill',
     apply: ({ name }, { ports: { swarm } }) => swarm.removeService(name),
   },
   'krill.await': {
-    describe: ({ mode }) => `wait for Krill (mode ${mode}) to be initialised and to run`,
+    describe: () => 'wait until Krill answers',
     apply: async (_step, context) => {
       await awaitInitialised(context);
       context.progress('initialised');

@@ -26,7 +26,8 @@ import type { Ask, Handlers } from './step.ts';
 export type LeaveStep = Readonly<
   /** Forgets a lost node, so that a new server with the same address can join. */
   | { kind: 'node.replace'; node: Ip; destructive: true }
-  | { kind: 'krill.vacate'; node: Ip }
+  /** `isFailover`: Krill runs there now. */
+  | { kind: 'krill.vacate'; node: Ip; isFailover?: true }
   /** Unlike `krill.vacate`, it does not wait for Krill, which may need the upgrade to start. */
   | { kind: 'krill.keepOff'; node: Ip }
   | { kind: 'swarm.demote'; node: Ip }
@@ -78,7 +79,10 @@ export const leaveHandlers: Handlers<LeaveStep> = {
   },
   // Swarm ends a task if its node loses the label, and starts it on a node that has the label.
   'krill.vacate': {
-    describe: ({ node }) => `move Krill from ${node} to another node`,
+    describe: ({ node, isFailover }) =>
+      isFailover
+        ? `fail Krill over from ${node} to another node`
+        : `exclude ${node} from Krill's failover`,
     apply: async ({ node }, { ports }) => {
       const id = await recordedNodeId(ports, node);
       await ports.swarm.setLabel(id, krillLabel, null);
@@ -89,13 +93,13 @@ export const leaveHandlers: Handlers<LeaveStep> = {
       await until(hasFailedOver, {
         clock: ports.clock,
         timeoutMs: timeoutsMs.krillRunning,
-        what: `Krill to move from ${node} to another node`,
+        what: `Krill to fail over from ${node} to another node`,
         hint: 'see "docker service ps krillmanager-krill --no-trunc"',
       });
     },
   },
   'krill.keepOff': {
-    describe: ({ node }) => `keep Krill off ${node} until it has this release`,
+    describe: ({ node }) => `exclude ${node} from Krill's failover until it has this release`,
     apply: async ({ node }, { ports }) =>
       ports.swarm.setLabel(await recordedNodeId(ports, node), krillLabel, null),
   },
@@ -106,7 +110,7 @@ export const leaveHandlers: Handlers<LeaveStep> = {
   },
   'node.evict': {
     describe: ({ node, backups }) =>
-      `evict ${node}: it stops serving and forgets the cluster${backups ? `. ${describeBackups(backups)}` : ''}`,
+      `remove ${node} from the cluster: it stops serving${backups ? `. ${describeBackups(backups)}` : ''}`,
     ask: askRemoval,
     apply: async ({ node, backups = [] }, context) => {
       const { files, agents, clock } = context.ports;
@@ -133,13 +137,13 @@ export const leaveHandlers: Handlers<LeaveStep> = {
   },
   'pool.detach': {
     describe: ({ node, silent }) =>
-      `take ${node} out of the storage pool${silent ? ` by force: ${silent === 'up' ? stillRunningWarning : "it does not answer, so its disk keeps Krill's keys and any backups"}` : ''}`,
+      `remove ${node} from the GlusterFS pool${silent ? ` by force: ${silent === 'up' ? stillRunningWarning : "it does not answer, so its disk keeps Krill's keys and any backups"}` : ''}`,
     ask: askRemoval,
     // `detach` always uses force, so `silent` changes only what the operator is told.
     apply: ({ host }, { ports: { pool } }) => pool.detach(host),
   },
   'member.forget': {
-    describe: ({ node }) => `forget ${node} on the volume`,
+    describe: ({ node }) => `delete the records of ${node} from the volume`,
     apply: async ({ node }, { ports: { files, swarm } }) => {
       // `swarm.remove` misses a server that has joined without a record, or after the plan was
       // made. So look for its address, too.

@@ -51,7 +51,8 @@ export const nodeHandlers: Handlers<NodeStep> = {
       context.ports.prepareForNodes(node, await nodesToAdmit(context)),
   },
   'node.enrol': {
-    describe: ({ node }) => `enrol ${node} with its join secret: it admits the other nodes`,
+    describe: ({ node }) =>
+      `enrol ${node} with its join secret, and open its internal ports to the nodes`,
     concurrentWith: ['node.enrol'],
     apply: ({ node }, context) => {
       const hasObeyed = async (): Promise<boolean> => {
@@ -69,7 +70,7 @@ export const nodeHandlers: Handlers<NodeStep> = {
   },
   // The other nodes learn the names from their enrolment, their pool or the volume.
   'names.assign': {
-    describe: ({ nodes }) => `name ${count(nodes.length, 'node')} in /etc/hosts`,
+    describe: ({ nodes }) => `list ${count(nodes.length, 'node')} in /etc/hosts`,
     apply: ({ nodes }, { ports: { names } }) => names.assign(nodes),
   },
   // It only waits: the enrolment sets this on a new server, and the agent on a member.
@@ -86,7 +87,7 @@ export const nodeHandlers: Handlers<NodeStep> = {
   },
   // GlusterFS refuses a volume if one peer cannot reach another by name.
   'peers.await': {
-    describe: ({ node }) => `wait until ${node} is connected to its peers by name`,
+    describe: ({ node }) => `wait until GlusterFS on ${node} is connected to its peers`,
     concurrentWith: ['peers.await'],
     apply: ({ node, nodes }, { ports: { agents, clock } }) => {
       const reachesAll = async (): Promise<boolean> => {
@@ -103,11 +104,11 @@ export const nodeHandlers: Handlers<NodeStep> = {
   },
   'node.drain': {
     describe: ({ node }) =>
-      `drain ${node}: its /ready fails, and it ends each connection after one answer`,
+      `drain ${node}: its /ready check fails, and it closes each connection after one response`,
     apply: ({ node }, { ports }) => awaitDrained(ports, node, true),
   },
   'node.undrain': {
-    describe: ({ node }) => `let load balancers send clients to ${node} again`,
+    describe: ({ node }) => `undrain ${node}: load balancers may send it clients again`,
     apply: ({ node }, { ports }) => awaitDrained(ports, node, false),
   },
   'node.readmit': {

@@ -45,7 +45,7 @@ export const releaseHandlers: Handlers<ReleaseStep> = {
     },
   },
   'release.clear': {
-    describe: () => 'remove the archive from the volume',
+    describe: () => 'remove the release archive from the volume',
     apply: (_step, { ports }) => ports.files.remove(onVolume.releases),
   },
   'release.change': {

@@ -11,6 +11,7 @@ import {
   type NodeStatus,
   onVolume,
   rootOnly,
+  type ServingName,
   statusOfAll,
   timeoutsMs,
   until,
@@ -24,7 +25,7 @@ export type ServingStep = Readonly<
   /** For unavailable nodes, which apply it when they are back. Only a later plan may wait. */
   | { kind: 'serving.leaveWord'; nodes: readonly Ip[]; hash: string }
   /** Replaces a different assignment. One node at a time, because it may interrupt the service. */
-  | ({ kind: 'serving.roll' } & ServingTarget)
+  | ({ kind: 'serving.roll' } & ServingTarget & RollReason)
   /** For a node that has this assignment already, or none. Several such steps run at once. */
   | ({ kind: 'serving.await' } & ServingTarget)
 >;
@@ -36,28 +37,39 @@ interface ServingTarget {
   readonly stopped?: true;
 }
 
+/** Only for the description. Without either, the settings or the release have changed. */
+export interface RollReason {
+  readonly isStart?: true;
+  readonly restarted?: readonly ServingName[];
+}
+
 const krillsyncDirectory = { mode: 0o755, uid: krillsyncUid, gid: krillsyncUid } as const;
 
 export const servingHandlers: Handlers<ServingStep> = {
   'serving.assign': {
-    describe: ({ nodes }) => `let ${nodes.join(', ')} begin to serve RRDP and rsync`,
+    describe: ({ nodes }) => `start the serving containers on ${nodes.join(', ')}`,
     apply: assignAll,
   },
   'serving.leaveWord': {
     describe: ({ nodes }) =>
-      `record the change on the volume for ${nodes.join(', ')}: no answer now, the change is applied after recovery`,
+      `queue the change for ${nodes.join(', ')}: unavailable now, so it applies after recovery`,
     apply: assignAll,
   },
-  'serving.roll': { describe: describeServing, apply: assignAndAwait },
+  'serving.roll': { describe: describeRoll, apply: assignAndAwait },
   'serving.await': {
-    describe: describeServing,
+    describe: ({ node, stopped }) =>
+      stopped ? `stop serving on ${node}` : `wait until ${node} serves clients`,
     apply: assignAndAwait,
     concurrentWith: ['serving.await'],
   },
 };
 
-function describeServing({ node, stopped }: ServingTarget): string {
-  return stopped ? `stop serving on ${node}` : `serve RRDP and rsync on ${node}`;
+function describeRoll({ node, stopped, isStart, restarted }: ServingTarget & RollReason): string {
+  if (stopped) return `stop serving on ${node}`;
+  if (isStart) return `start the serving containers on ${node}`;
+  return restarted
+    ? `restart ${restarted.join(', ')} on ${node}`
+    : `update the serving containers on ${node}`;
 }
 
 async function assignAndAwait(

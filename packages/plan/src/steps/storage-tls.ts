@@ -43,7 +43,7 @@ export type StorageTlsStep = Readonly<
 export const storageTlsHandlers: Handlers<StorageTlsStep> = {
   'trust.set': {
     describe: ({ certificates }) =>
-      `let GlusterFS trust the keys of ${count(Object.keys(certificates).length, 'node')}, and no others`,
+      `restrict GlusterFS to the TLS certificates of ${count(Object.keys(certificates).length, 'node')}`,
     apply: async ({ certificates, awaited, isOn }, context) => {
       const { ports, desired } = context;
       const ownCertificate = await ports.storageTls.prepare();
@@ -57,12 +57,12 @@ export const storageTlsHandlers: Handlers<StorageTlsStep> = {
     },
   },
   'tls.waive': {
-    describe: ({ nodes }) => `let GlusterFS on ${nodes.join(', ')} work without TLS`,
+    describe: ({ nodes }) => `turn off TLS for GlusterFS on ${nodes.join(', ')}`,
     apply: ({ nodes }, context) => turnTlsOff(nodes, context),
   },
   'tls.switch': {
     describe: () =>
-      'change GlusterFS to TLS: Krill is away for up to two minutes, and RRDP and rsync go on',
+      'switch GlusterFS to TLS: Krill is down for up to two minutes, and RRDP and rsync continue',
     ask: () => ({ title: 'Changing GlusterFS to TLS', word: 'encrypt' }),
     apply: async ({ nodes, krill }, context) => {
       const { swarm, holdKrill } = context.ports;
@@ -82,11 +82,11 @@ export const storageTlsHandlers: Handlers<StorageTlsStep> = {
     },
   },
   'tls.await': {
-    describe: ({ nodes }) => `wait until GlusterFS on ${nodes.join(', ')} has changed to TLS`,
+    describe: ({ nodes }) => `wait until GlusterFS on ${nodes.join(', ')} has switched to TLS`,
     apply: ({ nodes }, context) => awaitSwitch(nodes, context),
   },
   'trust.renew': {
-    describe: ({ nodes }) => `give GlusterFS a new key on each of ${count(nodes.length, 'node')}`,
+    describe: ({ nodes }) => `replace the TLS keys of GlusterFS on ${count(nodes.length, 'node')}`,
     apply: ({ nodes }, context) => rollOverKeys(nodes, context),
   },
 };

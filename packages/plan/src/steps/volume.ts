@@ -17,7 +17,6 @@
 
 import {
   type Brick,
-  count,
   type FileRepair,
   formatBrick,
   healOptions,
@@ -86,8 +85,7 @@ export const volumeHandlers: Handlers<VolumeStep> = {
     },
   },
   'volume.set': {
-    describe: ({ volume, options }) =>
-      `set ${count(Object.keys(options).length, 'option')} of volume ${volume}`,
+    describe: ({ volume, options }) => `set ${Object.keys(options).join(', ')} on volume ${volume}`,
     apply: async ({ volume, options }, { ports }) => {
       await admitToFirewalls(options['auth.allow'], ports);
       await ports.pool.setOptions(volume, options);
@@ -109,7 +107,7 @@ export const volumeHandlers: Handlers<VolumeStep> = {
   },
   'volume.restartBricks': {
     describe: ({ volume, bricks }) =>
-      `start the bricks of volume ${volume} that do not run: ${bricks.map(formatBrick).join(', ')}`,
+      `start the stopped bricks of volume ${volume}: ${bricks.map(formatBrick).join(', ')}`,
     apply: async ({ volume, bricks }, context) => {
       await context.ports.pool.restartBricks(volume);
       await awaitBricksOnline(volume, bricks, context);
@@ -117,7 +115,7 @@ export const volumeHandlers: Handlers<VolumeStep> = {
   },
   'volume.resetBrick': {
     describe: ({ volume, brick }) =>
-      `fill the brick of volume ${volume} on ${formatBrick(brick)} again, because it is empty. If the old disk is intact but not mounted, mount it instead`,
+      `rebuild the empty brick ${formatBrick(brick)} of volume ${volume} from the other bricks. If the old disk is intact but not mounted, mount it instead`,
     ask: () => ({ title: 'Filling empty bricks', word: 'fill copies' }),
     apply: async ({ volume, brick }, context) => {
       const { pool } = context.ports;
@@ -133,7 +131,7 @@ export const volumeHandlers: Handlers<VolumeStep> = {
   },
   'volume.replaceBrick': {
     describe: ({ volume, lost, brick }) =>
-      `create a brick of volume ${volume} on ${formatBrick(brick)} instead of the lost one on ${formatBrick(lost)}`,
+      `replace the lost brick ${formatBrick(lost)} of volume ${volume} with ${formatBrick(brick)}`,
     apply: async ({ volume, lost, brick }, context) => {
       await seedBrick({ volume, lost, brick }, context);
       await context.ports.pool.replaceBrick(volume, lost, brick);
@@ -154,7 +152,7 @@ export const volumeHandlers: Handlers<VolumeStep> = {
     },
   },
   'volume.heal': {
-    describe: ({ volume }) => `wait until every brick of volume ${volume} is in use and healed`,
+    describe: ({ volume }) => `wait until every brick of volume ${volume} is connected and healed`,
     apply: async ({ volume, bricks, nodes }, context) => {
       await awaitClientsConnected(volume, nodes, context);
       await awaitHealed(volume, bricks, context);
@@ -180,7 +178,7 @@ export const volumeHandlers: Handlers<VolumeStep> = {
   },
   'volume.removeBrick': {
     describe: ({ volume, brick, replica }) =>
-      `reduce volume ${volume} to ${replica === 1 ? 'one replica' : `${replica} replicas`}: remove the one on ${formatBrick(brick)}`,
+      `reduce volume ${volume} to ${replica === 1 ? 'one replica' : `${replica} replicas`}: remove the brick ${formatBrick(brick)}`,
     ask: () => ({ title: 'Removing bricks', word: 'drop copies' }),
     apply: ({ volume, brick, replica }, { ports: { pool } }) =>
       pool.removeBricks(volume, replica, [brick]),
