@@ -5,26 +5,24 @@
  * its keys is in that backup or intact in the key store of a remaining node.
  */
 import { basename } from 'node:path';
-import { json, text } from 'node:stream/consumers';
-import { count, field, hourMs, type Ip, type Ports, schemaOf } from '@krillmanager/core';
-import { type AskingMachine, askNode } from '@krillmanager/peers/cluster-port/ask-agent';
+import { json } from 'node:stream/consumers';
+import { count, hourMs, type Ip, type Ports } from '@krillmanager/core';
+import type { AskingMachine } from '@krillmanager/peers/cluster-port/ask-agent';
 import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
+import { readNames, requestNode } from '@krillmanager/peers/cluster-port/request-node';
 import type { Jobs } from '@krillmanager/tasks';
 import { backupJob, deleteOwnBackupsJob, ownBackupsJob } from '../jobs.ts';
 import { isComplete, timeOfBackup } from '../retention/list-backups.ts';
 import { type OwnBackups, ownBackupsSchema } from './own-backups-record.ts';
 
 const path = '/own-backups';
-const filesSchema = schemaOf(() => field.texts);
 
 /** On the cluster port. */
 export const ownBackupRoutes = (jobs: Jobs): Readonly<Record<string, Route>> => ({
   [path]: async (_query, response) =>
     void response.end(JSON.stringify(await jobs.run(ownBackupsJob, null))),
   [`POST ${path}/delete`]: async (_query, response) => {
-    const files = await json(response.req);
-    if (!filesSchema(files)) throw new Error('a list of files is needed');
-    await jobs.run(deleteOwnBackupsJob, files);
+    await jobs.run(deleteOwnBackupsJob, await readNames(response.req));
     response.end();
   },
 });
@@ -42,19 +40,16 @@ export function removalPorts(
   machine: AskingMachine & { readonly jobs: Jobs },
   fetchKeys: RemovalPorts['fetchKeys'],
 ): RemovalPorts {
-  const ask = async (node: Ip, route: string, body?: readonly string[]): Promise<string> => {
-    const answer = await askNode(machine, node, route, hourMs, JSON.stringify(body));
-    if (answer.statusCode === 200) return text(answer);
-    throw new Error((await text(answer)) || `status ${answer.statusCode}`);
-  };
+  const request = requestNode(machine);
   return {
     fetchKeys,
     listOn: async (node) => {
-      const backups: unknown = JSON.parse(await ask(node, path));
+      const backups = await json(await request(node, path, hourMs));
       if (ownBackupsSchema(backups)) return backups;
       throw new Error('it has sent no list of backups');
     },
-    deleteOn: (node, files) => ask(node, `${path}/delete`, files),
+    deleteOn: async (node, files) =>
+      (await request(node, `${path}/delete`, hourMs, files)).resume(),
     backUp: async (directory) => {
       if ((await machine.jobs.run(backupJob, { directory })) === 'busy')
         throw new Error('another backup is being made');

@@ -22,7 +22,7 @@ import {
 } from '@krillmanager/host';
 import { isIntactKey } from '@krillmanager/krill-data/key-file';
 import type { AskingMachine } from '@krillmanager/peers/cluster-port/ask-agent';
-import { askBrickNode, readNames } from '../brick/ask-brick-node.ts';
+import { readNames, requestNode } from '@krillmanager/peers/cluster-port/request-node';
 import { readBrickIds } from '../brick/own-brick.ts';
 import { runListing } from '../brick/run-listing.ts';
 import type { BrickFiles } from './collect-keys.ts';
@@ -38,7 +38,7 @@ const fingerprintScript = `{ stat -c %i ${onVolume.krillData}
 
 /** The keys in this server's brick, and in the key stores of all nodes. */
 export function keyPorts(machine: AskingMachine, brick: string = paths.brick) {
-  const ask = askBrickNode(machine);
+  const ask = requestNode(machine);
   const openStore = async () =>
     keyStore(machine.local, (await recallMembership(machine.local)).cluster.id);
   const listOn = async (node: Ip) => readNames(await ask(node, '/stored-keys', minuteMs));

@@ -4,8 +4,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { type FileRepair, type Ip, type Listing, minuteMs } from '@krillmanager/core';
 import { recallSettings } from '@krillmanager/host';
 import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
+import { readNames, requestNode } from '@krillmanager/peers/cluster-port/request-node';
 import type { Jobs } from '@krillmanager/tasks';
-import { askBrickNode, askForDamage, readNames } from '../brick/ask-brick-node.ts';
+import { askForDamage } from '../brick/ask-for-damage.ts';
 import { type ListingScope, listBrick, parseListing } from '../brick/brick-files.ts';
 import { uuidOf } from '../brick/brick-layout.ts';
 import { refusedFiles } from '../brick/failed-writes.ts';
@@ -46,7 +47,7 @@ export function clusterBricks(
 ) {
   const isHere = (node: Ip): boolean => machine.addresses().includes(node);
   const ask = (node: Ip, path: string, answerMs = minuteMs) =>
-    askBrickNode(machine)(node, path, answerMs);
+    requestNode(machine)(node, path, answerMs);
   return {
     /** An agent of 1.1.0 ignores the scope. */
     list: async (node: Ip, scope: ListingScope = {}): Promise<Listing> => {

@@ -1,7 +1,7 @@
 import { parseIp } from '@krillmanager/core';
 import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
+import { readNames } from '@krillmanager/peers/cluster-port/request-node';
 import type { Jobs } from '@krillmanager/tasks';
-import { readNames } from '../brick/ask-brick-node.ts';
 import { takeOverKeysJob } from '../jobs.ts';
 import type { KeyPorts } from '../keys/key-ports.ts';
 

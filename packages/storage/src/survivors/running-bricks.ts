@@ -2,7 +2,8 @@ import type { Readable } from 'node:stream';
 import { hourMs, type Ip, ipOfHost, minuteMs, type VolumeMount } from '@krillmanager/core';
 import { orWhenMissing, recallMembership } from '@krillmanager/host';
 import type { AskingMachine } from '@krillmanager/peers/cluster-port/ask-agent';
-import { askBrickNode, askForDamage } from '../brick/ask-brick-node.ts';
+import { requestNode } from '@krillmanager/peers/cluster-port/request-node';
+import { askForDamage } from '../brick/ask-for-damage.ts';
 import { type BrickTree, parseTree } from '../brick/brick-tree.ts';
 import { readBrickIds } from '../brick/own-brick.ts';
 import type { BrickChange } from './change-survivors.ts';
@@ -19,7 +20,7 @@ export const hasSurvivors = ({ running, absent }: RunningBricks): boolean =>
 
 /** The running bricks, each through the agent of its node. */
 export function survivorPorts(machine: AskingMachine & { readonly mount: VolumeMount }) {
-  const ask = askBrickNode(machine);
+  const ask = requestNode(machine);
   return {
     find: async (): Promise<RunningBricks> => {
       const connectedNodes = (await machine.mount.copies()).map((brick) =>
