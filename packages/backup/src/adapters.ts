@@ -6,6 +6,7 @@ import type { AskingMachine } from '@krillmanager/peers/cluster-port/ask-agent';
 import type { BackupSource } from './archive/make-backup.ts';
 import { makeBackup } from './archive/make-backup.ts';
 import { openPackedHistory } from './archive/packed-history.ts';
+import { findBackupsOn } from './inventory/node-backups.ts';
 import { cleartextOf } from './retention/cleartext-remote.ts';
 import { fetchExport } from './source/fetch-export.ts';
 
@@ -29,7 +30,9 @@ export const backupAdapters = (
     return { krill: exportAtQuietMoment(data, history.packed), history, volume: brick };
   },
   checkData,
-  makeBackup,
+  makeBackup: (file: string, source: BackupSource) =>
+    makeBackup(file, { ...source, spareDirectory: paths.state }),
+  findBackupsOn: (node: Ip | null) => findBackupsOn(machine, node),
   cleartextOf,
 });
 

@@ -3,7 +3,7 @@ import { exitCodes, hardwareSigners, paths, rootOnly, UserError } from '@krillma
 import { rarely, recallMembership } from '@krillmanager/host';
 import type { JobContext } from '@krillmanager/tasks';
 import type { BackupAdapters } from './adapters.ts';
-import { outsideVolume } from './archive/archive-file.ts';
+import { type ArchiveFile, outsideVolume } from './archive/archive-file.ts';
 import { backupName } from './archive/make-backup.ts';
 import { readKrill, type SourceMachine } from './source/read-krill.ts';
 import type { SourceOptions } from './source/source-options.ts';
@@ -14,7 +14,7 @@ export type BackupContext = JobContext<
 
 /** Saves Krill's data, and all that this cluster cannot make again, in one archive. */
 export async function backUp(
-  file: string,
+  { file, isNameGenerated }: ArchiveFile,
   now: Date,
   context: BackupContext,
   options?: SourceOptions,
@@ -26,6 +26,7 @@ export async function backUp(
     release: (await machine.release()).release,
     cluster: cluster.id,
     now,
+    isNameGenerated,
     check: (data: string) => machine.checkData(data, hardwareSigners(settings).length > 0),
     progress: rarely((line) => say(`  ${line}`)),
   };
@@ -43,7 +44,8 @@ export async function backUpIn(directory: string, context: BackupContext, option
   await local.directory(directory, { ...rootOnly, mode: 0o700 });
   const now = new Date(clock.now());
   try {
-    await backUp(outsideVolume(join(directory, backupName(now))), now, context, options);
+    const file = outsideVolume(join(directory, backupName(now)));
+    await backUp({ file, isNameGenerated: true }, now, context, options);
     return 'made';
   } catch (error) {
     if (error instanceof UserError && error.exitCode === exitCodes.locked) return 'busy';

@@ -5,6 +5,8 @@ import { Command, CommanderError, Option } from 'commander';
 import { acceptCommand } from './commands/accept.ts';
 import { auditCommand } from './commands/audit.ts';
 import { backupCommand } from './commands/backup.ts';
+import { backupListCommand } from './commands/backup-list.ts';
+import { backupVerifyCommand } from './commands/backup-verify.ts';
 import { certsCommand } from './commands/certs.ts';
 import { compareCopiesCommand } from './commands/compare-copies.ts';
 import { configCheck, configNginx, configSchema, configShow } from './commands/config.ts';
@@ -232,17 +234,17 @@ function addCommands(program: Command, add: Add): void {
   add(program, 'revoke-old-key', membersOnly, [dryRun, yes, noInput, json], revokeOldKeyCommand)
     .description("end a key rollover now, even if the new key's objects are not published")
     .argument('<ca>', 'a CA that has activated its new key');
-  const local = new Option('--local', 'do not copy it to backup.remote');
-  add(program, 'backup', membersOnly, [local, dryRun, yes, noInput, json], backupCommand)
-    .description("save Krill's data and keys, the settings and the certificates in one archive")
-    .argument('[file]', 'file or directory (default: /var/backups/krillmanager)');
+  addBackup(program, add);
   const krillConf = new Option(
     '--krill-conf <file>',
     'the krill.conf of a Krill that you migrate, if its archive lacks it',
   );
   add(program, 'restore', membersOnly, [krillConf, dryRun, yes, noInput, json], restoreCommand)
     .description("replace Krill's data by that of a backup, or of a Krill that you migrate")
-    .argument('<file>', 'archive of "backup", or the data directory of a Krill, or a tar of it');
+    .argument(
+      '<file>',
+      'archive of "backup", also as REMOTE:PATH, or the data directory of a Krill, or a tar of it',
+    );
   add(program, 'reissue', membersOnly, [dryRun, yes, noInput, json], reissueCommand).description(
     'reissue all manifests and rejoin parents, after a revert to a snapshot or a wrong clock',
   );
@@ -317,6 +319,31 @@ function addCommands(program: Command, add: Add): void {
     .description('log of a service, from all nodes, in order of time')
     .argument('<service>', logSources.join(', '))
     .showHelpAfterError();
+}
+
+function addBackup(program: Command, add: Add): void {
+  const local = new Option('--local', 'do not copy it to backup.remote');
+  const backup = add(
+    program,
+    'backup',
+    membersOnly,
+    [local, dryRun, yes, noInput, json],
+    backupCommand,
+  )
+    .description("save Krill's data and keys, the settings and the certificates in one archive")
+    .argument(
+      '[file]',
+      'a directory, or a file name with "." or "/" in it (default: /var/backups/krillmanager)',
+    );
+  add(backup, 'list', membersOnly, [json], backupListCommand)
+    .description('list the backups on all nodes and on backup.remote')
+    .argument('[remote]', 'list only this remote of rclone; this needs no cluster');
+  add(backup, 'verify', membersOnly, [json], backupVerifyCommand)
+    .description("check a backup's hashes, data and keys, and change nothing")
+    .argument(
+      '[file]',
+      'an archive, also as REMOTE:PATH, or REMOTE: for the newest there (default: the newest on this server)',
+    );
 }
 
 function addEvents(program: Command, add: Add): void {

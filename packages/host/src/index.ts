@@ -10,6 +10,7 @@ export {
 export { countRetransmissions, type TcpCounters } from './facts/retransmissions.ts';
 export { confinedFiles, partsOf } from './files/confined-files.ts';
 export { filesBelow } from './files/files-below.ts';
+export { explainFullDisk, isFullDisk } from './files/full-disk.ts';
 export {
   readGivenFile,
   readJoinSecrets,
@@ -74,6 +75,7 @@ export { ourselves } from './programs/ourselves.ts';
 export { below, hasOtherPassword, rclone } from './programs/rclone.ts';
 export { isRefusal, remoteAdvice } from './programs/rclone-advice.ts';
 export { type Cleartext, findCleartext } from './programs/rclone-cleartext.ts';
+export { readSections, type Sections } from './programs/rclone-config.ts';
 export { allAddressesOf, locateRemote, type RemoteLocation } from './programs/rclone-location.ts';
 export { runContainer } from './programs/run-container.ts';
 export * from './programs/start-program.ts';

@@ -246,6 +246,7 @@ const notSimulated = {
   jobs: { run: refuse },
   roaSources: refuse,
   presentData: refuse,
+  findBackupsOn: refuse,
   nodeCertificates: new Proxy({} as CommandMachine['nodeCertificates'], { get: () => refuse }),
 };
 

@@ -1,3 +1,4 @@
+import { backupsPath, backupsRoute } from '@krillmanager/backup/inventory/node-backups';
 import { ownBackupRoutes } from '@krillmanager/backup/removal/removed-backups';
 import { exportPath, exportRoute } from '@krillmanager/backup/source/fetch-export';
 import type { Release } from '@krillmanager/core';
@@ -27,6 +28,7 @@ export const clusterRoutes = (
   '/server-pair': async (_query, response) =>
     send(response, { status: 200, body: await readServerPair(machine.files) }, false),
   '/logs': logsRoute(machine),
+  [backupsPath]: backupsRoute(machine.local),
   [exportPath]: exportRoute(),
   [trialPath]: trialRoute(machine, release),
   ...ownBackupRoutes(machine.jobs),

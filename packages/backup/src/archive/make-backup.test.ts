@@ -55,6 +55,7 @@ async function make(
   return makeBackup(join(root, name), {
     krill,
     progress,
+    isNameGenerated: name !== 'b.tgz',
     check: async () => ({ missingKeys }),
     volume: join(root, 'volume'),
     configuration: 'domains: a.test',

@@ -1,5 +1,5 @@
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { type KrillKey, kilobytes, onVolume, rethrowAs, UserError } from '@krillmanager/core';
 import {
@@ -42,6 +42,9 @@ export interface BackupSource {
   readonly release: string;
   readonly cluster: string;
   readonly now: Date;
+  /** See writeArchive. */
+  readonly isNameGenerated?: boolean;
+  readonly spareDirectory?: string;
   readonly progress: (line: string) => void;
   /** Reads the copy of Krill's data again. If it throws, no backup is made. */
   readonly check?: (data: string) => Promise<{ readonly missingKeys: readonly KrillKey[] }>;
@@ -84,7 +87,7 @@ export const makeBackup = (file: string, source: BackupSource): Promise<Backup> 
         ? { ...collected, about: { objects } }
         : { ...collected, about: { objects, missingKeys }, file: incompleteName(file) };
     },
-    basename(file) === backupName(source.now),
+    source,
   );
 
 async function* withProgress({ krill, progress }: BackupSource): AsyncIterable<Buffer> {

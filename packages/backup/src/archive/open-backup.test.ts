@@ -73,7 +73,7 @@ test('a copy that rclone has encrypted is not called damaged', async () => {
   const [stored] = await readdir(join(root, 'store'));
   await expect(open(`store/${stored}`)).rejects.toMatchObject({
     message: expect.stringContaining('is still encrypted by rclone'),
-    hint: expect.stringContaining('rclone copy vault:'),
+    hint: expect.stringContaining('backup list vault:'),
   });
 });
 

@@ -1,8 +1,17 @@
-import { cp, lstat, mkdir, open, realpath, stat } from 'node:fs/promises';
-import { join, relative } from 'node:path';
-import { hourMs, onVolume, rethrowAs, type UnpackedData, UserError } from '@krillmanager/core';
+import { cp, lstat, mkdir, open, realpath, rm, stat } from 'node:fs/promises';
+import { dirname, join, relative } from 'node:path';
 import {
+  hourMs,
+  onVolume,
+  type ProxySettings,
+  rethrowAs,
+  type UnpackedData,
+  UserError,
+} from '@krillmanager/core';
+import {
+  explainFullDisk,
   hashFile,
+  isFullDisk,
   orWhenMissing,
   readText,
   removeLinks,
@@ -11,6 +20,7 @@ import {
 } from '@krillmanager/host';
 import { findDamage, isState, layout, readKrillVersion } from '@krillmanager/krill-data';
 import { type BackupList, backupList, parseBackupList, volumePart } from './backup-list.ts';
+import { fetchBackup, isRemotePath } from './fetch-backup.ts';
 import { findData } from './find-data.ts';
 
 export interface OpenedBackup extends UnpackedData {
@@ -26,19 +36,26 @@ export interface OpenedBackup extends UnpackedData {
 /**
  * Unpacks an archive of `krillmanager backup`, or the data directory of a plain Krill, or an archive
  * of it.
+ * @param file as `resolveBackup` gives it
  * @param work an empty directory
  * @throws UserError if it is damaged, or something else
  */
-export async function openBackup(file: string, work: string): Promise<OpenedBackup> {
-  const found = await orWhenMissing(null, stat(file));
+export async function openBackup(
+  file: string,
+  work: string,
+  proxy?: ProxySettings,
+): Promise<OpenedBackup> {
+  const path = isRemotePath(file) ? await fetchBackup(file, work, proxy) : file;
+  const found = await orWhenMissing(null, stat(path));
   if (found === null) throw new UserError(`there is no file ${file}`);
   const content = join(work, 'content');
   await mkdir(content);
   const copy = join(content, 'data');
   // A pipe can be read only once.
-  if (found.isFile()) await refuseEncrypted(file);
+  if (found.isFile()) await refuseEncrypted(path, file);
   if (found.isDirectory()) await copyKrill(file, copy);
-  else await unpack(file, content);
+  else await unpack(path, content, file);
+  if (path !== file) await rm(path);
   // Before anything is read. From here on, no path below `content` leads out of it.
   const links = await removeLinks(content);
   const list = parseBackupList(
@@ -122,15 +139,15 @@ const encryptions = [
   [
     'RCLONE\0\0',
     'rclone',
-    'fetch it through the remote of type crypt: "rclone ls vault:" lists the backups, and "rclone copy vault:HOST/NAME /root" decrypts one',
+    'read it through the remote of type crypt, as vault:HOST/NAME: "krillmanager backup list vault:" shows the names',
   ],
   ['age-encryption.org/', 'age', 'decrypt it with "age --decrypt"'],
   ['Salted__', 'OpenSSL', 'decrypt it with "openssl enc -d"'],
   ['-----BEGIN PGP MESSAGE', 'OpenPGP', 'decrypt it with "gpg --decrypt"'],
 ] as const;
 
-async function refuseEncrypted(file: string): Promise<void> {
-  await using opened = await open(file);
+async function refuseEncrypted(path: string, file: string): Promise<void> {
+  await using opened = await open(path);
   const { buffer } = await opened.read(Buffer.alloc(32));
   for (const [start, program, remedy] of encryptions) {
     if (!buffer.toString('latin1').startsWith(start)) continue;
@@ -140,7 +157,7 @@ async function refuseEncrypted(file: string): Promise<void> {
   }
 }
 
-async function unpack(file: string, content: string): Promise<void> {
+async function unpack(path: string, content: string, file: string): Promise<void> {
   const options = [
     '--no-same-owner',
     '--no-same-permissions',
@@ -148,8 +165,10 @@ async function unpack(file: string, content: string): Promise<void> {
     '--no-wildcards-match-slash',
     ...logs.patterns.map((pattern) => `--exclude=${pattern}`),
   ];
-  await runTar(['--extract', `--file=${file}`, `--directory=${content}`, ...options]).catch(
+  await runTar(['--extract', `--file=${path}`, `--directory=${content}`, ...options]).catch(
     (cause: unknown) => {
+      if (isFullDisk(cause))
+        return explainFullDisk(dirname(dirname(content)), 'the unpacked backup')(cause);
       throw new UserError(`${file} is damaged, or no tar archive`, {
         hint: 'nothing was changed; take another backup',
         cause,

@@ -3,7 +3,7 @@ import { readFileSync, statSync, unlinkSync } from 'node:fs';
 import { mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hourMs, onVolume } from '@krillmanager/core';
-import { hashFile, orWhenMissing, writeArchivePart } from '@krillmanager/host';
+import { explainFullDisk, hashFile, orWhenMissing, writeArchivePart } from '@krillmanager/host';
 import { listOldHistory } from '@krillmanager/krill-data';
 import { volumePart } from './backup-list.ts';
 
@@ -95,7 +95,9 @@ export async function openPackedHistory(cache: string, data: string) {
         throw new Error("Krill's history has changed meanwhile");
       const more = await listOldHistory(join(content, inArchive('')));
       for (let at = 0; more.length - at >= commandsInPart.least; at += commandsInPart.most)
-        await pack(content, more.slice(at, at + commandsInPart.most));
+        await pack(content, more.slice(at, at + commandsInPart.most)).catch(
+          explainFullDisk(cache, "Krill's packed history"),
+        );
       const files = [...parts.values()].flatMap((part) => part.files);
       return {
         parts: [...parts.keys()].map(partFile),

@@ -2,7 +2,7 @@
 // Each node has its own rclone.conf, which can change at any time. So `requireEncrypted` runs before
 // each upload, and the other checks only tell the operator earlier.
 import { exitCodes, type Fault, fault, messageOf, UserError } from '@krillmanager/core';
-import { type Cleartext, findCleartext } from '@krillmanager/host';
+import { type Cleartext, findCleartext, type Sections } from '@krillmanager/host';
 import { placeOfCopies } from './remote-copies.ts';
 
 /** @throws UserError if rclone is missing, or does not know the remote */
@@ -24,8 +24,8 @@ export class CleartextRemote extends UserError {
 }
 
 /** @throws CleartextRemote, or UserError if that cannot be known */
-export async function requireEncrypted(remote: string): Promise<void> {
-  const cleartext = await cleartextOf(remote);
+export async function requireEncrypted(remote: string, sections?: Sections): Promise<void> {
+  const cleartext = await findCleartext(placeOfCopies(remote), sections);
   if (cleartext !== null) throw new CleartextRemote(remote, cleartext);
 }
 

@@ -14,7 +14,8 @@ export const backupNames = /^backup-(\d{4})(\d\d)(\d\d)-(\d\d)(\d\d)(\d\d)(?:\.i
 export const incompleteName = (file: string): string =>
   file.replace(/(?:\.tgz|\.tar\.gz)?$/, '.incomplete$&');
 
-export const isComplete = (name: string): boolean => !name.endsWith('.incomplete.tgz');
+export const isComplete = (name: string): boolean =>
+  !/\.incomplete(?:\.tgz|\.tar\.gz)?$/.test(name);
 
 /**
  * The backups beyond the newest `keep`. Only complete ones push out a complete one.

@@ -7,6 +7,7 @@ import {
   isRefusal,
   locateRemote,
   orWhenMissing,
+  readSections,
   remoteAdvice,
 } from '@krillmanager/host';
 import { clusterOfArchive } from './archive-origin.ts';
@@ -44,8 +45,9 @@ export async function uploadBackups(
   local: RecordDisk,
 ): Promise<{ readonly isOffSite: boolean; readonly notes: readonly string[] }> {
   const { remote, keepRemote, cluster, proxy } = target;
-  await requireEncrypted(remote);
-  const { whyHere, hasCrypt } = await locateRemote(placeOfCopies(remote), target.nodes);
+  const sections = await readSections();
+  await requireEncrypted(remote, sections);
+  const { whyHere, hasCrypt } = await locateRemote(placeOfCopies(remote), target.nodes, sections);
   const store = remoteCopies(remote, proxy);
   const wanted = (await ownArchives(archives, cluster)).slice(-keepRemote);
   const origins = Object.fromEntries(wanted.map((each) => [keyOf(each), cluster]));
@@ -156,7 +158,7 @@ const surplusOf = (names: readonly string[], newest: string, { keepRemote, kept 
         (name) => !kept.includes(name),
       );
 
-const otherPassword = (remote: string): string =>
+export const otherPassword = (remote: string): string =>
   `${remote} also has backups that this node's password does not decrypt: compare its rclone.conf with your saved one`;
 
 const notListed = (remote: string, error: unknown): string =>

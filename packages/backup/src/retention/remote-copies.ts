@@ -1,7 +1,8 @@
 import { hostname } from 'node:os';
+import { basename } from 'node:path';
 import type { ProxySettings } from '@krillmanager/core';
 import { below, rclone } from '@krillmanager/host';
-import { clusterInHead, headBytes } from './archive-origin.ts';
+import { fieldInHead, headBytes } from './archive-origin.ts';
 import { backupNames } from './list-backups.ts';
 
 export interface Copy {
@@ -12,19 +13,30 @@ export interface Copy {
 /** Each server has a directory of its own on the remote. */
 export const placeOfCopies = (remote: string): string => below(remote, hostname());
 
+/**
+ * The backups on a remote, sorted by their paths below `place`.
+ * @param depth 2 includes the directory of each server
+ */
+export async function listCopies(
+  place: string,
+  depth: 1 | 2,
+  proxy: ProxySettings | undefined,
+): Promise<readonly Copy[]> {
+  const filter = ['--recursive', `--max-depth=${depth}`, '--include=backup-*.tgz'];
+  const argv = ['lsf', '--files-only', '--format=ps', ...filter, '--', place];
+  const lines = (await rclone(argv, { proxy, mayBeMissing: true })).split('\n').toSorted();
+  return lines.flatMap((line) => {
+    const [name = '', bytes] = line.split(';');
+    return backupNames.test(basename(name)) ? [{ name, bytes: Number(bytes) }] : [];
+  });
+}
+
 /** This server's directory on a remote. Each operation needs one right of the store, and no other. */
 export function remoteCopies(remote: string, proxy: ProxySettings | undefined) {
   const place = placeOfCopies(remote);
   return {
     /** The oldest first. A backup that was renamed is left out. */
-    list: async (): Promise<readonly Copy[]> => {
-      const argv = ['lsf', '--files-only', '--format=ps', '--include=/backup-*.tgz', place];
-      const lines = (await rclone(argv, { proxy, mayBeMissing: true })).split('\n').toSorted();
-      return lines.flatMap((line) => {
-        const [name = '', bytes] = line.split(';');
-        return backupNames.test(name) ? [{ name, bytes: Number(bytes) }] : [];
-      });
-    },
+    list: () => listCopies(place, 1, proxy),
     write: (file: string, name: string) =>
       rclone(['copyto', '--no-check-dest', file, `${place}/${name}`], { proxy, isSecret: true }),
     readCluster: async (name: string): Promise<string | null> => {
@@ -32,7 +44,7 @@ export function remoteCopies(remote: string, proxy: ProxySettings | undefined) {
       const head = await rclone(argv, { proxy, isBinary: true });
       // To rclone, an S3 object that it may not read is an empty directory.
       if (head === '') throw new Error(`${name} cannot be read`);
-      return clusterInHead(Buffer.from(head, 'latin1'));
+      return fieldInHead(Buffer.from(head, 'latin1'), 'cluster');
     },
     delete: (names: readonly string[]) =>
       rclone(['delete', '--files-from-raw=-', place], { names, proxy }),

@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { archiveFile } from '@krillmanager/backup/archive/archive-file';
+import { archiveFile, refuseBareWord } from '@krillmanager/backup/archive/archive-file';
 import { backupName } from '@krillmanager/backup/archive/make-backup';
 import { backUp } from '@krillmanager/backup/back-up';
 import {
@@ -24,18 +24,25 @@ import {
   UserError,
 } from '@krillmanager/core';
 import { allAddressesOf, recallMembership, remoteAdvice } from '@krillmanager/host';
-import { presentSettings } from '../configuration/present-settings.ts';
+import { newestSettings } from '../configuration/present-settings.ts';
+import { withTicker } from '../render/ticker.ts';
 import { confirmReplacing } from '../run/confirm-replacing.ts';
 import type { Context } from '../run/context.ts';
 
 /** Makes a backup, and copies it to `backup.remote`. */
 export async function backupCommand(context: Context, given?: string): Promise<number> {
+  if (given !== undefined) await refuseBareWord(given);
+  context.machine.requireRoot('krillmanager backup');
+  return withTicker(context, (ticking) => makeAndCopy(ticking, given));
+}
+
+async function makeAndCopy(context: Context, given: string | undefined): Promise<number> {
   const { machine, options, say, print } = context;
-  machine.requireRoot('krillmanager backup');
   const now = new Date(machine.clock.now());
   const name = backupName(now);
-  const file = await archiveFile(given, name);
-  const settings = await newestSettings(context);
+  const { file, isNameGenerated } = await archiveFile(given, name);
+  const membership = await recallMembership(machine.local);
+  const settings = (await newestSettings(machine)) ?? membership.settings;
   const { remote } = settings.backup;
   const copies = remote !== undefined && options.local !== true;
   if (options.dryRun) {
@@ -46,15 +53,13 @@ export async function backupCommand(context: Context, given?: string): Promise<n
     print({ file, krill }, `would write ${file} (${describeSource(krill)})${then}\n`);
     return exitCodes.ok;
   }
-  // A usual name that is taken gets a later second.
-  const hasUsualName = basename(file) === name;
-  if (!hasUsualName) await confirmReplacing(file, context);
-  const backup = await backUp(file, now, context);
+  if (!isNameGenerated) await confirmReplacing(file, context);
+  const backup = await backUp({ file, isNameGenerated }, now, context);
   const size = `${kilobytes(backup.bytes)}, ${count(backup.objects, 'object')}`;
   const { missingKeys } = backup;
   if (missingKeys) say(`✗ The backup is incomplete: it lacks ${describeKeys(missingKeys)}`);
   const remoteName = missingKeys ? incompleteName(name) : name;
-  const archive = { file: backup.file, name: hasUsualName ? basename(backup.file) : remoteName };
+  const archive = { file: backup.file, name: isNameGenerated ? basename(backup.file) : remoteName };
   if (copies) say(`Copying it to ${remote} …`);
   const copied = copies ? await copyTo(remote, archive, settings, context) : null;
   const without = missingInBackup(settings);
@@ -70,12 +75,6 @@ export async function backupCommand(context: Context, given?: string): Promise<n
   if (!missingKeys) return exitCodes.ok;
   say(`  ${missingKeyRemedy}`);
   return exitCodes.failed;
-}
-
-/** Right after `edit`, only the volume has a new remote. But a backup must work without the volume. */
-async function newestSettings({ machine }: Context): Promise<ClusterSettings> {
-  const { settings } = await recallMembership(machine.local);
-  return (await presentSettings(machine).catch(() => null))?.settings ?? settings;
 }
 
 /** What Krill needs after a restore, and what is not on the volume. */

@@ -13,7 +13,7 @@ export async function reportCommand(context: Context, given?: string): Promise<n
   const { machine, say, print } = context;
   machine.requireRoot('krillmanager report');
   const name = `report-${hostname()}-${timeInName(new Date())}`;
-  const file = await archiveFile(given, `${name}.tar.gz`);
+  const { file } = await archiveFile(given, `${name}.tar.gz`);
   await confirmReplacing(file, context);
   const parts = machine.role === 'mirror' ? mirrorsReportParts : reportParts;
   say(`Collecting ${parts.length} parts …`);

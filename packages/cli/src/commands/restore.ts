@@ -1,6 +1,7 @@
 import { withRestoreLease } from '@krillmanager/audit/hold/restore-lease';
 import { notAMember, usageError } from '@krillmanager/core';
 import { presentSettings } from '../configuration/present-settings.ts';
+import { withTicker } from '../render/ticker.ts';
 import { restoreData } from '../restore/restore-data.ts';
 import { tryBackup } from '../restore/try-backup.ts';
 import type { Context } from '../run/context.ts';
@@ -8,6 +9,10 @@ import type { Context } from '../run/context.ts';
 export async function restoreCommand(context: Context, file?: string): Promise<number> {
   context.machine.requireRoot('krillmanager restore');
   if (file === undefined) throw usageError('a file is missing', 'krillmanager restore FILE');
+  return withTicker(context, (ticking) => restoreOrTry(ticking, file));
+}
+
+async function restoreOrTry(context: Context, file: string): Promise<number> {
   if ((await presentSettings(context.machine)).settings === null) {
     if (context.options.dryRun) return tryBackup(context, file);
     throw notAMember(

@@ -27,6 +27,10 @@ export async function presentSettings({ mount, files, local }: SettingsPlaces) {
   return { settings, readable };
 }
 
+/** Right after `edit`, only the volume has a new `backup.remote`. But backups must work without the volume. */
+export const newestSettings = async (places: SettingsPlaces): Promise<ClusterSettings | null> =>
+  (await presentSettings(places).catch(() => localStore(places.local).recall())).settings;
+
 /**
  * The present settings, for a command that changes them.
  * @throws UserError if this server does not know them

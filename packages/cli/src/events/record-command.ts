@@ -3,7 +3,7 @@ import type { Context } from '../run/context.ts';
 
 /** Monitoring runs these all the time. `krillc` records itself. */
 const readOnly =
-  /^(status|explain|probe|logs|events|report|audit|publishers|certs|config .*|roas export|help|users list|completion|man-page|version|krillc)$/;
+  /^(status|explain|probe|logs|events|report|audit|publishers|certs|backup list|backup verify|config .*|roas export|help|users list|completion|man-page|version|krillc)$/;
 
 const readOnlyInKrillc =
   /^(list|show|info|health|issues|history|bgp|stats|stale|statuses|status|connections|contact|request|response|config|report|help|--help|-h|--dryrun)$/;

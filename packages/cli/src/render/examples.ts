@@ -26,7 +26,7 @@ const ofCommands: Readonly<Record<string, readonly string[]>> = {
     'krillmanager init --slave-ips=10.0.0.2,10.0.0.3 --private',
     'krillmanager init --dry-run --json',
   ],
-  edit: ['krillmanager edit', 'EDITOR=nano krillmanager edit'],
+  edit: ['krillmanager edit', 'krillmanager edit --dry-run', 'EDITOR=nano krillmanager edit'],
   status: [
     'krillmanager status',
     'krillmanager status --watch',
@@ -65,9 +65,16 @@ const ofCommands: Readonly<Record<string, readonly string[]>> = {
     'krillmanager backup --json /mnt/backups/krill.tgz',
     'krillmanager backup --local',
   ],
+  'backup list': ['krillmanager backup list', 'krillmanager backup list vault: --json'],
+  'backup verify': [
+    'krillmanager backup verify',
+    'krillmanager backup verify /mnt/backups/krill.tgz',
+    'krillmanager backup verify vault:',
+  ],
   restore: [
     'krillmanager restore --dry-run /mnt/backups/krill.tgz',
     'krillmanager restore /mnt/backups/krill.tgz',
+    'krillmanager restore vault:h1/backup-20261121-153012.tgz',
     'krillmanager restore /var/lib/krill/data',
   ],
   users: ['krillmanager users add joe@example.net --role admin', 'krillmanager users list'],

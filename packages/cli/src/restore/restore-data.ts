@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { runAudit } from '@krillmanager/audit/run-audit';
+import { resolveBackup } from '@krillmanager/backup/archive/fetch-backup';
 import { type OpenedBackup, openBackup } from '@krillmanager/backup/archive/open-backup';
 import {
   type CaAudit,
@@ -59,7 +60,7 @@ export async function restoreData(context: Context, file: string): Promise<numbe
   const { settings } = await presentCluster(machine);
   return machine.withWorkDirectory(async (work) => {
     say(`Checking ${file} …`);
-    const backup = await openBackup(resolve(file), work);
+    const backup = await openBackup(resolveBackup(file), work, settings.proxy);
     const { conf, change, others, gone, losses, inherits } = await judgeData(
       context,
       backup,

@@ -1,4 +1,4 @@
-import { resolve } from 'node:path';
+import { resolveBackup } from '@krillmanager/backup/archive/fetch-backup';
 import { count, exitCodes, timeText } from '@krillmanager/core';
 import { describeOthers } from '@krillmanager/restore/describe-others';
 import { describeMissing } from '@krillmanager/restore/server-files';
@@ -12,7 +12,7 @@ export async function tryBackup(
 ): Promise<number> {
   say(`This server has no cluster. Trying ${file} with a Krill that has no network …`);
   const { madeAtMs, objects, others, notes, missing } = await machine.withWorkDirectory((work) =>
-    readOrigin(resolve(file), work, machine, options.krillConf),
+    readOrigin(resolveBackup(file), work, machine, options.krillConf),
   );
   const lines = [
     `Krill works with this data. It is from ${timeText(madeAtMs)}, and publishes ${count(objects, 'object')}.`,

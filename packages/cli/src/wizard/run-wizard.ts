@@ -1,5 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
+import { resolveBackup } from '@krillmanager/backup/archive/fetch-backup';
 import {
   type Configuration,
   decodeText,
@@ -38,6 +39,7 @@ import {
   requireQuorum,
 } from '../init/parse-options.ts';
 import { fitTerminal } from '../render/fit-terminal.ts';
+import { withTicker } from '../render/ticker.ts';
 import { restoreData } from '../restore/restore-data.ts';
 import { type Context, contextOf } from '../run/context.ts';
 import type { CommandMachine } from '../run/machine.ts';
@@ -150,7 +152,7 @@ async function bringData(
 ): Promise<void> {
   if (options.dryRun) return;
   say(`\nThe cluster is ready for the data. If this stops, run "krillmanager restore ${file}".`);
-  await restoreData(contextOf(machine, { yes: true }), file);
+  await withTicker(contextOf(machine, { yes: true }), (context) => restoreData(context, file));
 }
 
 /** The new file, or how it differs from the present one. */
@@ -210,7 +212,7 @@ async function look(
     isInitialised: (await readKrillState(machine).catch(() => 'absent')) !== 'absent',
     backups: await newestBackups(),
     readBackup: (file) =>
-      machine.withWorkDirectory((work) => readOrigin(resolve(file), work, machine)),
+      machine.withWorkDirectory((work) => readOrigin(resolveBackup(file), work, machine)),
     resolve: network.resolve,
     isPrivate: options.private === true,
     // A node of another cluster refuses the request. It must not be prepared anew.

@@ -1,5 +1,5 @@
 import { createReadStream, createWriteStream, existsSync } from 'node:fs';
-import { appendFile, mkdir, open, rename, stat } from 'node:fs/promises';
+import { appendFile, mkdir, open, rename, stat, statfs } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -7,6 +7,7 @@ import { createGzip, gzipSync } from 'node:zlib';
 import { UserError } from '@krillmanager/core';
 import { runTar } from '../programs/tar.ts';
 import { runCommand } from '../run.ts';
+import { explainFullDisk } from './full-disk.ts';
 import { hashFile } from './hash-file.ts';
 import { withWorkDirectory } from './work-directory.ts';
 
@@ -28,27 +29,27 @@ interface Collected<About> {
   readonly about: About;
 }
 
+interface ArchiveOptions {
+  /** The name has a time of `timeInName`, and replaces no file: if it is taken, it gets a later second. */
+  readonly isNameGenerated?: boolean | undefined;
+  /** The files are collected here if it has more room than the archive's directory. */
+  readonly spareDirectory?: string | undefined;
+}
+
 /**
- * Collects files beside the archive, and moves the finished archive to its name. Only its owner can
- * read it.
+ * Collects files, packs them beside the archive, and moves the finished archive to its name. Only its
+ * owner can read it.
  * @param collect gets an empty directory
- * @param isTimed the name has a time of `timeInName`. If it is taken, the archive gets a later second
+ * @throws UserError if a disk is full
  */
 export async function writeArchive<About extends object>(
   plannedFile: string,
   collect: (work: string) => Promise<Collected<About>>,
-  isTimed = false,
+  { isNameGenerated, spareDirectory }: ArchiveOptions = {},
 ): Promise<Archive & About> {
-  await mkdir(dirname(plannedFile), { recursive: true, mode: 0o700 });
-  return withWorkDirectory(dirname(plannedFile), async (work) => {
-    const {
-      directory,
-      names,
-      parts = [],
-      about,
-      file: wantedFile = plannedFile,
-    } = await collect(work);
-    const archive = join(work, 'archive');
+  const target = dirname(plannedFile);
+  const pack = async (collected: Collected<About>, archive: string) => {
+    const { directory, names, parts = [], about, file: wantedFile = plannedFile } = collected;
     await writeArchivePart(archive, directory, names);
     for (const part of parts)
       await pipeline(createReadStream(part), createWriteStream(archive, { flags: 'a' }));
@@ -56,12 +57,33 @@ export async function writeArchive<About extends object>(
     const made = { bytes: (await stat(archive)).size, sha256: await hashFile(archive) };
     // Otherwise a power cut may leave an empty file, in the place of older backups.
     await writeToDisk(archive);
-    const file = isTimed ? await moveToFreeName(archive, wantedFile) : wantedFile;
-    if (!isTimed) await rename(archive, file);
+    const file = isNameGenerated ? await moveToFreeName(archive, wantedFile) : wantedFile;
+    if (!isNameGenerated) await rename(archive, file);
     // Some network file systems refuse this for a directory.
-    await writeToDisk(dirname(file)).catch(() => undefined);
+    await writeToDisk(target).catch(() => undefined);
     return { file, ...made, ...about };
-  });
+  };
+  const explainFullTarget = explainFullDisk(target, 'the archive');
+  await mkdir(target, { recursive: true, mode: 0o700 }).catch(explainFullTarget);
+  const scratch = await withMoreRoom(target, spareDirectory ?? target);
+  return withWorkDirectory(scratch, async (work) => {
+    const collected = await collect(work);
+    return withWorkDirectory(target, (beside) => pack(collected, join(beside, 'archive'))).catch(
+      explainFullTarget,
+    );
+  }).catch(explainFullDisk(scratch, "the archive's unpacked content"));
+}
+
+/** On one file system, and if the other directory is missing, it is the first. */
+async function withMoreRoom(first: string, other: string): Promise<string> {
+  const roomIn = async (directory: string) => {
+    const { bavail, bsize } = await statfs(directory);
+    return { device: (await stat(directory)).dev, bytes: bavail * bsize };
+  };
+  const [here, there] = await Promise.all(
+    [first, other].map((each) => roomIn(each).catch(() => null)),
+  );
+  return here && there && there.device !== here.device && there.bytes > here.bytes ? other : first;
 }
 
 /** Node's `rename` always replaces a file. */

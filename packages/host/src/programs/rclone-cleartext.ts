@@ -23,10 +23,11 @@ interface Way {
 
 /**
  * It sends nothing to the store.
+ * @param known rclone.conf, if the caller has just read it
  * @throws UserError if rclone is missing, or does not know a remote on the way
  */
-export async function findCleartext(remote: string): Promise<Cleartext | null> {
-  const sections = await readSections();
+export async function findCleartext(remote: string, known?: Sections): Promise<Cleartext | null> {
+  const sections = known ?? (await readSections());
   const found = await follow(remote, sections, {
     depth: 0,
     store: '',

@@ -25,13 +25,15 @@ interface Surroundings {
 /**
  * It sends nothing to the store.
  * @param nodes from {@link allAddressesOf}
+ * @param known rclone.conf, if the caller has just read it
  * @throws UserError if rclone is missing, or does not know a remote on the way
  */
 export async function locateRemote(
   remote: string,
   nodes: readonly string[],
+  known?: Sections,
 ): Promise<RemoteLocation> {
-  return follow(remote, { sections: await readSections(), nodes, depth: 0 });
+  return follow(remote, { sections: known ?? (await readSections()), nodes, depth: 0 });
 }
 
 async function follow(remote: string, around: Surroundings): Promise<RemoteLocation> {

@@ -51,7 +51,7 @@ async function askOrigin({ backup }: Answers, around: Surroundings): Promise<Bac
     message: "Archive, or Krill's data directory:",
     ...(backup && { default: backup.file }),
     fault: async (text) => {
-      if (text === '') return 'type a path on this server';
+      if (text === '') return 'type a path on this server, or on a remote of rclone';
       const found = await originOrFault(text, around);
       if (typeof found === 'string') return found;
       origin = found;

@@ -1,0 +1,27 @@
+import { basename } from 'node:path';
+import type { ProxySettings } from '@krillmanager/core';
+import { below, hasOtherPassword } from '@krillmanager/host';
+import { timeOfBackup } from '../retention/list-backups.ts';
+import { otherPassword } from '../retention/off-site.ts';
+import { listCopies } from '../retention/remote-copies.ts';
+import type { StoredBackup } from './node-backups.ts';
+
+/**
+ * The copies of all servers, also of those that are gone. It goes by their names, and reads none.
+ * @throws UserError with rclone's message
+ */
+export async function findRemoteBackups(remote: string, proxy: ProxySettings | undefined) {
+  const [copies, isMixed] = await Promise.all([
+    listCopies(remote, 2, proxy),
+    // With a wrong password, rclone lists nothing, and reports success.
+    hasOtherPassword(remote, { proxy }).catch(() => false),
+  ]);
+  const backups = copies.map(
+    ({ name, bytes }): StoredBackup => ({
+      file: below(remote, name),
+      madeAt: timeOfBackup(basename(name)),
+      bytes,
+    }),
+  );
+  return { backups, notes: isMixed ? [otherPassword(remote)] : [] };
+}

@@ -1,0 +1,61 @@
+import { isRemotePath, resolveBackup } from '@krillmanager/backup/archive/fetch-backup';
+import { verifyBackup } from '@krillmanager/backup/archive/verify-backup';
+import { findRemoteBackups } from '@krillmanager/backup/inventory/remote-backups';
+import {
+  count,
+  describeKeys,
+  exitCodes,
+  messageOf,
+  type ProxySettings,
+  timeText,
+  UserError,
+} from '@krillmanager/core';
+import { remoteAdvice } from '@krillmanager/host';
+import { newestSettings } from '../configuration/present-settings.ts';
+import { withTicker } from '../render/ticker.ts';
+import type { Context } from '../run/context.ts';
+import { oldestFirst } from './backup-list.ts';
+
+/** Checks one backup, and changes nothing. Exits with 1 unless it is intact and has all keys. */
+export function backupVerifyCommand(given: Context, name?: string): Promise<number> {
+  given.machine.requireRoot('krillmanager backup verify');
+  return withTicker(given, async (context) => {
+    const { machine, say, print } = context;
+    const proxy = (await newestSettings(machine))?.proxy;
+    const file = await chooseBackup(name, proxy, context);
+    say(`Checking ${file} …`);
+    const { missingKeys, ...about } = await machine.withWorkDirectory((work) =>
+      verifyBackup(file, work, { checkData: machine.checkData, proxy }),
+    );
+    const ok = missingKeys.length === 0;
+    const verdict = ok
+      ? `✓ ${file} is intact, and has all keys`
+      : `✗ ${file} is incomplete: it lacks ${describeKeys(missingKeys)}`;
+    const origin = `It is from ${timeText(Date.parse(about.madeAt))}, and has ${count(about.objects, 'object')}.`;
+    print({ ok, file, ...about, missingKeys }, `${verdict}\n  ${origin}\n`);
+    return ok ? exitCodes.ok : exitCodes.failed;
+  });
+}
+
+/** Without a name, it is the newest of this server. A remote that ends in ":" or "/" stands for its newest. */
+async function chooseBackup(
+  name: string | undefined,
+  proxy: ProxySettings | undefined,
+  { machine, say }: Context,
+): Promise<string> {
+  const place = name === undefined ? null : resolveBackup(name);
+  if (place !== null && !(isRemotePath(place) && /[:/]$/.test(place))) return place;
+  const { backups, notes } =
+    place === null
+      ? { backups: await machine.findBackupsOn(null), notes: [] }
+      : await findRemoteBackups(place, proxy).catch((cause: unknown) => {
+          const hint = remoteAdvice(cause, place);
+          throw new UserError(`cannot list ${place}: ${messageOf(cause)}`, { hint, cause });
+        });
+  for (const note of notes) say(`! ${note}`);
+  const newest = backups.toSorted(oldestFirst).at(-1);
+  if (newest !== undefined) return newest.file;
+  throw new UserError(`there is no backup on ${place ?? 'this server'}`, {
+    hint: '"krillmanager backup list" shows where the backups are',
+  });
+}

@@ -1,0 +1,38 @@
+import { closeSync, openSync, readFileSync, writeSync } from 'node:fs';
+import { join } from 'node:path';
+import { Writable } from 'node:stream';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { expect, test } from '@jest/globals';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
+import { contextOf } from '../run/context.ts';
+import { openCommandMachine } from '../run/machine.ts';
+import { withTicker } from './ticker.ts';
+
+test('a terminal shows progress while the event loop is blocked, but not during a question', async () => {
+  const file = join(temporaryDirectory(), 'terminal');
+  const fd = openSync(file, 'a');
+  const shown = () => readFileSync(file, 'utf8');
+  const write = (chunk: Buffer, _encoding: string, done: () => void) => {
+    writeSync(fd, chunk);
+    done();
+  };
+  const stderr = Object.assign(new Writable({ write }), { fd, isTTY: true });
+  const confirm = async () => {
+    const before = shown();
+    await sleep(1500);
+    expect(shown()).toBe(before);
+  };
+  const context = { ...contextOf({ ...openCommandMachine(), stderr }, {}), confirm };
+  await withTicker(context, async (ticking) => {
+    const [pause, deadlineMs] = [new Int32Array(new SharedArrayBuffer(4)), Date.now() + 30_000];
+    while (!shown().includes('working') && Date.now() < deadlineMs) Atomics.wait(pause, 0, 0, 50);
+    await ticking.confirm({ what: 'a test', warnings: [], word: 'yes' });
+    ticking.say('done');
+  });
+  closeSync(fd);
+  expect(shown()).toContain('working … 1 s');
+  const visibleLines = shown()
+    .split('\n')
+    .map((line) => line.split('\r\u001b[K').at(-1));
+  expect(visibleLines).toEqual(['done', '']);
+});
