@@ -109,7 +109,7 @@ describe('servers that are not ready are all named, each with what to do', () =>
 
   test('a dry run changes nothing, and finds that now they are', async () => {
     const plan = await refused(() => init(both, '--dry-run'));
-    expect(plan).toContain('exit 0\n1. start the agent on');
+    expect(plan).toMatch(/exit 0\nImpact: .*\n1\. start the agent on/);
   });
 });
 

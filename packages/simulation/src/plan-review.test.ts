@@ -44,6 +44,7 @@ test('a plan begins with the changed keys and the impact, also in JSON', async (
   expect(stderr).toMatch(/^\d\. restart Krill$/m);
   expect(await fileOf(world)).toContain('vault:');
   expect(await planOf(world, 'init')).toBe('nothing to do\n');
+  expect(await planOf(world, 'init --json')).toBe('{"version":1,"steps":[]}\n');
 });
 
 test('it shows no secret, and only the lines of a text that change', async () => {

@@ -4,13 +4,13 @@ import { fitItem } from './fit-terminal.ts';
 
 type Screen = Parameters<typeof fitItem>[2];
 
-/** The changed keys, the impact, and the numbered steps. */
-export function planText(plan: Plan & PlanReview, screen: Screen): string {
-  if (plan.steps.length === 0) return 'nothing to do\n';
-  const changes = (plan.changes ?? []).flatMap(changeLines).map((line) => `  ${line}\n`);
+/** The changed keys, the impact, and the numbered steps. An empty plan has no review. */
+export function planText(plan: Plan, review: PlanReview | null, screen: Screen): string {
+  if (review === null) return 'nothing to do\n';
+  const changes = (review.changes ?? []).flatMap(changeLines).map((line) => `  ${line}\n`);
   return [
     ...(changes.length > 0 ? ['Changes:\n', ...changes] : []),
-    `${fitItem('Impact: ', plan.impact.join('; '), screen)}\n`,
+    `${fitItem('Impact: ', review.impact.join('; '), screen)}\n`,
     stepsText(plan, screen),
   ].join('');
 }

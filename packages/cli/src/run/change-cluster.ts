@@ -69,8 +69,12 @@ export async function changeCluster(given: Context, command: ClusterCommand): Pr
   if (options.dryRun) {
     const observed = await lookWithSecrets(context, unlocked, scope);
     check(observed, unlocked);
-    const plan = reviewed(scope.plan(observed, unlocked), observed, unlocked);
-    context.print({ ...plan, ...command.planFields }, planText(plan, machine.stdout));
+    const plan = scope.plan(observed, unlocked);
+    const review = reviewOf(plan, observed, unlocked);
+    context.print(
+      { ...plan, ...review, ...command.planFields },
+      planText(plan, review, machine.stdout),
+    );
     return exitCodes.ok;
   }
   const lock = await takeLock(`krillmanager ${name}`, machine);
@@ -88,7 +92,7 @@ export async function changeCluster(given: Context, command: ClusterCommand): Pr
       check: (observed) => check(observed, desired),
       run: async (plan, observed) => {
         if (!options.json)
-          machine.stderr.write(planText(reviewed(plan, observed, desired), machine.stderr));
+          machine.stderr.write(planText(plan, reviewOf(plan, observed, desired), machine.stderr));
         confirmed ??= command.confirm?.();
         await confirmed;
         await requireConsent(
@@ -110,10 +114,9 @@ export async function changeCluster(given: Context, command: ClusterCommand): Pr
   }
 }
 
-const reviewed = (plan: Plan, observed: Observed, desired: Desired) => ({
-  ...plan,
-  ...withoutSecrets(reviewPlan(plan, observed, desired)),
-});
+/** Null for an empty plan, whose JSON scripts may compare as a whole. */
+const reviewOf = (plan: Plan, observed: Observed, desired: Desired) =>
+  plan.steps.length === 0 ? null : withoutSecrets(reviewPlan(plan, observed, desired));
 
 async function lookWithSecrets(
   context: Context,

@@ -136,9 +136,7 @@ export function guardProofs(cluster: OwnCluster): void {
     const asked = await lab.tryExec('h1', cluster.initArgv());
     expect(asked.code).toBe(3);
     expect(asked.stderr).toContain("Starting Krill's initialisation over needs a confirmation");
-    expect(asked.stderr).toContain(
-      'keys, CAs and trust anchor are moved aside on the volume',
-    );
+    expect(asked.stderr).toContain('keys, CAs and trust anchor are moved aside on the volume');
     expect(await lab.sh('h1', untouched)).toBe(before);
     await eventually(problems, (text) => text.includes(says), minuteMs);
     await cluster.init('--yes');

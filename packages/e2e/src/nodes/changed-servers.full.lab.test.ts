@@ -149,7 +149,7 @@ describe('a spare node', () => {
     await eventually(() => sh(`ls ${layerFile(path)}`, spare), Boolean, timeoutMs);
     await awaitHealthy();
   };
-  const awaitDrainable = () => awaitOutput(`krillmanager drain ${krill} --dry-run`, /^1\. /);
+  const awaitDrainable = () => awaitOutput(`krillmanager drain ${krill} --dry-run`, /^1\. /m);
 
   test("without Krill's program stops drain, and loads the image again while it serves", async () => {
     await awaitDrainable();

@@ -54,6 +54,7 @@ describe('another list of nodes', () => {
       'h2',
       'krillmanager backup; krillmanager backup /var/backups/krillmanager/mine.tgz',
     );
+    expect(await lab.sh('h1', 'krillmanager backup list')).toMatch(/10.93.0.2 +\S+\/mine.tgz/);
     const argv = cluster.initArgv(['h3', 'h4', 'h5']);
     const { code, stderr } = await lab.tryExec('h1', argv);
     expect(code).toBe(3);

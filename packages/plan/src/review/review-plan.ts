@@ -19,7 +19,6 @@ export interface PlanReview {
 }
 
 export function reviewPlan({ steps }: Plan, observed: Observed, desired: Desired): PlanReview {
-  if (steps.length === 0) return { changes: [], impact: [] };
   if (isVolumeUnreadable(observed))
     return {
       changes: null,
