@@ -8,7 +8,7 @@ export const allowedImports: Readonly<Record<string, string>> = {
   core: '',
   plan: 'core',
   testkit: 'core',
-  krillsync: 'core/decode-text core/validator-limits',
+  krillsync: 'core/decode-text core/sni-name core/validator-limits',
   docker: 'core',
   host: 'core',
   'krill-api': 'core host',

@@ -9,6 +9,7 @@ export * from './base/one-at-a-time.ts';
 export * from './base/prefixes.ts';
 export * from './base/record-schema.ts';
 export * from './base/secret.ts';
+export * from './base/sni-name.ts';
 export { table } from './base/table.ts';
 export * from './base/units.ts';
 export * from './base/until.ts';

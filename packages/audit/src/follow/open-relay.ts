@@ -3,6 +3,7 @@ import { createServer as createProxy, type IncomingMessage, type ServerResponse 
 import { createServer, request } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { type Duplex, pipeline } from 'node:stream';
+import { sniName } from '@krillmanager/core';
 import { makeTlsPair } from './throw-away-certificates.ts';
 
 export interface WebServer {
@@ -32,7 +33,7 @@ export async function openRelay(notification: URL, { address, port }: WebServer,
       host: address,
       port,
       path,
-      servername: notification.hostname,
+      servername: sniName(notification.hostname),
       // NGINX neither logs nor counts these requests.
       headers: { ...headers, 'user-agent': 'krillmanager-agent' },
       rejectUnauthorized: false,

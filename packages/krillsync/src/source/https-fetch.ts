@@ -5,9 +5,15 @@ import { Agent, type AgentOptions, type RequestOptions, request } from 'node:htt
 import { isIP, type LookupFunction } from 'node:net';
 import { pipeline } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { checkServerIdentity, createSecureContext, getCACertificates } from 'node:tls';
+import {
+  checkServerIdentity,
+  createSecureContext,
+  getCACertificates,
+  type PeerCertificate,
+} from 'node:tls';
 import { createGunzip } from 'node:zlib';
 import { decodeText } from '@krillmanager/core/decode-text';
+import { sniName } from '@krillmanager/core/sni-name';
 import {
   errorCode,
   hasCode,
@@ -163,13 +169,14 @@ function connectOptions(
     setImmediate(() => done(null, all ? [{ address, family }] : address, family));
   const lookupOptions = address ? { lookup, localAddress: localAddress?.() } : {};
   if (name === undefined) return { ...lookupOptions, headers };
-  const hostname = url.hostname.replace(/^\[|\]$/g, '');
+  const check = (host: string, certificate: PeerCertificate) =>
+    checkServerIdentity(host.replace(/^\[|\]$/g, ''), certificate);
   return {
     ...lookupOptions,
     headers: { ...headers, host: name },
-    servername: name,
+    servername: sniName(name),
     checkServerIdentity: (_host, certificate) =>
-      checkServerIdentity(hostname, certificate) && checkServerIdentity(name, certificate),
+      check(url.hostname, certificate) && check(name, certificate),
   };
 }
 

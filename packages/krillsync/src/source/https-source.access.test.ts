@@ -12,6 +12,7 @@ import type { HttpsOrigin } from '../testing/https-origin.ts';
 import { type HttpsScene, offerEach } from '../testing/https-scene.ts';
 import { type NodeOnDisk, namesBelow, notificationUri } from '../testing/node-on-disk.ts';
 import { krillsync } from '../testing/run-command.ts';
+import { httpsSource, sourceMemory } from './https-source.ts';
 
 let scene: HttpsScene;
 let node: NodeOnDisk;
@@ -41,6 +42,20 @@ describe('an https source', () => {
       .filter((path) => statSync(path).isFile())
       .map((path) => readFileSync(path));
     expect(`${out}${err}${texts.join()}`).not.toMatch(/krill:|cret/);
+  });
+
+  test.each(['192.0.2.1', '[2001:db8::1]'])('can be asked for the address %s', async (name) => {
+    const hosts = new Set<string | undefined>();
+    origin.behaviour.intercept = ({ headers }) => {
+      hosts.add(headers.host);
+      return false;
+    };
+    const { base, caFile } = origin;
+    const memory = sourceMemory(join(node.root, 'state'));
+    const options = { base, caFile, name, memory, insecure: false, env: {}, userAgent: 'test' };
+    await node.update({ source: httpsSource({ ...options, notification: 'notification.xml' }) });
+    expectServes(node, repository);
+    expect([...hosts]).toEqual([name]);
   });
 
   test('that is not trusted is not read, unless told so', async () => {
