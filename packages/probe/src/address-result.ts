@@ -1,4 +1,4 @@
-import type { describeCertificate } from '@krillmanager/tls/certificates/describe-chain';
+import type { describeCertificate } from '@krillmanager/tls/certificates/chain-expiry';
 import type { StepTimes } from './fetch-from-address.ts';
 
 /** What one address answers over one transport. rsync has neither serials nor certificates. */

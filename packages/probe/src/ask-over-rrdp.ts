@@ -3,7 +3,7 @@ import { gunzipSync } from 'node:zlib';
 import { sanitiseText } from '@krillmanager/audit/follow/ask-server';
 import { mebibyte, messageOf } from '@krillmanager/core';
 import { errorCode, readAtMost } from '@krillmanager/host';
-import { describeCertificate } from '@krillmanager/tls/certificates/describe-chain';
+import { describeCertificate, sentChain } from '@krillmanager/tls/certificates/chain-expiry';
 import { judgeAsClient, verifyServerAt } from '@krillmanager/tls/certificates/judge-as-client';
 import { certificateTimeProblem } from '@krillmanager/tls/certificates/time-problem';
 import { type AddressResult, unknownResult } from './address-result.ts';
@@ -61,7 +61,7 @@ export async function askOverRrdp(
       ms,
       publishedMs: lastModified(headers),
       headers: relevant(headers),
-      certificate: certificate === undefined ? null : describeCertificate(certificate),
+      certificate: certificate === undefined ? null : describeCertificate(sentChain(certificate)),
       problems: [refused, problem, missing, staleProblem(headers)].filter((each) => each !== null),
       notes: cacheNotes(headers),
     };
@@ -167,8 +167,7 @@ async function certificateProblem(
   { trust }: Client,
 ): Promise<string | null> {
   if (certificate === undefined) return null;
-  const { validFromDate, validToDate } = certificate;
-  const late = certificateTimeProblem(validFromDate, validToDate, Date.now());
+  const late = certificateTimeProblem(sentChain(certificate), Date.now());
   if (late !== null || certificateFault === null) return late;
   const { hostname: name, port } = new URL(uri);
   const { fault, warning } = await judgeAsClient(

@@ -1,8 +1,11 @@
-import type { X509Certificate } from 'node:crypto';
 import type { SecureContext, TLSSocket } from 'node:tls';
 import { mebibyte, nginxHealthPort } from '@krillmanager/core';
 import { askHttp } from '@krillmanager/host';
-import { describeCertificate } from '@krillmanager/tls/certificates/describe-chain';
+import {
+  type CertificateChain,
+  describeCertificate,
+  sentChain,
+} from '@krillmanager/tls/certificates/chain-expiry';
 import { certificateTimeProblem } from '@krillmanager/tls/certificates/time-problem';
 
 const timeoutMs = 3000;
@@ -49,10 +52,11 @@ export async function askNginx(
     inspect: (answer) => {
       const socket = answer.socket as TLSSocket;
       // Node returns the certificate only at the first call.
-      const peerCertificate = socket.getPeerX509Certificate();
+      const leaf = socket.getPeerX509Certificate();
+      const chain = leaf && sentChain(leaf);
       certificateInfo = {
-        certificateProblem: certificateProblem(socket, peerCertificate, Date.now()),
-        certificate: peerCertificate === undefined ? null : describeCertificate(peerCertificate),
+        certificateProblem: certificateProblem(socket, chain, Date.now()),
+        certificate: chain === undefined ? null : describeCertificate(chain),
       };
     },
   });
@@ -69,17 +73,15 @@ const validityErrors: readonly string[] = ['CERT_HAS_EXPIRED', 'CERT_NOT_YET_VAL
  */
 function certificateProblem(
   socket: TLSSocket,
-  certificate: X509Certificate | undefined,
+  chain: CertificateChain | undefined,
   nowMs: number,
 ): string | null {
   const fault = socket.authorized ? null : String(socket.authorizationError);
   if (fault !== null && !validityErrors.includes(fault))
     throw new Error(`another certificate: ${fault}`);
-  if (certificate === undefined) return null;
-  const [begin, end] = [certificate.validFromDate, certificate.validToDate];
+  if (chain === undefined) return null;
   return (
-    certificateTimeProblem(begin, end, nowMs) ??
-    (fault && `in the chain of its certificate: ${fault}`)
+    certificateTimeProblem(chain, nowMs) ?? (fault && `in the chain of its certificate: ${fault}`)
   );
 }
 

@@ -34,3 +34,10 @@ test('each node is listed with its certificate, and also without one', () => {
 "
 `);
 });
+
+test('an issuer that expires first is named', () => {
+  const found = [{ node: parseIp('10.0.0.1'), ...certificate, expiringIssuer: 'Example Root' }];
+  expect(certificatesText(found)).toContain(
+    'until 2027-03-01 10:20 UTC, when "Example Root" expires',
+  );
+});

@@ -32,13 +32,13 @@ const unknown: Unknown = { names: null, issuer: null, notAfter: null, renewAt: n
 export const certificatesText = (found: ReturnType<typeof certificatesOf>): string =>
   [
     ...table(
-      found.map(({ node, names, issuer, notAfter, renewAt }) =>
+      found.map(({ node, names, issuer, notAfter, expiringIssuer, renewAt }) =>
         names === null
           ? [node, 'presents no certificate: see "krillmanager status"']
           : [
               node,
               `from ${issuer}`,
-              `until ${timeText(Date.parse(notAfter))}`,
+              `until ${timeText(Date.parse(notAfter))}${expiringIssuer ? `, when "${expiringIssuer}" expires` : ''}`,
               renewAt === null ? 'no date of renewal' : `renewal ${timeText(Date.parse(renewAt))}`,
               names.join(' '),
             ],

@@ -1,6 +1,7 @@
 import {
   type ClusterSettings,
   certificateDays,
+  chainExpiryMs,
   exitCodes,
   isLasting,
   onVolume,
@@ -26,7 +27,7 @@ export async function renewCommand(context: Context): Promise<number> {
   const renewed = await renew(context, settings);
   if (renewed) await awaitCertificate(settings.nodes, machine);
   const pem = (await machine.files.read(onVolume.certificate)) ?? '';
-  const notAfter = new Date((await machine.certificates.inspect(pem)).notAfterMs).toISOString();
+  const notAfter = new Date(chainExpiryMs(await machine.certificates.inspect(pem))).toISOString();
   const text = renewed
     ? `Renewed. It is valid until ${notAfter}.`
     : `Not due: it is valid until ${notAfter}. "krillmanager renew --force" renews it now.`;

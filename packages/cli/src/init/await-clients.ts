@@ -1,5 +1,6 @@
 import {
   type Answers,
+  chainExpiryMs,
   exceptShutOut,
   messageOf,
   onChange,
@@ -47,11 +48,11 @@ export async function awaitCertificate(
     clock,
   }: Pick<Ports, 'files' | 'certificates' | 'agents' | 'clock'>,
 ): Promise<void> {
-  const { notAfterMs } = await certificates.inspect((await files.read(onVolume.certificate)) ?? '');
+  const facts = await certificates.inspect((await files.read(onVolume.certificate)) ?? '');
   const isPresented = async (): Promise<boolean> =>
     [...exceptShutOut(await statusOfAll(nodes, agents)).values()].every(
       ({ certificate, copies }) =>
-        !certificate || !copies || Date.parse(certificate.notAfter) === notAfterMs,
+        !certificate || !copies || Date.parse(certificate.notAfter) === chainExpiryMs(facts),
     );
   await waitAWhile(isPresented, { clock, timeoutMs: certificateTimeoutMs });
 }

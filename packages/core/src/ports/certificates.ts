@@ -17,8 +17,14 @@ export interface CertificateFacts {
   /** Milliseconds since the epoch. */
   readonly notBeforeMs: number;
   readonly notAfterMs: number;
+  /** Only if an issuer in its chain expires before it. */
+  readonly issuerNotAfterMs?: number;
   readonly names: readonly string[];
 }
+
+/** When clients begin to refuse a certificate with its chain. */
+export const chainExpiryMs = (facts: CertificateFacts): number =>
+  facts.issuerNotAfterMs ?? facts.notAfterMs;
 
 /** Issues X.509 certificates (PEM, ECDSA P-256). A key never appears on a command line. */
 export interface Certificates {

@@ -176,7 +176,10 @@ export interface CaProgress {
 export interface ServedCertificate {
   readonly names: readonly string[];
   readonly issuer: string;
+  /** The first expiry in its chain. */
   readonly notAfter: string;
+  /** Whose expiry that is, unless it is the certificate's own. */
+  readonly expiringIssuer?: string;
   /** The next renewal by the agents, or the next try after a failure; null if none is planned. */
   readonly renewAt: string | null;
 }

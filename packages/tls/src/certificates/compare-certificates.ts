@@ -1,7 +1,8 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
-import { hasIssued, isPublic, isSelfSigned, issuersOf } from './describe-chain.ts';
-import { certificatesIn } from './read-pair.ts';
+import { type CertificateChain, firstToExpire } from './chain-expiry.ts';
+import { hasIssued, isPublic, isSelfSigned, issuersOf, subjectName } from './describe-chain.ts';
+import { certificatesIn, chainIn } from './read-pair.ts';
 
 /** Whether a key belongs to a certificate, both in PEM, and a TLS server would start with them. */
 export function isPair(cert: string, key: string): boolean {
@@ -30,42 +31,30 @@ export function compareCertificates(
   served: string,
   authority: string | null,
 ): Comparison {
-  const [ours, theirs] = [parsed(given), certificatesIn(served)];
+  const [ours, theirs] = [chainIn(given), chainIn(served)];
   const [own] = certificatesIn(authority ?? '');
-  const [leaf, other] = [ours[0], theirs[0]];
-  if (leaf === undefined) return 'unreadable';
-  if (other === undefined) return 'better';
+  if (ours === null) return 'unreadable';
+  if (theirs === null) return 'better';
+  const [[leaf], [other]] = [ours, theirs];
   const [rank, present] = [rankOf(ours, own), rankOf(theirs, own)];
   const at = rank.findIndex((value, index) => value !== present[index]);
   if (at === -1) return 'same';
   const isHigher = (rank[at] ?? 0) > (present[at] ?? 0);
-  const intermediates = intermediatesOf(ours).length;
-  if (intermediates < intermediatesOf(theirs).length && intermediates === 0) {
-    const renewed = isHigher || leaf.fingerprint256 === other.fingerprint256;
-    if (renewed) return { worse: 'has no chain, but the certificate in use has one' };
-  }
-  if (isHigher) return 'better';
+  const isSameLeaf = leaf.fingerprint256 === other.fingerprint256;
+  // A certificate without its chain seems to last longer. It never replaces one that has a chain.
+  if (hasIntermediate(theirs) && !hasIntermediate(ours) && (isHigher || isSameLeaf))
+    return { worse: 'has no chain, but the certificate in use has one' };
+  if (isHigher || (isSameLeaf && hasIntermediate(ours) && !hasIntermediate(theirs)))
+    return 'better';
   if (leaf.validFromDate <= other.validFromDate) return 'older';
-  return { worse: at === 0 ? lowerOrigin : endsEarlier(leaf, other) };
+  return { worse: at === 0 ? lowerOrigin : endsEarlier(ours, theirs) };
 }
 
-function parsed(text: string): readonly X509Certificate[] {
-  try {
-    return certificatesIn(text);
-  } catch {
-    return [];
-  }
-}
-
-/** The first difference decides. The start counts less, because authorities backdate it. */
-function rankOf(
-  chain: readonly X509Certificate[],
-  own: X509Certificate | undefined,
-): readonly number[] {
+/** The first difference decides. The start counts less, because TLS CAs backdate it. */
+function rankOf(chain: CertificateChain, own: X509Certificate | undefined): readonly number[] {
   const [leaf] = chain;
-  if (leaf === undefined) return [];
-  const { validToDate, validFromDate } = leaf;
-  return [originOf(leaf, own), validToDate.getTime(), validFromDate.getTime(), chain.length];
+  const dates = [firstToExpire(chain).validToDate, leaf.validToDate, leaf.validFromDate];
+  return [originOf(leaf, own), ...dates.map(Number), chain.length];
 }
 
 function originOf(leaf: X509Certificate, own: X509Certificate | undefined): number {
@@ -73,15 +62,16 @@ function originOf(leaf: X509Certificate, own: X509Certificate | undefined): numb
   return isPublic(leaf) ? 2 : 1;
 }
 
-const intermediatesOf = ([leaf, ...others]: readonly X509Certificate[]) =>
-  leaf === undefined
-    ? []
-    : issuersOf(leaf, others)
-        .slice(1)
-        .filter((each) => !isSelfSigned(each));
+const hasIntermediate = ([leaf, ...others]: CertificateChain): boolean =>
+  issuersOf(leaf, others)
+    .slice(1)
+    .some((each) => !isSelfSigned(each));
 
 const lowerOrigin =
   'is from a TLS CA that fewer clients know than the one of the certificate in use';
 
-const endsEarlier = (given: X509Certificate, served: X509Certificate): string =>
-  `expires at ${given.validToDate.toISOString()}, before the one in use (${served.validToDate.toISOString()})`;
+function endsEarlier(given: CertificateChain, served: CertificateChain): string {
+  const [ours, theirs] = [firstToExpire(given), firstToExpire(served)];
+  const cause = ours === given[0] ? '' : ` with its issuer "${subjectName(ours)}"`;
+  return `expires${cause} at ${ours.validToDate.toISOString()}, before the one in use (${theirs.validToDate.toISOString()})`;
+}

@@ -1,5 +1,4 @@
 import type { X509Certificate } from 'node:crypto';
-import { certificateNames } from './certificate-names.ts';
 
 /**
  * The end of a chain that leads to no authority known to this machine:
@@ -16,15 +15,19 @@ export interface ChainEnd {
   readonly source: string | null;
 }
 
-/** The chain from the server's certificate upwards, as far as the certificates are available. */
+/**
+ * The chain from the server's certificate upwards, as far as the certificates are available. Of an
+ * issuer that was renewed, it has the certificate that expires last.
+ */
 export function issuersOf(
   leaf: X509Certificate,
   others: readonly X509Certificate[],
 ): readonly X509Certificate[] {
   const path = [leaf];
+  const latestFirst = others.toSorted((a, b) => b.validToDate.getTime() - a.validToDate.getTime());
   for (let last: X509Certificate | undefined = leaf; last !== undefined;) {
     const signed: X509Certificate = last;
-    last = others.find((each) => !path.includes(each) && hasIssued(each, signed));
+    last = latestFirst.find((each) => !path.includes(each) && hasIssued(each, signed));
     if (last !== undefined) path.push(last);
   }
   return path;
@@ -74,14 +77,7 @@ export const isPublic = ({ raw }: X509Certificate): boolean => raw.includes(publ
 
 /** The name for messages: the common name, or else the whole name in one line. */
 export const subjectName = ({ subject }: X509Certificate): string => shortName(subject);
-const issuerName = ({ issuer }: X509Certificate): string => shortName(issuer);
-
-/** What a server presents, for people. */
-export const describeCertificate = (certificate: X509Certificate) => ({
-  names: certificateNames(certificate),
-  issuer: issuerName(certificate),
-  notAfter: certificate.validToDate.toISOString(),
-});
+export const issuerName = ({ issuer }: X509Certificate): string => shortName(issuer);
 
 function shortName(name: string | undefined): string {
   const lines = (name ?? '').split('\n');

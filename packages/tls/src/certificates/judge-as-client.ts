@@ -10,8 +10,9 @@ import {
   type SecureContextOptions,
   TLSSocket,
 } from 'node:tls';
-import { covers } from '@krillmanager/core';
+import { covers, sniName } from '@krillmanager/core';
 import { certificateNames } from './certificate-names.ts';
+import { sentChain } from './chain-expiry.ts';
 import { type ChainEnd, endOfChain, issuersOf, subjectName } from './describe-chain.ts';
 import { keptContext } from './kept-context.ts';
 
@@ -137,7 +138,7 @@ async function handshake(
   to: { readonly host: string; readonly port: number } | { readonly socket: Duplex },
   { name, trust }: ClientView,
 ): Promise<Shown> {
-  const options = { servername: name, secureContext: trust, rejectUnauthorized: false };
+  const options = { servername: sniName(name), secureContext: trust, rejectUnauthorized: false };
   const client = connect({ ...to, ...options });
   client.setTimeout(timeoutMs, () =>
     client.destroy(new Error(`no TLS handshake within ${timeoutMs} ms`)),
@@ -145,22 +146,11 @@ async function handshake(
   try {
     await once(client, 'secureConnect');
     const fault = client.authorized ? null : String(client.authorizationError);
-    return { fault, certificates: sentBy(client) };
+    const leaf = client.getPeerX509Certificate();
+    return { fault, certificates: leaf === undefined ? [] : sentChain(leaf) };
   } finally {
     client.destroy();
   }
-}
-
-function sentBy(client: TLSSocket): readonly X509Certificate[] {
-  const sent: X509Certificate[] = [];
-  for (
-    let next = client.getPeerX509Certificate();
-    next !== undefined;
-    next = next.issuerCertificate
-  ) {
-    sent.push(next);
-  }
-  return sent;
 }
 
 const ofDebian = '/etc/ssl/certs/ca-certificates.crt';

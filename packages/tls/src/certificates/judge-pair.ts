@@ -2,6 +2,7 @@ import type { KeyObject, X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import { covers, messageOf } from '@krillmanager/core';
 import { certificateNames } from './certificate-names.ts';
+import type { CertificateChain } from './chain-expiry.ts';
 import { isSelfSigned, issuersOf, subjectName } from './describe-chain.ts';
 import {
   type ClientVerdict,
@@ -14,7 +15,7 @@ import {
 /** A pair that is not served yet. */
 export interface StagedPair {
   /** In the order of their file. */
-  readonly certificates: readonly [X509Certificate, ...X509Certificate[]];
+  readonly certificates: CertificateChain;
   readonly key: KeyObject;
 }
 

@@ -14,6 +14,8 @@ import {
 import { type Argv, runCommand } from '@krillmanager/host';
 import { thumbprintOf } from '../acme/account-key.ts';
 import { inspectCertificate, isSignedBy } from './certificate-names.ts';
+import { firstToExpire } from './chain-expiry.ts';
+import { chainIn } from './read-pair.ts';
 
 export interface OpensslOptions {
   /** The directory for keys while openssl reads them. On a tmpfs, no key reaches a disk. */
@@ -46,7 +48,7 @@ export function opensslCertificates({
       const request = { commonName, extensions: serverExtensions(names) };
       return within((at) => issue(at, authority, request, days));
     },
-    inspect: async (certificate) => inspectCertificate(certificate),
+    inspect: async (certificate) => inspectChain(certificate),
     accountKey: async () => {
       const key = await newKey();
       return { key: new Secret(key), thumbprint: thumbprintOf(key) };
@@ -77,6 +79,12 @@ export async function issue(
   await signRequest(at, authority, extensions, days);
   const certificate = await readFile(join(at.dir, 'certificate'), 'utf8');
   return { certificate, key: new Secret(key) };
+}
+
+function inspectChain(pem: string) {
+  const [facts, chain] = [inspectCertificate(pem), chainIn(pem)];
+  const expiryMs = chain === null ? facts.notAfterMs : firstToExpire(chain).validToDate.getTime();
+  return { ...facts, ...(expiryMs < facts.notAfterMs && { issuerNotAfterMs: expiryMs }) };
 }
 
 const writeSecret = (path: string, content: string): Promise<void> =>

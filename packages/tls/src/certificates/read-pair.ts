@@ -10,6 +10,7 @@ import {
 } from '@krillmanager/core';
 import { readGivenFile } from '@krillmanager/host';
 import { certificateNames } from './certificate-names.ts';
+import type { CertificateChain } from './chain-expiry.ts';
 import { isServersKey, judgePair, type StagedPair } from './judge-pair.ts';
 
 /**
@@ -154,6 +155,16 @@ export function certificatesIn(text: string): readonly X509Certificate[] {
   });
   if ((text.match(certificateBegin) ?? []).length === blocks.length) return certificates;
   throw new Error(`certificate ${blocks.length + 1} in it is cut off`);
+}
+
+/** Null if the text has no certificate, or a damaged one. */
+export function chainIn(text: string): CertificateChain | null {
+  try {
+    const [leaf, ...others] = certificatesIn(text);
+    return leaf === undefined ? null : [leaf, ...others];
+  } catch {
+    return null;
+  }
 }
 
 /** The private keys of a text. A key with a passphrase is "locked". */

@@ -1,6 +1,6 @@
 import { access } from 'node:fs/promises';
 import type { CertificateSource, ClusterSettings, PairFiles, Ports } from '@krillmanager/core';
-import { allRoles, minuteMs, onVolume, UserError } from '@krillmanager/core';
+import { allRoles, chainExpiryMs, minuteMs, onVolume, UserError } from '@krillmanager/core';
 import { readGivenFile } from '@krillmanager/host';
 import { publishCertificate } from '@krillmanager/plan';
 import type { Findings, NodeView, Task } from '@krillmanager/tasks';
@@ -33,7 +33,7 @@ export const followOwnCertificate = ({
     if (state === 'published') say('now uses the renewed certificate');
     if (state !== 'absent') return sourceIs(view, { present: true });
     const pem = await files.read(onVolume.certificate);
-    const endMs = pem && (await certificates.inspect(pem)).notAfterMs;
+    const endMs = pem && chainExpiryMs(await certificates.inspect(pem));
     return sourceIs(view, {
       present: false,
       ...(endMs && { expiresAt: new Date(endMs).toISOString() }),

@@ -140,7 +140,7 @@ function contentMetrics({
     ),
     single(
       'certificate_end_timestamp_seconds',
-      "When NGINX's certificate expires.",
+      "When NGINX's certificate expires, or an issuer in its chain.",
       secondsOf(certificate?.notAfter),
     ),
     single(
