@@ -18,7 +18,7 @@ const admitting = (ports: readonly number[], left: object = dport) =>
           ['input', [[{ match: { op: '==', left, right: ports } }, { accept: null }]]],
         ]),
         sets: new Map(),
-        hasDnat: false,
+        hasDnat: false, hasNotrack: false,
       },
     ],
   }) as ForeignFirewalls;

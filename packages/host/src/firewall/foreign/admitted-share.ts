@@ -6,6 +6,7 @@
  */
 import {
   elementsOf,
+  isCondition,
   least,
   matchStatement,
   most,
@@ -17,6 +18,13 @@ import { type InputChain, type JsonObject, listOf, objectOf, type Rule } from '.
 /** To whom this chain admits the packet. */
 export function admittedShare(chain: InputChain, packet: Packet): Share {
   if (chain.family === (packet.family === 'ipv4' ? 'ip6' : 'ip')) return 'all';
+  const share = followChain(chain, packet);
+  if (share !== 'none' || !chain.hasNotrack) return share;
+  // The rules before routing are not read, so it is not known which packets they leave untracked.
+  return least('unclear', followChain(chain, { ...packet, isUntracked: true }));
+}
+
+function followChain(chain: InputChain, packet: Packet): Share {
   let accepted: Share = 'none';
 
   /** @returns who leaves the chain without a verdict */
@@ -41,13 +49,16 @@ export function admittedShare(chain: InputChain, packet: Packet): Share {
 }
 
 const verdicts = ['accept', 'drop', 'reject', 'return', 'jump', 'goto', 'continue'];
-/** Another program, or an extension of iptables, gives the verdict. */
-const isDelegated = (statement: JsonObject): boolean =>
-  'queue' in statement || 'synproxy' in statement || objectOf(statement['xt'])['type'] === 'target';
+/**
+ * True for a verdict, and for all that may hide one: another program, an extension of iptables, or an
+ * unknown statement. nft has no JSON for some, such as a jump to a chain without a name.
+ */
+const mayDecide = (statement: JsonObject): boolean =>
+  !isCondition(statement) || objectOf(statement['xt'])['type'] === 'target';
 
 function judgeRule(rule: Rule, packet: Packet, chain: InputChain) {
-  const end = rule.findIndex((each) => isDelegated(each) || verdicts.some((name) => name in each));
-  const [verdict = 'continue', details] = Object.entries(rule[end] ?? {})[0] ?? [];
+  const end = rule.findIndex(mayDecide);
+  const [verdict = 'unknown', details] = Object.entries(rule[end] ?? { continue: null })[0] ?? [];
   const target = String(objectOf(details)['target']);
   if (verdict === 'continue') return { verdict, target, share: 'none' as Share };
   const conditions = rule.slice(0, end);

@@ -141,6 +141,10 @@ describeIfNetns('a real firewall', () => {
       'loopback, Docker and multicast',
       nft('ip saddr 127.0.0.0/8 accept; iifname "docker*" accept; ip daddr 224.0.0.0/4 accept'),
     ],
+    ['a bridge of Docker', nft('iifname "br-0123456789ab" accept')],
+    ['untracked packets, of which there are none', nft('ct state untracked accept')],
+    ['a chain without a name for another port', nft('tcp dport 25 jump { accept; }')],
+    ['flags that no first packet has', nft('tcp flags > syn accept; tcp flags ! syn accept')],
     ['a map without the port', nft('tcp dport vmap { 80 : accept, 443 : drop }')],
     [
       'a chain that returns',
@@ -200,6 +204,18 @@ describeIfNetns('a real firewall', () => {
         'meta mark 1 drop; fib saddr . iif oif missing drop; ip frag-off & 0x1fff != 0 drop; tcp dport 443 accept',
       ),
     ],
+    [
+      'a rule against null scans',
+      nft('tcp flags & (fin|syn|rst|psh|ack|urg) < fin drop; tcp flags > syn drop', 'accept'),
+    ],
+    [
+      'rules of iptables against scans',
+      iptables(
+        '-A INPUT -p tcp --tcp-flags ALL NONE -j DROP\n-A INPUT -p tcp --tcp-flags ALL ALL -j DROP',
+        'ACCEPT',
+      ),
+    ],
+    ['a flag that is absent', nft('tcp flags ! fin,rst accept')],
     ['a dormant table', nft('', 'drop', 'flags dormant')],
     ['a zone with the port', zones('tcp dport 443 ct state { new, untracked } accept')],
     ['a drop of forwarded packets', 'iptables-nft -P FORWARD DROP'],
@@ -264,6 +280,30 @@ describeIfNetns('a real firewall', () => {
     ['an extension of iptables', iptables('-A INPUT -m mark --mark 1 -j ACCEPT')],
   ])('is unclear: %s', async (_, script) => {
     expect(await verdictAndTruth(script)).toEqual(['unclear', '']);
+  });
+
+  const untracked = nft('ct state untracked accept');
+  test.each([
+    ['a chain without a name', nft('tcp dport 443 jump { accept; }')],
+    [
+      'notrack',
+      nft(
+        'ct state untracked accept',
+        'drop',
+        'chain raw { type filter hook prerouting priority raw; tcp dport 443 notrack; }',
+      ),
+    ],
+    ...['iptables-nft', 'iptables-legacy'].map((program) => [
+      `notrack in ${program}`,
+      `${untracked}\n${program} -t raw -A PREROUTING -p tcp --dport 443 -j CT --notrack`,
+    ]),
+    [
+      "a bridge that is not Docker's",
+      `ip link set eth0 down; ip link set eth0 name br-ex up; ip route add default dev br-ex\n${nft('iifname "br-ex" tcp dport 443 accept')}`,
+    ],
+    ['some ports of clients', nft('tcp sport 1024-50000 tcp sport != 1024-49999 accept')],
+  ])('is not taken for closed while it admits all: %s', async (_, script) => {
+    expect(await verdictAndTruth(script)).toEqual(['unclear', `${stranger}\n${balancer}`]);
   });
 
   test.each<[ClientAccess['state'], string, readonly string[], string]>([

@@ -34,6 +34,7 @@ const targets: Readonly<Record<string, JsonObject>> = {
   DROP: { drop: null },
   REJECT: { drop: null },
   RETURN: { return: null },
+  QUEUE: { queue: null },
   NFQUEUE: { queue: null },
   SYNPROXY: { synproxy: null },
 };

@@ -9,6 +9,8 @@ export interface Packet {
   readonly family: IpFamily;
   readonly protocol: 'tcp' | 'udp';
   readonly port: number;
+  /** A `notrack` has kept it out of connection tracking. */
+  readonly isUntracked?: boolean;
   readonly from: Ip | { readonly allBut: readonly Ip[] };
   /** This server's addresses, and the interfaces on which a packet from outside may come. */
   readonly to: { readonly addresses: readonly Ip[]; readonly interfaces: readonly string[] };
@@ -35,6 +37,12 @@ type Table = Pick<InputChain, 'sets' | 'hasDnat'>;
 const idleStatements = ['counter', 'log', 'mangle', 'notrack', 'ct helper'];
 const rateLimits = ['limit', 'meter', 'set', 'ct count', 'quota'];
 
+/** Whether it is certain that a statement gives no verdict. */
+export const isCondition = (statement: JsonObject): boolean =>
+  ['match', 'ipset', 'xt', 'unclear', ...rateLimits, ...idleStatements].some(
+    (kind) => kind in statement,
+  );
+
 export function matchStatement(statement: JsonObject, packet: Packet, table: Table): Share {
   const [kind = ''] = Object.keys(statement);
   if (kind === 'match') return matchCondition(objectOf(statement[kind]), packet, table);
@@ -46,8 +54,9 @@ export function matchStatement(statement: JsonObject, packet: Packet, table: Tab
 function matchCondition({ op, left, right }: JsonObject, packet: Packet, table: Table): Share {
   const fields = listOf(objectOf(left)['concat'] ?? left).map(fieldOf);
   if (fields.some((field) => lacksHeader(packet, field))) return 'none';
-  if (JSON.stringify(left).includes('"field":"flags"'))
-    return packet.protocol === 'tcp' ? matchSyn(op, left, right) : 'none';
+  const [masked = left, mask] = listOf(objectOf(left)['&']);
+  if (fieldOf(masked) === 'tcp flags')
+    return packet.protocol === 'tcp' ? matchSyn(String(op), mask, right) : 'none';
   const elements = elementsOf(right, table);
   const comparison = comparisons[String(op)];
   if (elements === undefined || (comparison && typeof right !== 'number')) return 'unclear';
@@ -58,7 +67,8 @@ function matchCondition({ op, left, right }: JsonObject, packet: Packet, table: 
   };
   if (comparison) return matchElement({ range: comparison(Number(right)) });
   const share = matchInterfaces(fields, elements, packet) ?? matchList(elements, matchElement);
-  return op === '==' || op === 'in' ? share : opposite(share);
+  if (op === '==' || op === 'in') return share;
+  return op === '!=' || op === '!' ? opposite(share) : 'unclear';
 }
 
 /** It ends at the first client, because a country's networks are many. */
@@ -92,19 +102,41 @@ const lacksHeader = ({ family, protocol }: Packet, field: string): boolean =>
   field.startsWith(family === 'ipv4' ? 'ip6 ' : 'ip ') ||
   field.startsWith(protocol === 'tcp' ? 'udp ' : 'tcp ');
 
-function matchSyn(op: Json | undefined, left: Json | undefined, right: Json | undefined): Share {
-  const flagsIn = (value: Json | undefined): readonly string[] =>
-    JSON.stringify(value).match(/\b(fin|syn|rst|psh|ack|urg|ecn|cwr|set|[1-9]\d*)\b/g) ?? [];
-  const [, mask = 'syn'] = listOf(objectOf(left)['&']);
-  const [masked, wanted] = [flagsIn(mask), flagsIn(right)];
-  if ([...masked, ...wanted].some((flag) => /set|\d/.test(flag))) return 'unclear';
-  const present = masked.includes('syn') ? 'syn' : '';
-  const holds = op === '==' || op === '!=' ? wanted.join() === present : wanted.includes(present);
-  return allIf(holds === (op === '==' || op === 'in'));
+const flagBits: Readonly<Record<string, number>> = {
+  ...{ fin: 1, syn: 2, rst: 4, psh: 8, ack: 16, urg: 32, ecn: 64, cwr: 128 },
+  // Only iptables has these.
+  ...{ none: 0, all: 63 },
+};
+
+/** NaN for anything but flags and their unions. */
+function bitsOf(value: Json | undefined): number {
+  if (typeof value === 'number') return value;
+  if (typeof value === 'string') return flagBits[value] ?? Number.NaN;
+  const parts = listOf(Array.isArray(value) ? value : objectOf(value)['|']).map(bitsOf);
+  return parts.length === 0 || parts.some(Number.isNaN)
+    ? Number.NaN
+    : parts.reduce((a, b) => a | b);
 }
 
-/** Nothing from outside comes in on these. */
-export const innerInterface = /^(lo$|docker|br-|veth)/;
+function matchSyn(op: string, mask: Json | undefined, right: Json | undefined): Share {
+  const [maskBits, wanted] = [mask === undefined ? 255 : bitsOf(mask), bitsOf(right)];
+  if (Number.isNaN(maskBits + wanted)) return 'unclear';
+  const present = bitsOf('syn') & maskBits;
+  const results: Readonly<Record<string, boolean>> = {
+    '==': present === wanted,
+    '!=': present !== wanted,
+    '<': present < wanted,
+    '<=': present <= wanted,
+    '>': present > wanted,
+    '>=': present >= wanted,
+    ...(mask === undefined && { in: (present & wanted) !== 0, '!': (present & wanted) === 0 }),
+  };
+  const holds = results[op];
+  return holds === undefined ? 'unclear' : allIf(holds);
+}
+
+/** Loopback and Docker's. Nothing from outside comes in on these, but it may on "br-ex" or "veth0". */
+export const innerInterface = /^(lo|docker(\d+|_gwbridge|\*)|br-[0-9a-f]{12}|veth[0-9a-f]{7})$/;
 
 /** The elements may only together cover all interfaces. Null for a condition on something else. */
 function matchInterfaces(fields: readonly string[], elements: readonly Json[], packet: Packet) {
@@ -118,16 +150,20 @@ function matchInterfaces(fields: readonly string[], elements: readonly Json[], p
   return names.every((name) => innerInterface.test(name)) ? 'none' : 'unclear';
 }
 
-const ephemeralPort = 50_000;
+/** Clients choose their port, and a NAT may choose any that is not privileged. */
+function matchSourcePort(first: number, last: number): Share {
+  if (first <= 1024 && last >= 65_535) return 'all';
+  return last < 1024 || first === last ? 'none' : 'unclear';
+}
 
 function matchValue(field: string, value: Json | undefined, packet: Packet, table: Table): Share {
   if (/^ip6? saddr$/.test(field)) return matchSource(blockOf(value), packet);
   if (/^ip6? daddr$/.test(field)) return matchDestination(blockOf(value), packet);
   if (/^(tcp|udp|th) [sd]port$/.test(field)) {
-    const port = field.endsWith('dport') ? packet.port : ephemeralPort;
     const [first, last = first] = listOf(objectOf(value)['range'] ?? value);
     if (typeof first !== 'number' || typeof last !== 'number') return 'unclear';
-    return allIf(first <= port && port <= last);
+    if (field.endsWith('sport')) return matchSourcePort(first, last);
+    return allIf(first <= packet.port && packet.port <= last);
   }
   if (field === 'ct status' && value === 'dnat' && !table.hasDnat) return 'none';
   if (field === 'meta iiftype' && value === 'loopback') return 'none';
@@ -138,7 +174,7 @@ function matchValue(field: string, value: Json | undefined, packet: Packet, tabl
     'meta nfproto': packet.family,
     'meta protocol': packet.family === 'ipv4' ? 'ip' : 'ip6',
     'meta pkttype': 'host',
-    'ct state': 'new',
+    'ct state': packet.isUntracked ? 'untracked' : 'new',
     'fib daddr type': 'local',
   };
   // Without /etc/protocols, nft prints numbers.

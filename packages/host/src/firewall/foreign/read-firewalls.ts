@@ -61,21 +61,26 @@ export async function readInputChains(
   // Without the elements of sets, of which a block list may have a million.
   const text = await run(['nft', '--json', '--terse', 'list', 'ruleset']);
   const hasDnat = /"(dnat|redirect)": |"(DNAT|REDIRECT)"/.test(text);
+  const legacyTables = (family: string) =>
+    orWhenMissing('', readFile(`${proc}/${family}_tables_names`, 'utf8'));
+  const hasNotrack =
+    /"notrack": |"(NOTRACK|CT)"/.test(text) ||
+    (await Promise.all(['ip', 'ip6'].map(legacyTables))).join().includes('raw');
+  const earlierRules = { hasDnat, hasNotrack };
   const chains: InputChain[] = [];
   for (const table of foreignTables(JSON.parse(text))) {
     const content = await contentOf(table, run);
     for (const { name, policy } of table.inputs) {
       const title = `${table.family} ${table.name} ${name}`;
       const names = { title, family: table.family, name: String(name) };
-      chains.push({ ...names, policy: String(policy), ...content, hasDnat });
+      chains.push({ ...names, policy: String(policy), ...content, ...earlierRules });
     }
   }
   for (const family of ['ip', 'ip6']) {
-    const tables = await orWhenMissing('', readFile(`${proc}/${family}_tables_names`, 'utf8'));
-    if (!tables.includes('filter')) continue;
+    if (!(await legacyTables(family)).includes('filter')) continue;
     const saved = await run([`${family}tables-legacy-save`, '-t', 'filter']);
     const names = { title: `${family}tables-legacy INPUT`, family, name: 'INPUT' };
-    chains.push({ ...names, ...iptablesChains(saved, family), sets: new Map(), hasDnat });
+    chains.push({ ...names, ...iptablesChains(saved, family), sets: new Map(), ...earlierRules });
   }
   return chains;
 }

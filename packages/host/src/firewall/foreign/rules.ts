@@ -20,6 +20,8 @@ export interface InputChain {
   readonly sets: ReadonlyMap<string, readonly Json[]>;
   /** Some rule of this server translates destinations. */
   readonly hasDnat: boolean;
+  /** Some rule of this server may keep packets out of connection tracking. */
+  readonly hasNotrack: boolean;
 }
 
 export const objectOf = (value: Json | undefined): JsonObject =>
