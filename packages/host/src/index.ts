@@ -41,6 +41,7 @@ export {
   hasClusterTable,
   planClusterPorts,
 } from './firewall/open-cluster-ports.ts';
+export { ownedTable } from './firewall/owned-table.ts';
 export {
   applyNftRules,
   rejectedPeer,

@@ -73,6 +73,8 @@ export interface BarredAddresses {
   readonly clients: readonly Ip[];
 }
 
+const barsAny = ({ nodes, clients }: BarredAddresses): boolean => nodes.length + clients.length > 0;
+
 /** Also ends open connections. It stays if the agent dies, unless it `expires`. */
 export function barredBrickRules(
   barred: BarredAddresses,
@@ -80,7 +82,16 @@ export function barredBrickRules(
   served: ServedPorts = usualSettings.ports,
 ): string {
   const table = 'inet krillmanager_barred';
-  if (barred.nodes.length + barred.clients.length === 0) return deletionRules(table);
+  return barsAny(barred) ? tableOf(table, barParts(barred, expires, served)) : deletionRules(table);
+}
+
+/** The same rules for `ownedTable`, which a reload of the firewall does not remove. */
+export const ownedBarRules = (
+  barred: BarredAddresses,
+  served: ServedPorts = usualSettings.ports,
+): string | null => (barsAny(barred) ? barParts(barred, false, served).join('\n') : null);
+
+function barParts(barred: BarredAddresses, expires: boolean, served: ServedPorts) {
   const nodes = addressSet('nodes', barred.nodes, expires);
   const clients = addressSet('clients', barred.clients, expires);
   // The local end of any connection may have a port in the range of the bricks.
@@ -99,7 +110,7 @@ export function barredBrickRules(
   ];
   const resets = (address: string) =>
     ['dport', 'sport'].map((end) => `${address} tcp ${end} ${glusterPorts} ${reset}`);
-  return tableOf(table, [
+  return [
     nodes.definition,
     clients.definition,
     chain('input', [
@@ -112,5 +123,5 @@ export function barredBrickRules(
       `${nodes.to} tcp dport ${glusterPorts} tcp flags & (syn | ack) == syn reject with icmpx type host-unreachable`,
       ...resets(nodes.to),
     ]),
-  ]);
+  ];
 }

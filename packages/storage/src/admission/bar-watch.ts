@@ -8,6 +8,8 @@ import {
   barredBrickRules,
   brickState,
   monotonicMs,
+  ownedBarRules,
+  ownedTable,
 } from '@krillmanager/host';
 import { type AskingMachine, askNode } from '@krillmanager/peers/cluster-port/ask-agent';
 import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
@@ -26,6 +28,9 @@ const retryMs = 10_000;
 export function barWatch(machine: BarPorts, membership: () => Promise<Membership>) {
   const { local, agents } = machine;
   const firewall = keepRules(applyNftRules, monotonicMs);
+  const holdRules = ownedTable('inet krillmanager_barred_held');
+  const heldFirewall = keepRules((rules) => holdRules(rules || null), monotonicMs);
+  let isHolding = false;
   let place: Place | null = null;
   let served: Parameters<typeof barredBrickRules>[2];
   let barred = noBarredBricks;
@@ -36,13 +41,16 @@ export function barWatch(machine: BarPorts, membership: () => Promise<Membership
   const isOwnBarred = (): boolean =>
     barred.hasFormerBrick || barred.nodes.some((node) => node === place?.self);
 
-  const applyRules = (): Promise<void> => {
+  const applyRules = async (): Promise<void> => {
     const addresses: BarredAddresses = {
       nodes: barred.nodes.filter((node) => node !== place?.self),
       clients: isOwnBarred() ? (place?.nodes ?? []) : [],
     };
     const closesAny = addresses.nodes.length + addresses.clients.length > 0;
-    return firewall.set(barredBrickRules(addresses, isExpiring, served), closesAny);
+    // The first table outlasts this process, and the second a reload of the firewall.
+    await firewall.set(barredBrickRules(addresses, isExpiring, served), closesAny);
+    const heldRules = isHolding ? ownedBarRules(addresses, served) : null;
+    await heldFirewall.set(heldRules ?? '', heldRules !== null);
   };
 
   const keeper = barKeeper({
@@ -123,7 +131,15 @@ export function barWatch(machine: BarPorts, membership: () => Promise<Membership
     barred: () => barred,
     isBarred: (node: Ip): boolean =>
       node === place?.self ? isOwnBarred() : barred.nodes.includes(node),
-    failure: firewall.failure,
+    failure: () => firewall.failure() ?? heldFirewall.failure(),
+    /** From the next update on, a child process holds a copy of the rules. `release` ends it. */
+    hold: (): void => {
+      isHolding = true;
+    },
+    release: (): Promise<void> => {
+      isHolding = false;
+      return heldFirewall.set('', false);
+    },
     /** From now on the rules expire, unless another agent sets them again. */
     letExpire: (): Promise<void> => {
       isExpiring = true;

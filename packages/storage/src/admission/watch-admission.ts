@@ -130,6 +130,7 @@ export function watchAdmission(ports: AdmissionPorts) {
   return {
     /** Call it before the volume is mounted. No heartbeat has arrived by then, so it asks all nodes. */
     start: async (): Promise<void> => {
+      bars.hold();
       await within(
         firstRoundMs,
         tick(() => true),
@@ -139,6 +140,7 @@ export function watchAdmission(ports: AdmissionPorts) {
     /** The agent of another release may not know the bars, and would never open their addresses. */
     close: async (ownRelease: string): Promise<void> => {
       clearInterval(timer);
+      await bars.release();
       const nextRelease = await installedRelease().catch(() => null);
       if (timer !== undefined && nextRelease?.release !== ownRelease) await bars.letExpire();
     },
