@@ -88,13 +88,21 @@ export async function openLogFiles(
   name: string,
 ): Promise<readonly OpenLogFile[]> {
   for (;;) {
+    // Node ends the process if it collects an open file, so each way out but one closes them.
+    await using handles = new AsyncDisposableStack();
     const names = await namesOf(directory, name);
-    const found = await Promise.all(names.map((each) => openOne(join(directory, each))));
-    const files = found.filter((each) => each !== null);
+    const files: OpenLogFile[] = [];
+    for (const each of names) {
+      const file = handles.use(await openUnlessLink(join(directory, each)));
+      if (file === null) break;
+      const { ino, size, mtimeMs } = await file.stat();
+      files.push({ file, inode: ino, size, changedAtMs: mtimeMs });
+    }
     // If a rotation happens in between, a file may be missing.
     const isSame = (await namesOf(directory, name)).join() === names.join();
-    if (isSame && files.length === names.length) return files;
-    await closeAll(files);
+    if (!isSame || files.length < names.length) continue;
+    handles.move();
+    return files;
   }
 }
 
@@ -111,12 +119,8 @@ export async function namesOf(directory: string, name: string): Promise<readonly
   return names.includes(name) ? [...rotated, name] : rotated;
 }
 
-async function openOne(path: string): Promise<OpenLogFile | null> {
-  const file = await orWhenMissing(null, open(path, constants.O_RDONLY | constants.O_NOFOLLOW));
-  if (file === null) return null;
-  const { ino, size, mtimeMs } = await file.stat();
-  return { file, inode: ino, size, changedAtMs: mtimeMs };
-}
+const openUnlessLink = (path: string): Promise<FileHandle | null> =>
+  orWhenMissing(null, open(path, constants.O_RDONLY | constants.O_NOFOLLOW));
 
 interface FileLogOptions {
   readonly directory: string;
