@@ -1,8 +1,8 @@
 /*
  * Finds the operator's own routes that their ROAs make invalid.
  *
- * A route is "own" if the CA that makes it invalid also authorises its origin AS for some prefix. Any
- * other origin is meant to be invalid. Krill compares each CA alone, so it also calls routes invalid that
+ * A route is "own" if the CA that makes it invalid has its origin AS, on its certificate or in some ROA.
+ * Any other origin is meant to be invalid. Krill compares each CA alone, so it also calls routes invalid that
  * another CA of this Krill, or a child, may authorise. Those are left out.
  */
 import { coveringPrefixes, messageOf, prefixBits, withinResources } from '@krillmanager/core';
@@ -32,13 +32,19 @@ export async function findInvalidRoutes(api: KrillApi, data: string): Promise<Ro
 }
 
 /** @throws Error with the reason if they cannot be checked */
-async function invalidRoutesOf(ca: string, own: ObservedCa, api: KrillApi) {
+export async function invalidRoutesOf(ca: string, own: ObservedCa, api: KrillApi) {
   const { invalid, notChecked } = await checkPresentRoutes(ca, own, api);
   if (notChecked !== null) throw new Error(notChecked);
+  if (invalid.length === 0) return invalid;
+  const { children, resources: certified } = await api.ca(ca);
   const origins = new Set(own.present.map(({ asn }) => asn));
-  let routes = invalid.filter(({ asn }) => asn !== 0 && origins.has(asn));
+  // After a typo in the CA's only origin, no ROA has the right one. A test bed has all AS numbers.
+  const isCertified = withinResources(certified.asn === 'AS0-AS4294967295' ? '' : certified.asn);
+  let routes = invalid.filter(
+    ({ asn }) => asn !== 0 && (origins.has(asn) || isCertified(`AS${asn}`)),
+  );
   if (routes.length === 0) return routes;
-  for (const child of (await api.ca(ca)).children) {
+  for (const child of children) {
     const { state, entitled_resources: resources } = await api.child(ca, child);
     // A suspended child has no certificate, so its ROAs authorise nothing.
     if (state !== 'active') continue;
