@@ -29,7 +29,22 @@ async function changeResolver({ local, machine }: SimulatedNode, resolvConf: str
   await local.write('/etc/resolv.conf', resolvConf, rootOnly);
 }
 
+async function changeHosts({ local, machine }: SimulatedNode, before: string, after: string) {
+  const [krill] = await machine.containers.singletons();
+  await local.write(`/var/lib/docker/containers/${krill?.id}/hosts`, before, rootOnly);
+  await local.write('/etc/hosts', after, rootOnly);
+}
+
 test.each<[string, (world: FakeWorld) => unknown]>([
+  [
+    'since its start: moved.example, added.example, removed.example',
+    (world) =>
+      changeHosts(
+        world.at(world.krillAt() as Ip),
+        '192.0.2.1 same.example moved.example removed.example',
+        '192.0.2.1 same.example\n192.0.2.2 moved.example added.example',
+      ),
+  ],
   [
     'krill still uses the DNS resolver 192.0.2.1',
     (world) =>
@@ -82,6 +97,13 @@ test.each([
   await world.at(h1).local.write(paths.dockerConfiguration, daemonJson, rootOnly);
   await changeResolver(world.at(h1), resolvConf);
   expect((await statusAfter(world)).notes).not.toContain('resolver');
+});
+
+test('a new node, a comment or another order in /etc/hosts is not reported', async () => {
+  const world = await formedWorld(1);
+  const after = '10.0.0.9 km-10-0-0-9\n192.0.2.1\tB.example a.example # c.example';
+  await changeHosts(world.at(h1), '192.0.2.1 a.example b.example', after);
+  expect((await statusAfter(world)).notes).not.toContain('/etc/hosts');
 });
 
 test.each([1, 3])('status and commands name the remedy for a locked Swarm of %i', async (size) => {

@@ -14,7 +14,7 @@ import {
 import { localStore, MissingProgramError } from '@krillmanager/host';
 import type { OwnStorageTls } from '@krillmanager/storage/glusterd/storage-tls';
 import { readTerms } from './recruitment.ts';
-import { findFormerResolvers } from './resolvers.ts';
+import { findFormerResolvers, findStaleHosts } from './resolvers.ts';
 
 /** Facts that only the operating system knows. */
 type MachineFacts = Omit<
@@ -91,15 +91,17 @@ async function readRisks(
   { docker }: DockerSetup,
   settings: typeof usualSettings | null,
   isLeader = false,
-): Promise<Pick<NodeFacts, 'formerResolvers' | 'hasAutolock'>> {
+): Promise<Pick<NodeFacts, 'formerResolvers' | 'staleHosts' | 'hasAutolock'>> {
   if (docker === null) return {};
   const role = roleOf(settings ?? usualSettings);
-  const [formerResolvers, hasAutolock] = await Promise.all([
+  const [formerResolvers, staleHosts, hasAutolock] = await Promise.all([
     findFormerResolvers(ports, docker.rootDir, role).catch(() => []),
+    findStaleHosts(ports, docker.rootDir, role).catch(() => []),
     isLeader && ports.swarm.hasAutolock().catch(() => false),
   ]);
   return {
     ...(formerResolvers.length > 0 && { formerResolvers }),
+    ...(staleHosts.length > 0 && { staleHosts }),
     ...(hasAutolock && { hasAutolock }),
   };
 }

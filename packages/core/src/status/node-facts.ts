@@ -36,6 +36,8 @@ export const factsSchema = recordOf(() => ({
   hasAutolock: extra<boolean>(),
   /** DNS resolvers that a running service has, and the server has not. */
   formerResolvers: list({ service: text, addresses: texts }).optional(),
+  /** Names in /etc/hosts that have changed since a running service has started. */
+  staleHosts: list({ service: text, names: texts }).optional(),
   /** The cluster that this node remembers. */
   cluster: record(clusterSchema).nullable(),
   /** The node was removed from its cluster, and waits until the storage pool removes it. */

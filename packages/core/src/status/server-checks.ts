@@ -67,6 +67,12 @@ const checkResolvers: Check<Advice> = ({ name, facts: { formerResolvers = [] } }
     todo: `run "krillmanager restart ${service}"`,
   }));
 
+const checkHostsFile: Check<Advice> = ({ name, facts: { staleHosts = [] } }) =>
+  staleHosts.map(({ service, names }) => ({
+    what: `${service} does not see what has changed in /etc/hosts on ${name} since its start: ${names.slice(0, 3).join(', ')}${names.length > 3 ? ', …' : ''}`,
+    todo: `if it needs that, run "krillmanager restart ${service}"`,
+  }));
+
 const isDockers = (device: string): boolean => /^(docker|br-[0-9a-f]{12}$)/.test(device);
 
 const checkRoutes: Check<Advice> = ({ name, facts: { routes = [] }, peers }) =>
@@ -196,6 +202,7 @@ const serverChecks: readonly Row[] = [
   { check: checkSwarmLock, init: 'refuses', status: 'fault' },
   { check: checkAutolock, init: 'warns', status: 'note' },
   { check: checkResolvers, init: 'warns', status: 'note' },
+  { check: checkHostsFile, init: 'warns', status: 'note' },
   { check: checkFreeSpace, init: 'refuses', status: 'note' },
   { check: checkFullDisks, init: 'warns', status: 'fault' },
   { check: checkPorts, init: 'refuses', status: 'fault' },

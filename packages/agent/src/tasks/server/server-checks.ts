@@ -11,7 +11,12 @@ import {
 import type { NodeView, Task } from '@krillmanager/tasks';
 import { hasSettings, heartbeatTimeoutMs } from '@krillmanager/tasks';
 import { dockerSetup, withoutGluster } from '../../machine/node-facts.ts';
-import { findFormerResolvers, resolvConf } from '../../machine/resolvers.ts';
+import {
+  findFormerResolvers,
+  findStaleHosts,
+  hostsFile,
+  resolvConf,
+} from '../../machine/resolvers.ts';
 import type { TaskPorts } from '../task-ports.ts';
 
 /** The faults and notes that follow from these facts. */
@@ -43,6 +48,7 @@ export function checkDocker(ports: Pick<TaskPorts, 'containers' | 'local' | 'rou
         containers?.map(({ startedAtMs }) => startedAtMs),
         await ports.local.read(paths.dockerConfiguration).catch(() => null),
         await ports.local.read(resolvConf).catch(() => null),
+        await ports.local.read(hostsFile).catch(() => null),
       ]),
     run: async (view) => {
       const setup = await dockerSetup(ports);
@@ -51,6 +57,7 @@ export function checkDocker(ports: Pick<TaskPorts, 'containers' | 'local' | 'rou
       const findings = checkFacts(view, {
         ...setup,
         formerResolvers,
+        staleHosts: root ? await findStaleHosts(ports, root, view.role) : [],
         routes: await ports.routes(),
       });
       if (findings.faults.length > 0) everyMs = 5000;
