@@ -65,4 +65,6 @@ export interface Setup {
   readonly now: () => number;
   /** Whether to search for leftovers of earlier processes and to count the served tree's files. */
   readonly thorough?: boolean | undefined;
+  /** Counts the files of the served tree, and makes it again if some are missing. `thorough` does, too. */
+  readonly countsTree?: boolean | undefined;
 }

@@ -85,6 +85,8 @@ export function knownRemedy({ ca, noun, reason, missing, extra }: AuditDifferenc
     const parent = `--ca ${ca.handle} --parent PARENT`;
     return `ask the parent, which may have suspended the CA. If it has enrolled the CA again, or Krill has got older data back, run "krillc parents remove ${parent}", then "krillc parents add ${parent} --response FILE". Its own children then need "krillc parents refresh"`;
   }
+  if (reason === 'manifest' || reason === 'unpublished' || reason === 'extra')
+    return `see "krillc repo status --ca ${ca.handle}". If the repository has lost objects, or has enrolled the CA again, "krillc bulk sync" uploads them all`;
   if (reason !== 'interrupted' || noun !== 'ROA') return null;
   const change = missing.length > 0 ? `--remove '${missing[0]}'` : `--add '${extra[0]}'`;
   return `finish it with "krillc roas update --ca ${ca.handle} ${change}", then undo it if it is not wanted`;

@@ -28,6 +28,7 @@ export function sourceChecks(setup: Setup, options: SourceOptions, health: Healt
   let notBefore = 0;
   let backOffMs = pollMs;
   let catchUpAt = 0;
+  let countAt = 0;
 
   const restAfter = ({ serial, rsyncSerial }: UpdateResult): void => {
     const isTreePostponed = rsync && rsyncSerial !== serial;
@@ -48,6 +49,7 @@ export function sourceChecks(setup: Setup, options: SourceOptions, health: Healt
     health.noteSourceSeen();
     if (stamp === lastStamp && monotonicMs() < notBefore) return;
     if (stamp !== lastStamp) backOffMs = pollMs;
+    const countsTree = stamp === lastStamp && monotonicMs() >= countAt;
     lastStamp = stamp;
     notBefore = monotonicMs() + backOffMs;
     backOffMs = Math.min(backOffMs * 2, Math.max(backOffMaxMs, pollMs));
@@ -55,6 +57,7 @@ export function sourceChecks(setup: Setup, options: SourceOptions, health: Healt
     const attempt = update({
       ...setup,
       thorough: isFirst,
+      countsTree,
       onOtherVersion,
       onEmpty: health.noteEmpty,
     });
@@ -70,6 +73,8 @@ export function sourceChecks(setup: Setup, options: SourceOptions, health: Healt
         if (isHeld(stateDir)) notBefore = Math.max(notBefore, monotonicMs() + restMs);
       });
     isFirst = false;
+    // A large tree is counted for a thousandth of the time at most.
+    if (countsTree) countAt = monotonicMs() + 1000 * (performance.now() - start);
     options.updated?.(result, (performance.now() - start) / 1000);
     restAfter(result);
     health.noteUpdate(result);

@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
@@ -122,6 +122,33 @@ describe('watch', () => {
     const setup = scene.node().setup({ source, stop: stop.signal });
     await watch(setup, { pollMs: 1, monotonicMs: () => looks * 60_000 });
     expect(health().expiresAt).toBe('2026-01-03T00:00:00.000Z');
+  });
+
+  test.each([
+    ['a removed file by itself', (file: string) => rmSync(file)],
+    [
+      'a changed file once its state is deleted',
+      (file: string) => {
+        writeFileSync(file, 'other');
+        rmSync(join(scene.root, 'node/state/state.json'));
+      },
+    ],
+  ])('repairs %s, although the source does not change', async (_, damage) => {
+    const repository = new RrdpRepository({ dir: scene.sourceDir });
+    repository.publish('rsync://repo.example.net/repo/a.roa', 'content').commit();
+    const stop = new AbortController();
+    const setup = scene.node().setup({ stop: stop.signal });
+    const file = join(setup.rsync?.dir ?? '', 'current/a.roa');
+    let [polls, updates] = [0, 0];
+    await watch(setup, {
+      pollMs: 1,
+      monotonicMs: () => polls * 60_000,
+      seen: () => {
+        polls += 1;
+      },
+      updated: () => (++updates === 1 ? damage(file) : stop.abort()),
+    });
+    expect(readFileSync(file, 'utf8')).toBe('content');
   });
 
   test('keeps its intervals if the clock is set back by more than a day', async () => {

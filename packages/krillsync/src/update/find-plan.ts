@@ -57,6 +57,6 @@ export async function isTreeIntact(
   const path = join(rsync.dir, name);
   if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) return false;
   // Another tree may have been replaced because it had lost files, so it is counted.
-  if (!setup.thorough && name === currentTree(rsync.dir)) return true;
+  if (!setup.thorough && !setup.countsTree && name === currentTree(rsync.dir)) return true;
   return (await countFiles(path, singleThread(setup.stop))) === known.objects;
 }
