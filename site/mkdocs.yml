@@ -44,6 +44,7 @@ nav:
           - docs/packages.md
           - docs/ansible.md
           - docs/moving-in.md
+          - docs/leaving.md
           - docs/service-address.md
           - docs/which-krill.md
           - docs/krill-settings.md

@@ -350,6 +350,13 @@ mirror:
     - packages/{krillsync/src/source,agent/src/tasks/serving/origins}
     - templates/nginx.conf
     - packages/audit/src/follow
+leaving:
+  needs: [hosts, unpatched]
+  minutes: 8
+  proves: The guide to leaving runs as written, while rpki-client watches. A CA moves to its RIR's repository, to a plain Krill and to other names without losing a ROA. Then its delegation ends, and no key is left
+  paths:
+    - docs/{leaving,install}.md
+    - packages/cli/src/{leave,commands/leave}
 moved-krill:
   needs: [hosts, optimised, routinator]
   minutes: 4
@@ -594,7 +601,7 @@ public-certificate:
 recipes:
   needs: [hosts, optimised, routinator]
   minutes: 8
-  proves: The manual's playbook forms and grows a cluster, opens ufw, and replaces servers, but none unasked. Each validator gets its other URIs. The pages about a customer's CA, a key rollover and ASPA run as written
+  proves: The manual's playbooks form, grow and reboot a cluster, open ufw, and replace servers, but none unasked. Each validator gets its other URIs. The pages about a customer's CA, a key rollover and ASPA run as written
   paths:
     - packages/{core/src/config/repository-uris,cli/src/krillc}
     - docs/{ansible,host-a-customer,tasks-in-krill}.md

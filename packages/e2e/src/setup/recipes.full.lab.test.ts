@@ -36,6 +36,10 @@ beforeAll(async () => {
   await lab.down();
   await lab.up(hosts.length);
   writeFileSync(join(dir, 'cluster.yml'), blocksOf('ansible.md', 'yaml')[0] ?? '');
+  writeFileSync(
+    join(dir, 'reboot.yml'),
+    blocksOf('ansible.md', 'yaml', 'A rolling reboot')[0] ?? '',
+  );
   writeFileSync(join(dir, 'join-secret'), randomBytes(32).toString('hex'));
   writeFileSync(join(dir, 'krillmanager.yaml'), configuration);
   writeFileSync(join(dir, 'ssh'), ssh, { mode: 0o755 });
@@ -46,7 +50,11 @@ afterAll(async () => {
 }, 5 * minuteMs);
 
 /** Runs the playbook with an inventory of these hosts. @returns its output */
-async function play(servers: readonly LabHost[], giveUp?: LabHost): Promise<string> {
+async function play(
+  servers: readonly LabHost[],
+  giveUp?: LabHost,
+  section?: string,
+): Promise<string> {
   const [group] = (blocksOf('ansible.md', 'ini')[0] ?? '').split('\n');
   const addresses = servers.map((host) => cluster.ip(host));
   writeFileSync(join(dir, 'inventory'), [group, ...addresses].join('\n'));
@@ -62,7 +70,7 @@ async function play(servers: readonly LabHost[], giveUp?: LabHost): Promise<stri
     ANSIBLE_SSH_TRANSFER_METHOD: 'piped',
     ANSIBLE_PIPELINING: '1',
   };
-  const command = blocksOf('ansible.md', 'sh')[0]?.trim();
+  const command = blocksOf('ansible.md', 'sh', section)[0]?.trim();
   const consent = giveUp === undefined ? '' : `-e give_up=${cluster.ip(giveUp)}`;
   const script = `cd ${dir}; /usr/bin/python3 ${root}/usr/bin/${command} ${consent}`;
   const { stdout, stderr } = await runProgram('sh', ['-c', `(${script}) </dev/null 2>&1 | cat`], {
@@ -93,6 +101,16 @@ test('Ansible adds two servers, and a second run changes nothing', async () => {
   expect(await changesOf(hosts)).toEqual([1, 6, 6]);
   expect(await nodesNow()).toEqual(addresses);
   expect(await changesOf(hosts)).toEqual([0, 0, 0]);
+});
+
+test('Ansible reboots one server after the other', async () => {
+  const bootIds = () =>
+    Promise.all(hosts.map((host) => lab.sh(host, 'cat /proc/sys/kernel/random/boot_id')));
+  const before = await bootIds();
+  const output = await play(hosts, undefined, 'A rolling reboot');
+  expect(output.match(/unreachable=0 +failed=0/g)?.length === hosts.length || output).toBe(true);
+  expect(new Set([...before, ...(await bootIds())]).size).toBe(2 * hosts.length);
+  expect(await lab.sh('h1', 'krillmanager status')).not.toContain('drained');
 });
 
 test('Ansible removes no node that it was not asked to give up', async () => {
