@@ -18,7 +18,8 @@ const admitting = (ports: readonly number[], left: object = dport) =>
           ['input', [[{ match: { op: '==', left, right: ports } }, { accept: null }]]],
         ]),
         sets: new Map(),
-        hasDnat: false, hasNotrack: false,
+        hasDnat: false,
+        hasNotrack: false,
       },
     ],
   }) as ForeignFirewalls;

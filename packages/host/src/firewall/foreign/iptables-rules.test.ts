@@ -11,7 +11,13 @@ const server = { addresses: nodes.slice(0, 1), interfaces: ['eth0'] };
 function stateOf(policy: string, rules: readonly string[]) {
   const saved = [`:INPUT ${policy} [0:0]`, ':web - [0:0]', ...rules].join('\n');
   const names = { title: 'INPUT', family: 'ip', name: 'INPUT' };
-  const chain = { ...names, ...iptablesChains(saved, 'ip'), sets: new Map(), hasDnat: false, hasNotrack: false };
+  const chain = {
+    ...names,
+    ...iptablesChains(saved, 'ip'),
+    sets: new Map(),
+    hasDnat: false,
+    hasNotrack: false,
+  };
   return clientAccess({ chains: [chain], server }, 443, nodes).state;
 }
 
