@@ -39,10 +39,7 @@ const validations: (readonly string[])[] = [];
 /** Stands in for the operator, who confirms each question. */
 const operator = `cd /root
 krillmanager() {
-  case "$1 $2" in
-    'roas apply') set -- "$@" --yes --allow-removal ;;
-    accept* | stop* | restore* | leave*) set -- "$@" --yes ;;
-  esac
+  case $1 in accept | stop | restore | leave) set -- "$@" --yes ;; esac
   command krillmanager "$@"
 }
 gluster() { command gluster --mode=script "$@"; }
@@ -139,7 +136,7 @@ beforeAll(async () => {
   rir = await startRir(join(dir, 'rir'), cluster.outside, cleanup);
   copyFileSync(rir.tlsCa, tlsCas);
   await run(`printf '%s\\n' '${cluster.outside} rir.lab' '${cluster.ip('h1')} ${newName}' >>/etc/hosts
-    printf '%s\\n' [vault] 'type = alias' 'remote = /srv/vault' | install -D /dev/stdin .config/rclone/rclone.conf`);
+    printf '%s\\n' [vault] 'type = alias' 'remote = /srv/vault' | install -D -m 600 /dev/stdin .config/rclone/rclone.conf`);
   await formCluster(oldName);
   const child = 'children add --ca testbed --child example --ipv4 10.0.0.0/8';
   const response = rir.answer(child, await run('krillc parents request --ca example'));
@@ -173,7 +170,7 @@ async function deleteKeysAndServer(): Promise<void> {
   for (const command of steps.join().match(/(?<=`)(krillmanager|gluster) [^`]+/g) ?? [])
     await run(command);
   await run(removal());
-  expect(await run('find /srv /var/backups /var/lib/krillmanager* -type f 2>/dev/null; true')).toBe(
+  expect(await run('find /srv /var/{backups,lib}/krillmanager -type f 2>/dev/null; true')).toBe(
     '',
   );
 }
@@ -227,8 +224,9 @@ test('it moves to a cluster with other names', async () => {
 });
 
 test('its delegation ends, and no route is ever invalid', async () => {
-  const [removeRoas, removeParent] = guide('End the delegation');
+  const [removeRoas, accept, removeParent] = guide('End the delegation');
   await run(removeRoas);
+  await awaitOutput(accept ?? '', /Accepted/);
   await eventually(nextValidation, (vrps) => vrps?.length === 0, 4 * minuteMs);
   await run(removeParent);
   await eventually(
