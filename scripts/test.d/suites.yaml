@@ -352,7 +352,7 @@ mirror:
     - packages/audit/src/follow
 leaving:
   needs: [hosts, unpatched]
-  minutes: 8
+  minutes: 6
   proves: The guide to leaving runs as written, while rpki-client watches. A CA moves to its RIR's repository, to a plain Krill and to other names without losing a ROA. Then its delegation ends, and no key is left
   paths:
     - docs/{leaving,install}.md
