@@ -73,8 +73,8 @@ export function sourceChecks(setup: Setup, options: SourceOptions, health: Healt
         if (isHeld(stateDir)) notBefore = Math.max(notBefore, monotonicMs() + restMs);
       });
     isFirst = false;
-    // A large tree is counted for a thousandth of the time at most.
-    if (countsTree) countAt = monotonicMs() + 1000 * (performance.now() - start);
+    // A large tree is counted for a hundredth of the time at most.
+    if (countsTree) countAt = monotonicMs() + 100 * (performance.now() - start);
     options.updated?.(result, (performance.now() - start) / 1000);
     restAfter(result);
     health.noteUpdate(result);
