@@ -170,10 +170,10 @@ async function deleteKeysAndServer(): Promise<void> {
   for (const command of steps.join().match(/(?<=`)(krillmanager|gluster) [^`]+/g) ?? [])
     await run(command);
   // In the lab, one directory is a mount point.
-  await expect(run(removal())).rejects.toThrow(/'\/var\/lib\/krillmanager': Device or resource busy/);
-  expect(await run('find /srv /var/{backups,lib}/krillmanager -type f 2>/dev/null; true')).toBe(
-    '',
+  await expect(run(removal())).rejects.toThrow(
+    /'\/var\/lib\/krillmanager': Device or resource busy/,
   );
+  expect(await run('find /srv /var/{backups,lib}/krillmanager -type f 2>/dev/null; true')).toBe('');
 }
 
 const removal = () => blocksOf('install.md', '', 'Removing it all')[0];
