@@ -352,7 +352,7 @@ mirror:
     - packages/audit/src/follow
 leaving:
   needs: [hosts, unpatched]
-  minutes: 6
+  minutes: 5
   proves: The guide to leaving runs as written, while rpki-client watches. A CA moves to its RIR's repository, to a plain Krill and to other names without losing a ROA. Then its delegation ends, and no key is left
   paths:
     - docs/{leaving,install}.md
@@ -600,7 +600,7 @@ public-certificate:
     - templates/nginx.conf
 recipes:
   needs: [hosts, optimised, routinator]
-  minutes: 8
+  minutes: 10
   proves: The manual's playbooks form, grow and reboot a cluster, open ufw, and replace servers, but none unasked. Each validator gets its other URIs. The pages about a customer's CA, a key rollover and ASPA run as written
   paths:
     - packages/{core/src/config/repository-uris,cli/src/krillc}
