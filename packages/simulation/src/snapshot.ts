@@ -16,6 +16,7 @@ const isLasting = ([path]: readonly [string, unknown]): boolean =>
   path !== onVolume.audit &&
   // A repeated run replaces the random token once more.
   path !== onVolume.revokedLogins &&
+  !path.startsWith(onVolume.commands) &&
   !/\/(history|compared|routes|served|witnesses)\.json$|\/events\//.test(path);
 
 /** Everything that lasts, without random names. So equal results give equal text. */
@@ -44,7 +45,9 @@ export async function snapshot(world: FakeWorld, master: Ip): Promise<string> {
         access,
         content: random.includes(path) ? 'random' : content,
       })),
-    directories: [...(tree?.directories ?? [])].toSorted(byKey),
+    directories: [...(tree?.directories ?? [])]
+      .filter(([path]) => path !== onVolume.commands)
+      .toSorted(byKey),
     nodes: await Promise.all(world.nodes.map(ownPart)),
   };
   return [...chance].reduce(

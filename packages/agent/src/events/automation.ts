@@ -67,6 +67,7 @@ export async function openAutomation({ local, clock, isDiskStalled, say }: Autom
   let currentSave: Promise<void> | null = null;
   let awaitsPeersSinceMs = Number.NEGATIVE_INFINITY;
   let hasUnsavedChanges = false;
+  let commandCount = 0;
   const enqueuePauseWrite = oneAtATime();
   const counts = new Map<string, number>();
   const overBudgetActions = new Set<ActionName>();
@@ -104,6 +105,7 @@ export async function openAutomation({ local, clock, isDiskStalled, say }: Autom
 
   const add = (event: NewEvent): void => {
     if (event.kind === 'action' && isActionName(event.code)) countAction(event.code, event.atMs);
+    if (event.kind === 'command') commandCount += 1;
     log.add(event);
     hasUnsavedChanges = true;
     // The task "events" tries again, and reports a failure.
@@ -142,6 +144,8 @@ export async function openAutomation({ local, clock, isDiskStalled, say }: Autom
     ...actions,
     add,
     save,
+    /** The events of commands since the agent's start. */
+    commandCount: (): number => commandCount,
     removeExpired: log.removeExpired,
     read: (query: EventQuery) =>
       isDiskStalled() ? log.readMemory(query, 'its disk stalls') : log.read(query),

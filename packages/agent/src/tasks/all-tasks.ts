@@ -32,7 +32,7 @@ import { checkServedCertificate } from '@krillmanager/tls/tasks/served-certifica
 import { eventCollector } from '../events/collect-events.ts';
 import type { View } from '../reconcile/view.ts';
 import { publisherMetrics } from '../status/publisher-metrics.ts';
-import { keepEvents } from './events.ts';
+import { keepCommands, keepEvents } from './events.ts';
 import { addToHistory, keepHistory, recallHistory } from './history.ts';
 import { checkKrillService } from './krill/docker.ts';
 import { recordKrillExit } from './krill/krill-exit.ts';
@@ -136,6 +136,7 @@ const allTasks: readonly ((ports: TaskPorts) => Task<View> | readonly Task<View>
   followRelease,
   keepHistory,
   keepEvents,
+  keepCommands,
   pruneRecords,
 ];
 

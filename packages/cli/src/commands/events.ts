@@ -1,6 +1,6 @@
 import { exitCodes, type Ip, printable } from '@krillmanager/core';
 import { localStore } from '@krillmanager/host';
-import { type ClusterEvent, timeline } from '../events/timeline.ts';
+import { archivedCommands, type ClusterEvent, timeline } from '../events/timeline.ts';
 import { describeLogTime, parseLogTime } from '../parse-time.ts';
 import { writeText } from '../render/write-text.ts';
 import type { Context } from '../run/context.ts';
@@ -16,7 +16,10 @@ export async function eventsCommand({ machine, options, say, print }: Context): 
   if (options.since !== undefined && !json) say(describeLogTime('--since', since, now));
   const { settings } = await localStore(machine.local).recall();
   const nodes = settings === null || machine.role === 'mirror' ? [null] : settings.nodes;
-  const readNewEvents = timeline(machine, nodes, sinceMs);
+  const archived = nodes[0] === null ? [] : await archivedCommands(machine, sinceMs);
+  if (archived === null)
+    say('! the volume does not answer, so the commands of former servers are missing');
+  const readNewEvents = timeline(machine, nodes, sinceMs, archived ?? []);
   const textOf = json ? forPrograms : forPeople(nodes);
   let failingNodes: readonly (Ip | null)[] = [];
   const printNewEvents = async (): Promise<number> => {

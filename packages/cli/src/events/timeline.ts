@@ -1,4 +1,6 @@
 import { type EventPage, eventPageSchema, type Ip, type NodeEvent } from '@krillmanager/core';
+import { within } from '@krillmanager/host';
+import { readArchivedCommands } from '@krillmanager/logs/events/command-archive';
 import { eventLog } from '@krillmanager/logs/events/event-log';
 import type { CommandMachine } from '../run/machine.ts';
 import { askAgentFor } from './ask-nodes.ts';
@@ -8,8 +10,39 @@ export interface ClusterEvent extends NodeEvent {
   readonly node: Ip | null;
 }
 
-/** @returns a function that gives the events of all nodes since its last call, in order of time */
-export function timeline(machine: CommandMachine, nodes: readonly (Ip | null)[], sinceMs: number) {
+const volumeTimeoutMs = 10_000;
+
+/** The commands on the volume. Null if it does not answer, which must not keep the other events back. */
+export async function archivedCommands({ mount, files }: CommandMachine, sinceMs: number) {
+  const inTime = async <T>(call: Promise<T>): Promise<T> => {
+    const answer = await within(volumeTimeoutMs, Promise.all([call]));
+    if (answer === null) throw new Error('the volume does not answer');
+    return answer[0];
+  };
+  try {
+    if (!(await inTime(mount.state())).answering) return null;
+    return await readArchivedCommands(
+      { list: (path) => inTime(files.list(path)), read: (path) => inTime(files.read(path)) },
+      sinceMs,
+    );
+  } catch {
+    return null;
+  }
+}
+
+/**
+ * @param archived events that a node may have, too
+ * @returns a function that gives the events of all nodes since its last call, in order of time
+ */
+export function timeline(
+  machine: CommandMachine,
+  nodes: readonly (Ip | null)[],
+  sinceMs: number,
+  archived: readonly ClusterEvent[],
+) {
+  const keyOf = ({ node, id, atMs }: ClusterEvent): string => `${node} ${id} ${atMs}`;
+  const archivedKeys = new Set(archived.map(keyOf));
+  const unshown = [...archived];
   const lastIds = new Map<Ip | null, number>();
   const nameFailover = failoverNamer();
 
@@ -46,6 +79,8 @@ export function timeline(machine: CommandMachine, nodes: readonly (Ip | null)[],
     return {
       events: results
         .flatMap(({ events }) => events)
+        .filter((event) => !archivedKeys.has(keyOf(event)))
+        .concat(unshown.splice(0))
         .toSorted((a, b) => a.atMs - b.atMs)
         .flatMap(nameFailover),
       problems: results.flatMap(({ node, problem }) => (problem ? [{ node, problem }] : [])),

@@ -79,6 +79,8 @@ export const onVolume = {
   configuration: 'config/krillmanager.yaml',
   /** What `edit` has replaced. Files of servers that still have it are outdated. */
   replacedSettings: 'config/replaced.json',
+  /** The events of commands, from all servers. Below `config`, they are in every backup. */
+  commands: 'config/commands',
   /** Empty unless a node is joining. */
   join: 'join',
   /** Addresses that may reach the volume. `init` writes them for the nodes' firewalls. */

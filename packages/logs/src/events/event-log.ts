@@ -37,7 +37,7 @@ interface Segment {
 const pathOf = (firstId: number): string => `${paths.events}/${firstId}.jsonl`;
 
 /** A damaged line hides only itself. */
-const eventsIn = (text: string | null): readonly NodeEvent[] =>
+export const eventsIn = (text: string | null): readonly NodeEvent[] =>
   (text ?? '').split('\n').flatMap((line) => parseOrNull(line, nodeEventSchema) ?? []);
 
 export function eventLog(local: HostFiles, clock: Pick<Clock, 'now'>) {

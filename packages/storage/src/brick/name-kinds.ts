@@ -53,6 +53,8 @@ export const isExpendable = (path: string): boolean => expendableNames.test(path
 const derivedNames = anyOf(
   `${workDirectory}(?:/.+)?`,
   `${onVolume.publisherList}(?:\\.new)?`,
+  // Each node copies these from its own disk. A lost line is no reason to keep Krill stopped.
+  `${onVolume.commands}(?:/.+)?`,
   // Krill tries at each start whether it can write there.
   `${dirname(onVolume.krillKey)}/test`,
   temporaryFile,
