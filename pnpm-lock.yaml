@@ -8,9 +8,18 @@ importers:
 
   .:
     dependencies:
+      '@inquirer/prompts':
+        specifier: 10.1.0
+        version: 10.1.0(@types/node@26.6.13)
       commander:
         specifier: 15.1.0
         version: 15.1.0
+      csv-parse:
+        specifier: 7.0.3
+        version: 7.0.3
+      csv-stringify:
+        specifier: 6.9.0
+        version: 6.9.0
       pino:
         specifier: 10.4.0
         version: 10.4.0
@@ -636,6 +645,9 @@ importers:
       '@krillmanager/tls':
         specifier: workspace:*
         version: link:../tls
+      yaml:
+        specifier: 2.9.1
+        version: 2.9.1
 
   packages/storage:
     dependencies:

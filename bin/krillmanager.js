@@ -3,9 +3,11 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { isInit, offerRelease } from './build-release.js';
+import { runClientIfAsked } from './roa-client.js';
 
 const program = '/opt/krillmanager/current/krillmanager';
 const argv = process.argv.slice(2);
+await runClientIfAsked(existsSync(program));
 if (!existsSync(program) && isInit(argv)) await offerRelease(argv);
 if (!existsSync(program)) {
   process.stderr.write(

@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { registerHooks, stripTypeScriptTypes } from 'node:module';
 
 const packages = new URL('../packages/', import.meta.url).href;
-const own = /^@krillmanager\/([a-z]+)(\/.+)?$/;
+const own = /^@krillmanager\/([a-z-]+)(\/.+)?$/;
 
 registerHooks({
   resolve(specifier, context, next) {
@@ -12,7 +12,9 @@ registerHooks({
     if (name === undefined) return next(specifier, context);
     const manifest = new URL(`${name}/package.json`, packages);
     const { exports } = JSON.parse(readFileSync(manifest, 'utf8'));
-    return { url: new URL(exports[`.${path}`], manifest).href, shortCircuit: true };
+    const files = typeof exports === 'string' ? { '.': exports } : exports;
+    const file = files[`.${path}`] ?? files['./*'].replace('/*', path);
+    return { url: new URL(file, manifest).href, shortCircuit: true };
   },
   load(url, context, next) {
     if (!url.startsWith(packages) || !url.endsWith('.ts')) return next(url, context);

@@ -52,6 +52,8 @@ nav:
           - docs/hsm.md
       - ROAs and CAs:
           - docs/roas.md
+          - docs/roas-in-ci.md
+          - docs/roa-history.md
           - docs/audit.md
           - docs/tasks-in-krill.md
           - docs/host-a-customer.md

@@ -18,15 +18,17 @@ export function aspaText(customer: number, providers: Iterable<number>): string 
   return `AS${customer} => ${sorted.map((asn) => `AS${asn}`).join(', ')}`;
 }
 
+/** @param key as krillsync's parser gives it: "CUSTOMER PROVIDER,PROVIDER" */
+export function publishedAspa(key: string): string {
+  const [customer = 0, ...providers] = key.split(/[ ,]/).map(Number);
+  return aspaText(customer, providers);
+}
+
 /** The payloads of a published file. A malformed file, or one of another type, has none. */
 export function payloadsIn(name: string, der: Buffer): readonly string[] {
   const { what: kind, keys: rawPayloads = [] } = readPayloads(name, der) ?? {};
   if (kind === 'ROA payloads') return rawPayloads.map(publishedRoa);
-  if (kind === 'ASPAs') {
-    // An ASPA has a single raw payload: "CUSTOMER PROVIDER,PROVIDER".
-    const [customer = 0, ...providers] = rawPayloads.join().split(/[ ,]/).map(Number);
-    return [aspaText(customer, providers)];
-  }
+  if (kind === 'ASPAs') return rawPayloads.map(publishedAspa);
   const routerCertificate = kind === 'router keys' ? readCertificate(der) : undefined;
   return (routerCertificate?.resources.get(asNumbers) ?? []).map(([asn]) =>
     `ROUTER-${asn.toString(16).padStart(8, '0')}-${routerCertificate?.id}`.toUpperCase(),

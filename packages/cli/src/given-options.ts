@@ -16,6 +16,11 @@ type Text =
   | 'ca'
   | 'from'
   | 'caFile'
+  | 'server'
+  | 'user'
+  | 'passwordFile'
+  | 'tokenFile'
+  | 'message'
   | 'rsync'
   | 'textfile'
   | 'without'
@@ -37,6 +42,7 @@ type Flag =
   | 'rollback'
   | 'defaults'
   | 'lastCopy'
+  | 'exitCode'
   | 'allowRemoval'
   | 'local';
 

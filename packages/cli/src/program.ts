@@ -28,12 +28,12 @@ import { replaceKeysCommand } from './commands/replace-keys.ts';
 import { reportCommand } from './commands/report.ts';
 import { restoreCommand } from './commands/restore.ts';
 import { revokeOldKeyCommand } from './commands/revoke-old-key.ts';
-import { roasApply, roasExport } from './commands/roas.ts';
 import { restartCommand, startCommand, stopCommand } from './commands/running.ts';
 import { statusCommand } from './commands/status.ts';
 import { upgradeCommand } from './commands/upgrade.ts';
 import { usersAdd, usersList, usersRemove, usersReplaceToken } from './commands/users.ts';
 import { versionCommand } from './commands/version.ts';
+import { dryRun, json, noInput, unneededYes, yes } from './common-options.ts';
 import { withEvents } from './events/record-command.ts';
 import { givenOptions, nameOf, spellSlave, takeValuesOnce } from './given-options.ts';
 import { krillcCommand } from './krillc/krillc-command.ts';
@@ -41,20 +41,12 @@ import { examples, examplesOf } from './render/examples.ts';
 import { groupHelp } from './render/group-help.ts';
 import { asksForJson } from './render/report-error.ts';
 import { risksOf } from './render/risks.ts';
+import { addRoaCommands } from './roas/add-commands.ts';
+import { roaContextOf } from './roas/node-access.ts';
 import { type Context, contextOf } from './run/context.ts';
 import type { CommandMachine } from './run/machine.ts';
 import { requireRole } from './run/require-role.ts';
 import { explainUsage } from './usage-error.ts';
-
-const [yes, noInput, dryRun, json] = [
-  new Option('--yes', 'do not ask for confirmation'),
-  new Option('--no-input', 'never ask: exit with code 3 if a confirmation is needed'),
-  new Option('--dry-run', 'print what would be done, and change nothing'),
-  new Option('--json', 'print JSON on standard output'),
-];
-
-/** For the commands that never ask, so that scripts can always pass it. */
-const unneededYes = new Option('--yes').hideHelp();
 
 const ofConfiguration = [
   new Option(
@@ -389,21 +381,12 @@ function addProbe(program: Command, add: Add, loadRrdp: LoadRrdp): void {
 }
 
 function addRoas(program: Command, add: Add): void {
-  const roas = program.command('roas').description('export the ROAs as CSV, or apply such a file');
-  const ofExport = [
-    new Option('--ca <name>', 'only this CA'),
-    new Option('--from <backup>', 'read an archive of "backup" instead of the cluster'),
-  ];
-  add(roas, 'export', membersOnly, [...ofExport, json], roasExport).description(
-    'print the configured ROAs as sorted CSV',
+  // With --server, they work on any machine. So they check the role themselves.
+  addRoaCommands(program, (parent, name, options, run) =>
+    add(parent, name, allRoles, options, (context, ...words) =>
+      run(roaContextOf(context), ...words),
+    ),
   );
-  const ofApply = [
-    new Option('--ca <name>', 'only this CA; needed if the file has no column "ca"'),
-    new Option('--allow-removal', "with --yes: also confirm a removal above the hold's limits"),
-  ];
-  add(roas, 'apply', membersOnly, [...ofApply, dryRun, yes, noInput, json], roasApply)
-    .description('add and delete ROAs, so that each CA in the file has exactly those listed')
-    .argument('<file>', "CSV with ca,asn,prefix,max_length,comment, or a validator's CSV or JSON");
 }
 
 function addUsers(program: Command, add: Add): void {

@@ -13,12 +13,16 @@ export interface CaInfo {
 interface ResourceClass {
   readonly parent_handle: string;
   /** By the phase of the key rollover. */
-  readonly keys: Readonly<Record<string, { readonly active_key?: ActiveKey }>>;
+  readonly keys: Readonly<Record<string, Partial<Record<KeyRole, CertifiedKey>>>>;
 }
 
-interface ActiveKey {
+type KeyRole = 'active_key' | 'new_key' | 'old_key';
+
+interface CertifiedKey {
   readonly incoming_cert: {
     readonly key: string;
+    readonly rpki_manifest: string;
+    readonly rpki_notify: string | null;
     readonly validity: { readonly not_after: string };
   };
 }
@@ -54,6 +58,54 @@ export interface RoaPayload {
   readonly asn: number;
   readonly prefix: string;
   readonly max_length: number;
+}
+
+/** An earlier Krill, and a stored command, may lack the maximum length. */
+export interface RoaConfiguration extends Omit<RoaPayload, 'max_length'> {
+  readonly max_length?: number | null | undefined;
+  readonly comment?: string | null | undefined;
+}
+
+export interface AspaDefinition {
+  readonly customer: number;
+  readonly providers: readonly number[];
+}
+
+export interface AspaUpdate {
+  readonly add_or_replace: readonly AspaDefinition[];
+  readonly remove: readonly number[];
+}
+
+export interface HistoryRecord {
+  readonly actor: string;
+  /** Milliseconds since the epoch. */
+  readonly timestamp: number;
+  readonly version: number;
+  readonly summary: {
+    readonly msg: string;
+    readonly label: string;
+    readonly args: Readonly<Record<string, string>>;
+  };
+  /** It has the key "Ok" if the command succeeded. */
+  readonly effect: object;
+}
+
+/** What a command that changes ROAs or ASPAs has ordered. */
+export type PayloadOrder =
+  | {
+      readonly type: 'roa_definition_updates';
+      readonly updates: Readonly<Record<'added' | 'removed', readonly RoaConfiguration[]>>;
+    }
+  | { readonly type: 'aspas_update'; readonly updates: AspaUpdate }
+  | {
+      readonly type: 'aspas_update_existing';
+      readonly customer: number;
+      readonly update: Readonly<Record<'added' | 'removed', readonly number[]>>;
+    }
+  | { readonly type: 'aspa_remove'; readonly customer: number };
+
+export interface RepositoryStatus extends Exchanges {
+  readonly published: readonly { readonly uri: string; readonly base64: string }[];
 }
 
 export interface RoaUpdate {

@@ -1,26 +1,34 @@
+import { type Annotation, annotationHeaders } from './annotations.ts';
 import type {
+  AspaDefinition,
+  AspaUpdate,
   BgpEntry,
   CaInfo,
   CaIssues,
   ChildInfo,
-  Exchanges,
   ExportedChild,
+  HistoryRecord,
   ObjectLimits,
   ObjectRefusal,
   ParentContact,
   ParentStatus,
+  PayloadOrder,
   RepositoryDetails,
   RepositoryStats,
+  RepositoryStatus,
   RevocationWaits,
+  RoaConfiguration,
   RoaUpdate,
 } from './answers.ts';
-import type { KrillTransport } from './transports.ts';
+import { KrillRefusal, type KrillTransport } from './transports.ts';
 
 /** Krill's API. Each call throws if Krill refuses it, or does not answer. */
 export function krillApi(send: KrillTransport) {
   const json = async <T>(path: string): Promise<T> => JSON.parse(String(await send(path, 'GET')));
   const get = <T>(path: string) => json<T>(`/api/v1/${path}`);
   const post = (path: string, body?: object) => send(`/api/v1/${path}`, 'POST', body);
+  const change = (path: string, body: object, annotation: Annotation = {}) =>
+    send(`/api/v1/${path}`, 'POST', body, annotationHeaders(annotation));
   return {
     health: () => send('/health', 'GET'),
     /** Of a test bed. */
@@ -66,8 +74,26 @@ export function krillApi(send: KrillTransport) {
 
     addCa: (handle: string) => post('cas', { handle }),
     ca: (ca: string) => get<CaInfo>(`cas/${ca}`),
-    roas: (ca: string) => get<readonly unknown[]>(`cas/${ca}/routes`),
-    updateRoas: (ca: string, update: RoaUpdate) => post(`cas/${ca}/routes`, update),
+    /** With their objects. For a large CA, this answer can kill an unpatched Krill. */
+    roas: (ca: string) => get<readonly RoaConfiguration[]>(`cas/${ca}/routes`),
+    /** Without their objects. Null if Krill lacks the patch `configured-roas`, or the CA. */
+    configuredRoas: (ca: string) =>
+      get<readonly RoaConfiguration[]>(`cas/${ca}/routes/configured`).catch(nullIfUnknown),
+    updateRoas: (ca: string, update: RoaUpdate, annotation?: Annotation) =>
+      change(`cas/${ca}/routes`, update, annotation),
+    aspas: (ca: string) => get<readonly AspaDefinition[]>(`cas/${ca}/aspas`),
+    updateAspas: (ca: string, update: AspaUpdate, annotation?: Annotation) =>
+      change(`cas/${ca}/aspas`, update, annotation),
+    /** Whether Krill has the patch `authors`. Another Krill ignores an annotation. */
+    keepsAnnotations: async () =>
+      (await send('/api/v1/annotations', 'GET').catch(nullIfUnknown)) !== null,
+    history: (ca: string, rows: number, offset: number) =>
+      get<{ total: number; commands: readonly HistoryRecord[] }>(
+        `cas/${ca}/history/commands/${rows}/${offset}`,
+      ),
+    /** Only for a command that changes ROAs or ASPAs. */
+    commandOrder: async (ca: string, version: number) =>
+      (await get<{ details: PayloadOrder }>(`cas/${ca}/history/details/${version}`)).details,
     /** Changes nothing. It considers only ROAs and routes within the prefixes of the update. */
     analyseRoas: async (ca: string, update: RoaUpdate): Promise<readonly BgpEntry[]> =>
       JSON.parse(String(await post(`cas/${ca}/routes/analysis/dryrun`, update))),
@@ -76,7 +102,7 @@ export function krillApi(send: KrillTransport) {
       send(`/api/v1/cas/${ca}/id/${as}_request.xml`, 'GET'),
     sync: (ca: string, whom: 'parents' | 'repo') => post(`cas/${ca}/sync/${whom}`),
     repository: (ca: string) => get<RepositoryDetails>(`cas/${ca}/repo`),
-    repositoryStatus: (ca: string) => get<Exchanges>(`cas/${ca}/repo/status`),
+    repositoryStatus: (ca: string) => get<RepositoryStatus>(`cas/${ca}/repo/status`),
 
     child: (ca: string, child: string) => get<ChildInfo>(`cas/${ca}/children/${child}`),
     suspendChild: (ca: string, child: string, suspend: boolean) =>
@@ -106,6 +132,11 @@ export function krillApi(send: KrillTransport) {
       return post(`cas/${ca}/parents`, { handle, response });
     },
   };
+}
+
+function nullIfUnknown(error: unknown): null {
+  if (error instanceof KrillRefusal && error.status === 404) return null;
+  throw error;
 }
 
 export type KrillApi = ReturnType<typeof krillApi>;

@@ -1,28 +1,44 @@
+import type { Agent } from 'node:https';
 import type { VolumeFiles } from '@krillmanager/core';
 import { krillTlsName, mebibyte, nginxHealthPort, onVolume } from '@krillmanager/core';
-import { askHttp } from '@krillmanager/host';
+import { askHttp } from '@krillmanager/host/network/http';
 
 /** Sends one request. @throws Error unless Krill answers with status 200 in time */
 export type KrillTransport = (
   path: string,
   method: 'GET' | 'POST' | 'DELETE',
   body?: object,
+  headers?: Readonly<Record<string, string>>,
 ) => Promise<Buffer>;
+
+/** Krill, or a proxy before it, has answered with another status than 200. */
+export class KrillRefusal extends Error {
+  readonly status: number;
+
+  constructor(status: number, message: string) {
+    super(message);
+    this.status = status;
+  }
+}
 
 /** A CA with many ROAs or children has long answers. */
 const usualBytes = 128 * mebibyte;
 
-const overHttp =
+/** @param reach gives the options of each request, such as its credentials */
+export const overHttp =
   (origin: string, reach: () => Promise<Parameters<typeof askHttp>[1]>): KrillTransport =>
-  async (path, method, body) => {
+  async (path, method, body, headers) => {
+    const options = await reach();
     const answer = await askHttp(`${origin}${path}`, {
       largestBytes: usualBytes,
-      ...(await reach()),
+      ...options,
+      headers: { ...options.headers, ...headers },
       ...(body && { body: JSON.stringify(body) }),
       method,
     });
     if (answer.status === 200) return answer.body;
-    throw new Error(`Krill refuses ${method} ${path}: ${answer.body.toString('utf8', 0, 300)}`);
+    const reason = answer.body.toString('utf8', 0, 300) || `status ${answer.status}`;
+    throw new KrillRefusal(answer.status, `Krill refuses ${method} ${path}: ${reason}`);
   };
 
 /** Longer than the loss of another node stalls the volume, which delays some of Krill's answers. */
@@ -39,13 +55,16 @@ export const overSocket = (
 /**
  * On this address, this node's NGINX forwards to Krill, wherever it runs. The token is read once,
  * so make a new transport for each piece of work.
+ * @param agent keeps connections open. Without it, each request has its own
  */
 export function throughNginx(
   files: Pick<VolumeFiles, 'read'>,
   timeoutMs = usualMs,
+  agent: Agent | false = false,
 ): KrillTransport {
   const readOptions = async () => ({
     timeoutMs,
+    agent,
     servername: krillTlsName,
     ca: (await files.read(onVolume.authority)) ?? '',
     headers: { authorization: `Bearer ${(await files.read(onVolume.krillToken))?.trim()}` },

@@ -4,10 +4,11 @@
  * Invariant: the result is that of the volume. A CA's state follows from its commands, and Krill
  * never changes a stored one. So the brick counts only if it has the same commands as the volume.
  */
+import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readText } from '@krillmanager/host';
+import { orWhenMissing } from '@krillmanager/host';
 import { layout } from './layout.ts';
-import { listCommands } from './stored-json.ts';
+import { commandPath, listCommands, readCommandHead } from './stored-json.ts';
 
 export interface DataWithCopy {
   /** Krill's data directory. */
@@ -29,12 +30,16 @@ export async function readPreferringCopy<T>(
   return read(data);
 }
 
-/** After a restore, or for a new CA of the same name, only the content of a command differs. */
+/**
+ * Krill numbers its commands without gaps. So the volume need not be listed: it is enough that it ends
+ * with the same command. After a restore, or for a new CA of that name, that one has another time.
+ */
 async function hasSameCommands(data: string, copy: string, ca: string): Promise<boolean> {
-  const fingerprint = async (directory: string): Promise<string> => {
-    const files = (await listCommands(directory, join(layout.cas, ca))).map(({ file }) => file);
-    return [...files, await readText(join(directory, files.at(-1) ?? ''))].join();
-  };
-  const [wanted, found] = await Promise.all([fingerprint(data), fingerprint(copy)]);
-  return wanted === found;
+  const directory = join(layout.cas, ca);
+  const commands = await listCommands(copy, directory);
+  const last = commands.at(-1);
+  if (last?.number !== commands.length - 1) return false;
+  const next = join(data, commandPath(directory, commands.length));
+  if ((await orWhenMissing(null, stat(next))) !== null) return false;
+  return readCommandHead(join(data, last.file)) === readCommandHead(join(copy, last.file));
 }

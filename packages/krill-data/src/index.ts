@@ -24,6 +24,7 @@ export { checkKeys } from './keys/keys-in-use.ts';
 export { isState, layout } from './layout.ts';
 export { type ManifestStamp, readManifestStamps } from './manifest-stamps.ts';
 export { listOldHistory } from './old-history.ts';
+export { readPayloadCommands } from './payload-commands.ts';
 export { krillsRsyncTree, readNotification, snapshotBytes } from './published-files.ts';
 export {
   type CaConfiguration,

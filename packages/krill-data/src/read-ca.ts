@@ -3,7 +3,7 @@ import { orWhenMissing } from '@krillmanager/host';
 import { z } from 'zod';
 import { keyId } from './keys/key-file.ts';
 import { layout } from './layout.ts';
-import { listCommands, readStoredFile } from './stored-json.ts';
+import { listCommands, viewStoredFile } from './stored-json.ts';
 
 /** A key of a CA for which a parent has issued a certificate. */
 export interface CertifiedKey {
@@ -117,7 +117,7 @@ export async function readCertifiedKeys(
   const file = join(layout.caObjects, `${ca}.json`);
   // Krill without our patches accepts a CA for whose objects no file name is long enough.
   if (basename(file).length > 255) return [];
-  const { classes } = await orWhenMissing({ classes: {} }, readStoredFile(data, file, objectsFile));
+  const { classes } = await orWhenMissing({ classes: {} }, viewStoredFile(data, file, objectsFile));
   return Object.values<{ keys: z.infer<typeof keySets> }>(classes).flatMap(({ keys }) =>
     [keys.current_set, keys.staging_set, keys.old_set]
       .filter((set) => set !== undefined)
@@ -149,7 +149,7 @@ export async function readCaConfiguration(
   const directory = join(layout.cas, ca);
   const stored = await orWhenMissing(
     null,
-    readStoredFile(data, join(directory, 'snapshot.json'), snapshotFile),
+    viewStoredFile(data, join(directory, 'snapshot.json'), snapshotFile),
   );
   const found = storedState(stored);
   // A command that the stored state has already changes nothing if it is applied again, in its order.
@@ -248,7 +248,7 @@ function applyToPayloads({ roas, aspas, routerKeys }: State, given: Event): stri
 async function readCommands(data: string, directory: string, version: number, sinceMs: number) {
   const commands: { atMs: number; events: Event[] }[] = [];
   for (const { number, file } of (await listCommands(data, directory)).toReversed()) {
-    const { time, effect } = await readStoredFile(data, file, commandFile);
+    const { time, effect } = await viewStoredFile(data, file, commandFile);
     const atMs = Date.parse(time);
     if (number < version && atMs < sinceMs) break;
     const events = effect.init ? [{ type: 'id_updated', ...effect.init }] : (effect.events ?? []);

@@ -1,3 +1,4 @@
+import { closeSync, openSync, readSync } from 'node:fs';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { UserError } from '@krillmanager/core';
@@ -36,12 +37,41 @@ export const readStoredFile = async <T>(
   schema: ZodType<T>,
 ): Promise<T> => parseStored(await readText(join(data, file)), schema, file);
 
+/** The same for a file that is not written back. It rounds large numbers, and is many times quicker. */
+export const viewStoredFile = async <T>(
+  data: string,
+  file: string,
+  schema: ZodType<T>,
+): Promise<T> => parse(await readText(join(data, file)), schema, file).whole;
+
 /** The commands of a CA or another entity, in their order. */
 export const listCommands = async (data: string, directory: string) =>
   (await readdir(join(data, directory)))
     .flatMap((name) => /^command-(\d+)\.json$/.exec(name)?.[1] ?? [])
-    .map((number) => ({ number: Number(number), file: join(directory, `command-${number}.json`) }))
+    .map((number) => ({ number: Number(number), file: commandPath(directory, number) }))
     .toSorted((a, b) => a.number - b.number);
+
+export const commandPath = (directory: string, number: number | string): string =>
+  `${directory}/command-${number}.json`;
+
+const head = Buffer.alloc(4000);
+
+/**
+ * The beginning of a command. It has the actor and the time, and mostly the whole order. It blocks,
+ * because with thousands of small reads, the thread pool costs more than the reads themselves.
+ */
+export function readCommandHead(path: string): string {
+  const fd = openSync(path, 'r');
+  try {
+    return head.toString('utf8', 0, readSync(fd, head, 0, head.length, 0));
+  } finally {
+    try {
+      closeSync(fd);
+    } catch {
+      // On GlusterFS, close may fail after all was read.
+    }
+  }
+}
 
 /** As `parseStored`, for a file that is only read: quicker, and with only the fields of the schema. */
 export const readStored = <T>(text: string, schema: ZodType<T>, file: string): T =>

@@ -1,71 +1,162 @@
-// The calls to Krill that `roas apply` makes, before and after the operator's confirmation.
-import {
-  type ClusterSettings,
-  comparesWithBgp,
-  messageBytes,
-  rethrowAs,
-  usageError,
-} from '@krillmanager/core';
-import { type BgpCheck, checkBgp, notChecked } from './check-bgp.ts';
+/** What `apply` does differently for ROAs and for ASPAs. The dialogue in `cli` is the same for both. */
+import { aspaText } from '@krillmanager/audit/payload-text';
+import { coveringPrefixes, rethrowAs, usageError } from '@krillmanager/core';
+import type { Annotation } from '@krillmanager/krill-api';
+import type { CaAspa } from './aspa.ts';
+import type { AspaFile } from './aspa-file.ts';
+import { type BgpCheck, checkBgp, describeBgp, notChecked } from './check-bgp.ts';
+import { warnOfAspas } from './listed-aspas.ts';
 import { mapCas } from './map-cas.ts';
-import { observeCa } from './observe-ca.ts';
-import { type ObservedCas, type RoaStep, updateOf } from './plan-roas.ts';
-import type { RoaContext } from './ports.ts';
-import { openRoaSource } from './read-roas.ts';
+import {
+  type AspaStep,
+  aspaUpdateOf,
+  describeAspaStep,
+  planAspas,
+  warnOfProviders,
+} from './plan-aspas.ts';
+import {
+  describeStep,
+  holdsOf,
+  type ObservedCas,
+  planRoas,
+  type RoaStep,
+  updateOf,
+} from './plan-roas.ts';
+import type { ApplyTarget } from './ports.ts';
+import { parseRoaText, type Roa, roaText } from './roa.ts';
 import type { RoaFile } from './roa-rows.ts';
-import type { WantedRoas } from './served-roas.ts';
+import type { WantedPayloads } from './served-payloads.ts';
 
-export async function observeCas({ machine }: RoaContext, { rows }: RoaFile): Promise<ObservedCas> {
-  const { api } = machine.roaSources();
-  const source = await openRoaSource(machine);
-  const silent = rethrowAs(
-    'cannot ask Krill for its CAs',
-    'see "krillmanager status", then run the same command again',
-  );
-  const named = new Set(rows.map(({ ca }) => ca));
-  const explained = { ca: (ca: string) => api.ca(ca).catch(silent) };
-  const cas = named.intersection(new Set(await api.cas().catch(silent)));
-  return new Map(
-    await mapCas(cas, async (ca) => [ca, await observeCa(explained, source, ca)] as const),
-  );
+/** A file, and how a CA becomes equal to it. */
+export interface FileChange<Payload, Step extends { readonly ca: string }> {
+  readonly noun: WantedPayloads['noun'];
+  /** Those that the file names. */
+  readonly cas: ReadonlySet<string>;
+  readonly commentLines: readonly number[];
+  readonly read: (ca: string) => Promise<readonly Payload[]>;
+  /** @throws UserError if the file cannot be applied */
+  readonly plan: (observed: ObservedCas<Payload>) => readonly Step[];
+  readonly wanted: (observed: ObservedCas<Payload>) => Omit<WantedPayloads, 'noun' | 'cas'>;
+  /** The first line is the step's title. */
+  readonly describe: (step: Step) => readonly string[];
+  /** @returns further fields of the plan, their lines, and warnings */
+  readonly review: (
+    steps: readonly Step[],
+    observed: ObservedCas<Payload>,
+    elsewhere: readonly string[],
+  ) => Promise<{ fields: object; lines: readonly string[]; notes: readonly string[] }>;
+  readonly update: (step: Step, annotation: Annotation) => Promise<unknown>;
 }
 
-export function requireOneCall(step: RoaStep, settings: ClusterSettings): void {
+/** Those of the file's CAs that exist. */
+export async function observeCas<Payload>(
+  { api, remedies }: ApplyTarget,
+  { cas: named, read }: Pick<FileChange<Payload, never>, 'cas' | 'read'>,
+) {
+  const silent = rethrowAs('cannot ask Krill for its CAs', remedies.silentKrill);
+  const cas = named.intersection(new Set(await api.cas().catch(silent)));
+  const found = await mapCas(cas, async (ca) => {
+    const [info, present] = await Promise.all([api.ca(ca).catch(silent), read(ca)]);
+    return { ca, info, present };
+  });
+  return {
+    infos: new Map(found.map(({ ca, info }) => [ca, info])),
+    observed: new Map(
+      found.map(({ ca, info, present }) => [ca, { present, holds: holdsOf(info) }]),
+    ),
+  };
+}
+
+export function roaChange(target: ApplyTarget, file: RoaFile): FileChange<Roa, RoaStep> {
+  const rowsByCa = Map.groupBy(file.rows, ({ ca }) => ca);
+  return {
+    noun: 'ROA',
+    cas: new Set(rowsByCa.keys()),
+    commentLines: file.commentLines,
+    read: target.roas,
+    plan: (observed) => {
+      const steps = planRoas(file, observed, target.remedies.unknownCa);
+      for (const step of steps) {
+        requireOneCall(step, target);
+        target.requireReadable?.(step.ca, rowsByCa.get(step.ca) ?? []);
+      }
+      return steps;
+    },
+    wanted: (observed) => ({
+      rows: file.rows.map((roa) => ({
+        ca: roa.ca,
+        text: roaText(roa),
+        isHeld: () => observed.get(roa.ca)?.holds(roa.prefix) === true,
+      })),
+      present: (ca) => observed.get(ca)?.present.map(roaText) ?? [],
+      replacedBy: (added) => {
+        const covering = coveringPrefixes(added.map(parseRoaText));
+        return (removed) => covering(parseRoaText(removed).prefix).length > 0;
+      },
+    }),
+    describe: describeStep,
+    review: async (steps, observed, elsewhere) => {
+      const bgp = await checkRoutes(target, steps, observed);
+      return {
+        fields: { bgp },
+        lines: bgp.flatMap((each) =>
+          describeBgp(each).map((line) => `BGP, CA ${each.ca}: ${line}`),
+        ),
+        notes: [
+          ...(await target.warnOfOwnAddresses(steps.filter(({ ca }) => !elsewhere.includes(ca)))),
+          ...(await warnOfAspas(file.aspas ?? [], observed, target)),
+        ],
+      };
+    },
+    update: (step, annotation) => target.api.updateRoas(step.ca, updateOf(step), annotation),
+  };
+}
+
+export function aspaChange(target: ApplyTarget, file: AspaFile): FileChange<CaAspa, AspaStep> {
+  const textOf = ({ customer, providers }: CaAspa): string => aspaText(customer, providers);
+  const customerOf = (text: string) => text.split(' ')[0];
+  return {
+    noun: 'ASPA',
+    cas: new Set(file.cas.keys()),
+    commentLines: file.commentLines,
+    read: target.aspas,
+    plan: (observed) => planAspas(file, observed, target.remedies.unknownCa),
+    wanted: (observed) => ({
+      rows: file.aspas.map((aspa) => ({
+        ca: aspa.ca,
+        text: textOf(aspa),
+        isHeld: () => observed.get(aspa.ca)?.holds(`AS${aspa.customer}`) === true,
+      })),
+      present: (ca) => observed.get(ca)?.present.map(textOf) ?? [],
+      replacedBy: (added) => {
+        const customers = new Set(added.map(customerOf));
+        return (removed) => customers.has(customerOf(removed));
+      },
+    }),
+    describe: describeAspaStep,
+    review: async (steps) => ({ fields: {}, lines: [], notes: steps.flatMap(warnOfProviders) }),
+    update: (step, annotation) => target.api.updateAspas(step.ca, aspaUpdateOf(step), annotation),
+  };
+}
+
+function requireOneCall(step: RoaStep, { maxCallBytes = Infinity }: ApplyTarget): void {
   const bytes = Buffer.byteLength(JSON.stringify(updateOf(step)));
-  const limit = messageBytes(settings).api;
-  if (bytes <= limit) return;
+  if (bytes <= maxCallBytes) return;
   throw usageError(
-    `the change of CA ${step.ca} has ${bytes} bytes, and Krill takes ${limit} in one call`,
+    `the change of CA ${step.ca} has ${bytes} bytes, and Krill takes ${maxCallBytes} in one call`,
     'nothing was changed; raise post_limit_api in krill.settings',
   );
 }
 
-export async function checkRoutes(
-  { machine }: RoaContext,
-  steps: readonly RoaStep[],
-  { observed, settings }: WantedRoas,
-) {
+async function checkRoutes(target: ApplyTarget, steps: readonly RoaStep[], observed: ObservedCas) {
   const checks: (BgpCheck & { readonly ca: string })[] = [];
   for (const step of steps) {
     const ca = observed.get(step.ca);
     if (ca === undefined || step.added.length + step.removed.length === 0) continue;
-    const check = comparesWithBgp(settings)
-      ? await checkBgp(step, ca, machine.roaSources().api)
+    const check = target.comparesWithBgp
+      ? await checkBgp(step, ca, target.api)
       : notChecked('krill.bgp is off');
     checks.push({ ca: step.ca, ...check });
   }
   return checks;
-}
-
-export async function updateCa({ machine, say }: RoaContext, step: RoaStep): Promise<void> {
-  say(`Changing CA ${step.ca} …`);
-  const { api } = machine.roaSources();
-  await api
-    .updateRoas(step.ca, updateOf(step))
-    .catch(
-      rethrowAs(
-        `Krill has not confirmed the change of CA ${step.ca}`,
-        'a CA changes as a whole or not at all; run the same command again: it plans what is left',
-      ),
-    );
 }

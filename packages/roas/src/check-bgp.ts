@@ -15,7 +15,7 @@ export const notChecked = (why: string): BgpCheck => ({ invalid: [], notChecked:
 /** Krill's time grows with the square of the ROAs in the question. */
 const maxRoas = 20_000;
 /** With each ROA, an unpatched Krill copies its whole object, which may have all prefixes of that AS. */
-const maxCopiedPrefixes = 1_000_000;
+export const maxCopiedPrefixes = 1_000_000;
 
 const tooLarge = notChecked("too many ROAs for Krill's comparison");
 
@@ -52,7 +52,10 @@ export async function checkPresentRoutes(
   return analyse(ca, present, held, api);
 }
 
-function copiedPrefixes(present: readonly Roa[], asked: readonly Roa[]): number {
+export function copiedPrefixes(
+  present: readonly Pick<Roa, 'asn'>[],
+  asked: typeof present,
+): number {
   const byAsn = Map.groupBy(present, ({ asn }) => asn);
   return asked.reduce((sum, { asn }) => sum + (byAsn.get(asn)?.length ?? 0), 0);
 }

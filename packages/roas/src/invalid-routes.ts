@@ -8,8 +8,8 @@
 import { coveringPrefixes, messageOf, prefixBits, withinResources } from '@krillmanager/core';
 import type { KrillApi } from '@krillmanager/krill-api';
 import { checkPresentRoutes } from './check-bgp.ts';
-import { observeCa } from './observe-ca.ts';
-import type { ObservedCa } from './plan-roas.ts';
+import { holdsOf, type ObservedCa } from './plan-roas.ts';
+import { readRoas } from './read-roas.ts';
 import type { Route, RoutesCheck } from './routes-record.ts';
 
 /** @param data Krill's data directory */
@@ -18,9 +18,13 @@ export async function findInvalidRoutes(api: KrillApi, data: string): Promise<Ro
   const notChecked: RoutesCheck['notChecked'][number][] = [];
   const skip = (ca: string) => (error: unknown) =>
     void notChecked.push({ ca, why: messageOf(error) });
+  const observe = async (ca: string): Promise<ObservedCa> => ({
+    holds: holdsOf(await api.ca(ca)),
+    present: await readRoas({ data }, ca),
+  });
   const observed = new Map<string, ObservedCa>();
   for (const ca of (await api.cas()).toSorted()) {
-    const found = await observeCa(api, { data }, ca).catch(skip(ca));
+    const found = await observe(ca).catch(skip(ca));
     if (found !== undefined) observed.set(ca, found);
   }
   const isAuthorised = authorisedBy([...observed.values()]);

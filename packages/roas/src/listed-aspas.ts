@@ -1,12 +1,8 @@
 // A validator's JSON also has ASPAs. `roas apply` does not apply them, so it names those that would be lost.
-import { withinResources } from '@krillmanager/core';
-import { readCaConfiguration } from '@krillmanager/krill-data';
-import type { RoaPorts } from './ports.ts';
-
-export interface Aspa {
-  readonly customer: number;
-  readonly providers: readonly number[];
-}
+import type { AspaDefinition as Aspa } from '@krillmanager/krill-api';
+import { asnsText } from './aspa.ts';
+import type { ObservedCas } from './plan-roas.ts';
+import type { RoaSource } from './ports.ts';
 
 /** NaN for anything else, so no text of the file reaches a command that we print. */
 const asNumber = (value: unknown): number => Number(/^(?:AS)?(\d{1,10})$/i.exec(`${value}`)?.[1]);
@@ -28,20 +24,20 @@ export function readAspas(json: unknown): readonly Aspa[] {
 /** One warning for each ASPA that belongs to one of these CAs, unless the CA has it already. */
 export async function warnOfAspas(
   aspas: readonly Aspa[],
-  cas: readonly string[],
-  machine: Pick<RoaPorts, 'roaSources'>,
+  observed: ObservedCas,
+  source: Pick<RoaSource, 'aspas'>,
 ): Promise<readonly string[]> {
   if (aspas.length === 0) return [];
-  const { api, data } = machine.roaSources();
   const warnings: string[] = [];
-  for (const ca of cas) {
-    const holds = withinResources((await api.ca(ca)).resources.asn);
-    const present = (await readCaConfiguration(await data(), ca)).aspas;
+  for (const [ca, { holds }] of observed) {
+    const present = new Map(
+      (await source.aspas(ca)).map(({ customer, providers }) => [customer, new Set(providers)]),
+    );
     for (const { customer, providers } of aspas.filter((each) => holds(`AS${each.customer}`))) {
       // An AS without providers has only AS0.
       const wanted = new Set(providers.length > 0 ? providers : [0]);
       if (present.get(customer)?.symmetricDifference(wanted).size === 0) continue;
-      const aspa = `AS${customer} => ${[...wanted].map((asn) => `AS${asn}`).join(', ')}`;
+      const aspa = `AS${customer} => ${asnsText([...wanted])}`;
       warnings.push(
         `the file's ASPA for AS${customer} is not applied. To publish it, run: krillc aspas add --ca ${ca} --aspa "${aspa}"`,
       );

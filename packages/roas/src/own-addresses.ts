@@ -1,40 +1,29 @@
 // A ROA that covers the repository's own address can cut validators off from its own repair.
-import {
-  type ClusterSettings,
-  isIp,
-  isLoopback,
-  messageOf,
-  parseIp,
-  prefixBits,
-} from '@krillmanager/core';
+import { type ClusterSettings, isIp, isLoopback, parseIp, prefixBits } from '@krillmanager/core';
 import type { RoaPayload } from '@krillmanager/krill-api';
 import type { RoaStep } from './plan-roas.ts';
-import type { Resolve, RoaPorts } from './ports.ts';
+import type { Resolve } from './ports.ts';
 import { roaText } from './roa.ts';
-import { readServedRoas } from './served-roas.ts';
 
-type Repository = Pick<ClusterSettings, 'domains' | 'nodes'>;
+interface Repository extends Pick<ClusterSettings, 'nodes'> {
+  readonly domains: Pick<ClusterSettings['domains'], 'rrdp' | 'rsync'>;
+}
 
 const risk = 'If that route becomes invalid, validators cannot fetch the repair';
 const advice = 'see docs/best-practice.md';
 
-/** For the audit. The ROAs of all publishers count. */
-export async function noteOwnAddresses(
-  machine: Pick<RoaPorts, 'network' | 'roaSources'>,
-  settings: ClusterSettings,
+/** For the audit. */
+export async function findOwnAddresses(
+  roas: readonly RoaPayload[],
+  repository: Repository,
+  resolve: Resolve,
 ): Promise<readonly string[]> {
-  if (settings.krill.mode === 'third-party') return [];
-  try {
-    const roas = await readServedRoas(await machine.roaSources().served());
-    const { covering, unchecked } = await findCovering(roas, settings, machine.network.resolve);
-    const notes = covering.map(
-      ({ roa, addresses }) =>
-        `the repository publishes the ROA ${roa}, which covers its own address ${addresses}. ${risk}: ${advice}`,
-    );
-    return [...new Set(notes), ...unchecked];
-  } catch (error) {
-    return [notChecked(messageOf(error))];
-  }
+  const { covering, unchecked } = await findCovering(roas, repository, resolve);
+  const notes = covering.map(
+    ({ roa, addresses }) =>
+      `the repository publishes the ROA ${roa}, which covers its own address ${addresses}. ${risk}: ${advice}`,
+  );
+  return [...new Set(notes), ...unchecked];
 }
 
 /** For `roas apply`. @param steps those of the CAs that publish here */
@@ -76,5 +65,5 @@ async function findCovering(
   return { covering, unchecked };
 }
 
-const notChecked = (why: string): string =>
+export const notChecked = (why: string): string =>
   `whether a ROA covers the repository's own address is not checked: ${why}`;

@@ -1,16 +1,27 @@
-import { count, exitCodes, NodeErrors, printable, UserError } from '@krillmanager/core';
-import type { RoaUpdate } from '@krillmanager/krill-api';
+import {
+  count,
+  exitCodes,
+  NodeErrors,
+  printable,
+  resourcesText,
+  UserError,
+  withinResources,
+} from '@krillmanager/core';
+import type { CaInfo, RoaUpdate } from '@krillmanager/krill-api';
 import { describeRoa, payloadOf, type Roa, roaText, sortRoas } from './roa.ts';
 import type { RoaFile } from './roa-rows.ts';
 
-export interface ObservedCa {
-  readonly present: readonly Roa[];
-  /** Whether its certificates have this prefix. */
-  readonly holds: (prefix: string) => boolean;
+export interface ObservedCa<Payload = Roa> {
+  readonly present: readonly Payload[];
+  /** Whether its certificates have this prefix, or "AS64496". */
+  readonly holds: (resource: string) => boolean;
 }
 
+export const holdsOf = ({ resources }: CaInfo): ObservedCa['holds'] =>
+  withinResources(resourcesText(resources));
+
 /** Those of the file's CAs that exist. */
-export type ObservedCas = ReadonlyMap<string, ObservedCa>;
+export type ObservedCas<Payload = Roa> = ReadonlyMap<string, ObservedCa<Payload>>;
 
 /** One call of Krill, which applies all of it or nothing. */
 export interface RoaStep {
@@ -25,13 +36,17 @@ export interface RoaStep {
 const maxFindings = 100;
 
 /** @throws NodeErrors (usage) with the first wrong rows, also those that only Krill would refuse */
-export function planRoas(file: RoaFile, observed: ObservedCas): readonly RoaStep[] {
+export function planRoas(
+  file: RoaFile,
+  observed: ObservedCas,
+  unknownCaHint = 'see "krillc list"',
+): readonly RoaStep[] {
   const wrong = [...file.wrong];
   const steps: RoaStep[] = [];
   for (const [ca, rows] of Map.groupBy(file.rows, (row) => row.ca)) {
     const found = observed.get(ca);
     if (found === undefined) {
-      const why = `Krill has no CA ${printable(ca)}: see "krillc list"`;
+      const why = `Krill has no CA ${printable(ca)}: ${unknownCaHint}`;
       for (const { line } of rows) wrong.push({ line, why });
       continue;
     }
@@ -57,20 +72,23 @@ export function planRoas(file: RoaFile, observed: ObservedCas): readonly RoaStep
       commented,
     });
   }
+  if (wrong.length > 0) throw wrongRows(file.unit, wrong);
   // A ROA that moves to another CA should appear there before it vanishes here.
-  if (wrong.length === 0) return steps.sort((a, b) => a.removed.length - b.removed.length);
+  return steps.sort((a, b) => a.removed.length - b.removed.length);
+}
+
+export function wrongRows(unit: RoaFile['unit'], wrong: RoaFile['wrong']): NodeErrors {
   const rows =
     wrong.length > maxFindings
       ? `these rows and ${count(wrong.length - maxFindings, 'other')}`
       : 'these rows';
-  throw new NodeErrors(
+  return new NodeErrors(
     `nothing was changed; correct ${rows}, and run the command again`,
     wrong
-      .sort((a, b) => a.line - b.line)
+      .toSorted((a, b) => a.line - b.line)
       .slice(0, maxFindings)
       .map(
-        ({ line, why }) =>
-          new UserError(`${file.unit} ${line}: ${why}`, { exitCode: exitCodes.usage }),
+        ({ line, why }) => new UserError(`${unit} ${line}: ${why}`, { exitCode: exitCodes.usage }),
       ),
   );
 }
@@ -84,13 +102,13 @@ export const updateOf = ({ added, removed, commented }: RoaStep): RoaUpdate => (
   removed: removed.map(payloadOf),
 });
 
-export const stepTitle = ({ ca, added, removed, commented }: RoaStep): string =>
+const stepTitle = ({ ca, added, removed, commented }: RoaStep): string =>
   `CA ${ca}: ${added.length} to add, ${removed.length} to remove, ${commented.length} with another comment`;
 
 const maxNamed = 10;
 
 /** A row that is commented out loses its ROA, so the operator should see what was skipped. */
-export function describeComments({ commentLines: lines }: RoaFile): readonly string[] {
+export function describeComments(lines: readonly number[]): readonly string[] {
   if (lines.length === 0) return [];
   const named = `${lines.slice(0, maxNamed).join(', ')}${lines.length > maxNamed ? ', …' : ''}`;
   return [`Skipped as comments: ${count(lines.length, 'line')} (${named})`];

@@ -1,5 +1,9 @@
-import type { Ports } from '@krillmanager/core';
-import type { KrillApi } from '@krillmanager/krill-api';
+import type { Clock, Ports } from '@krillmanager/core';
+import type { CaInfo, KrillApi, PayloadOrder } from '@krillmanager/krill-api';
+import type { CaAspa } from './aspa.ts';
+import type { RoaStep } from './plan-roas.ts';
+import type { Roa } from './roa.ts';
+import type { HoldRule, Served, WantedPayloads } from './served-payloads.ts';
 
 export type Resolve = (name: string) => Promise<readonly string[]>;
 
@@ -15,8 +19,53 @@ export interface RoaPorts extends Pick<Ports, 'agents' | 'clock' | 'files' | 'kr
   };
 }
 
-export interface RoaContext {
-  readonly machine: RoaPorts;
-  /** Prints a line of progress. */
-  readonly say: (line: string) => void;
+/** A command in Krill's history that has changed ROAs or ASPAs. */
+export interface PayloadCommand {
+  readonly actor: string;
+  readonly atMs: number;
+  readonly version: number;
+  readonly order: PayloadOrder;
+}
+
+/** What is configured in Krill: read from its files, or asked from its API. */
+export interface RoaSource {
+  readonly cas: () => Promise<readonly string[]>;
+  readonly roas: (ca: string) => Promise<readonly Roa[]>;
+  readonly aspas: (ca: string) => Promise<readonly CaAspa[]>;
+  /** Oldest first. */
+  readonly commands: (ca: string) => Promise<readonly PayloadCommand[]>;
+}
+
+/** The Krill that `apply` changes: that of this node, or the one behind --server. */
+export interface ApplyTarget extends Pick<RoaSource, 'roas' | 'aspas'> {
+  readonly api: KrillApi;
+  readonly clock: Clock;
+  /** Who runs the command, if Krill cannot know that from the login. */
+  readonly author?: string;
+  readonly hold: HoldRule;
+  /** The most that Krill takes in one call, if that is known. */
+  readonly maxCallBytes?: number;
+  readonly comparesWithBgp: boolean;
+  readonly remedies: Readonly<Record<'silentKrill' | 'unknownCa', string>>;
+  /** @throws UserError if the CA could no longer be read once it has these ROAs */
+  readonly requireReadable?: (ca: string, roas: readonly Roa[]) => void;
+  /** What relying parties get from Krill's own repository. */
+  readonly readServed: (cas: ReadonlyMap<string, CaInfo>) => Promise<Served>;
+  /** @param steps those of the CAs that publish there */
+  readonly warnOfOwnAddresses: (steps: readonly RoaStep[]) => Promise<readonly string[]>;
+  /** Said before a removal above the hold's limits, if this client cannot accept it. */
+  readonly holdWarning?: string;
+  readonly beforeChange?: () => Promise<void>;
+  /**
+   * Waits until the repository serves the file.
+   * @param agreed the payloads whose removal the operator has confirmed
+   * @throws UserError (exit 5)
+   */
+  readonly awaitServed: (
+    wanted: WantedPayloads,
+    agreed: { readonly surplus: ReadonlySet<string>; readonly isLarge: boolean },
+    progress: (line: string) => void,
+  ) => Promise<void>;
+  /** @param elsewhere the CAs that publish in another repository */
+  readonly describeServed: (noun: string, elsewhere: readonly string[]) => string;
 }

@@ -1,47 +1,45 @@
-import { createReadStream } from 'node:fs';
-import { buffer } from 'node:stream/consumers';
-import { configuredRoa } from '@krillmanager/audit';
-import { mebibyte, rethrowAs, usageError } from '@krillmanager/core';
-import { errorCode } from '@krillmanager/host';
+/** Reads what is configured from Krill's files. Krill need not run. */
+import { rethrowAs } from '@krillmanager/core';
 import {
   type DataWithCopy,
+  listCas,
   readCaConfiguration,
+  readPayloadCommands,
   readPreferringCopy,
 } from '@krillmanager/krill-data';
-import type { RoaPorts } from './ports.ts';
-import { parseRoaText, type Roa } from './roa.ts';
-import { parseRoaList } from './roa-list.ts';
-import type { RoaFile } from './roa-rows.ts';
+import type { RoaPorts, RoaSource } from './ports.ts';
+import { type Roa, storedRoa } from './roa.ts';
 
-export async function openRoaSource(machine: Pick<RoaPorts, 'roaSources'>): Promise<DataWithCopy> {
-  const { data, copy } = machine.roaSources();
-  return { data: await data(), copy: await copy() };
+export const fileSource = (source: DataWithCopy): RoaSource => ({
+  cas: () => listCas(source.data),
+  roas: (ca) => readRoas(source, ca),
+  aspas: async (ca) =>
+    [...(await readCa(source, ca, 'ASPAs', readCaConfiguration)).aspas].map(
+      ([customer, providers]) => ({ ca, customer, providers: [...providers] }),
+    ),
+  commands: (ca) => readCa(source, ca, 'commands', readPayloadCommands),
+});
+
+export async function openNodeSource(machine: Pick<RoaPorts, 'roaSources'>): Promise<RoaSource> {
+  const sources = machine.roaSources();
+  const [data, copy] = await Promise.all([sources.data(), sources.copy()]);
+  return fileSource({ data, copy });
 }
 
-/** The configured ROAs of a CA. Krill need not run. */
 export async function readRoas(source: DataWithCopy, ca: string): Promise<readonly Roa[]> {
-  const read = (data: string) => readCaConfiguration(data, ca);
-  const { roas, comments } = await readPreferringCopy(source, ca, read).catch(
+  const { roas, comments } = await readCa(source, ca, 'ROAs', readCaConfiguration);
+  return [...roas].map((text) => storedRoa(ca, text, comments.get(text)));
+}
+
+const readCa = <T>(
+  source: DataWithCopy,
+  ca: string,
+  what: string,
+  read: (data: string, ca: string) => Promise<T>,
+): Promise<T> =>
+  readPreferringCopy(source, ca, (data) => read(data, ca)).catch(
     rethrowAs(
-      `cannot read the ROAs of CA ${ca}`,
+      `cannot read the ${what} of CA ${ca}`,
       'see "krillmanager status", or export them from an earlier backup',
     ),
   );
-  return [...roas].map((stored) => ({
-    ca,
-    ...parseRoaText(configuredRoa(stored)),
-    comment: comments.get(stored) ?? '',
-  }));
-}
-
-const largestMiB = 16;
-
-/** It may be a pipe. @throws UserError (usage) */
-export async function readRoaFile(file: string, ca: string | undefined): Promise<RoaFile> {
-  const end = largestMiB * mebibyte;
-  const bytes = await buffer(createReadStream(file, { end })).catch((cause: unknown) => {
-    throw usageError(`cannot read ${file}: ${errorCode(cause)}`, 'name a CSV or JSON file', cause);
-  });
-  if (bytes.length <= end) return parseRoaList(bytes, ca);
-  throw usageError(`${file} is larger than ${largestMiB} MiB`, 'use one file for each CA');
-}

@@ -16,7 +16,7 @@ import {
 /** A spreadsheet may take these for a formula, a number, a truth value or a date. */
 const notPlainText =
   /^(\P{L}|(true|false)\s*$|(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*\W*\d)/iu;
-const markText = (text: string): string => (notPlainText.test(text) ? `'${text}` : text);
+export const markText = (text: string): string => (notPlainText.test(text) ? `'${text}` : text);
 const unmarkText = (cell: string): string =>
   markText(cell.slice(1)) === cell ? cell.slice(1) : cell;
 

@@ -11,8 +11,7 @@ import { formHint, parseRows, type RoaFile } from './roa-rows.ts';
  * @throws UserError (usage) if it has another form, or lacks a column
  */
 export function parseRoaList(bytes: Uint8Array, ca?: string): RoaFile {
-  refuseForms(binaryForms, Buffer.from(bytes.subarray(0, 16)).toString('hex'));
-  const text = decode(bytes);
+  const text = decodeList(bytes);
   if (text.trim() === '')
     return { unit: 'line', rows: [], wrong: [], commentLines: [], hasComments: false };
   const json = /^\s*[[{]/.test(text) ? parseJson(text) : null;
@@ -30,7 +29,8 @@ export function parseRoaList(bytes: Uint8Array, ca?: string): RoaFile {
 }
 
 /** Unlike `decodeText`, it keeps every character, because comments must come back unchanged. */
-function decode(bytes: Uint8Array): string {
+export function decodeList(bytes: Uint8Array): string {
+  refuseForms(binaryForms, Buffer.from(bytes.subarray(0, 16)).toString('hex'));
   const encoding = encodingOf(bytes);
   // Excel's plain "CSV" is in the code page of Windows.
   const isLegacy = encoding === 'utf-8' && !isUtf8(bytes);
@@ -75,7 +75,7 @@ function refuseForms(forms: readonly Form[], beginning: string): void {
   throw usageError(`the file is ${name}`, todo ? `nothing was changed; ${todo}` : formHint);
 }
 
-function parseJson(text: string): { value: unknown } | { error: string } {
+export function parseJson(text: string): { value: unknown } | { error: string } {
   try {
     return { value: JSON.parse(text) };
   } catch (error) {

@@ -1,6 +1,6 @@
 import { isIP } from 'node:net';
 import { canonicalAddress, prefixBits, printable, typedWord, usageError } from '@krillmanager/core';
-import type { Aspa } from './listed-aspas.ts';
+import type { AspaDefinition } from '@krillmanager/krill-api';
 import { type Roa, roaText } from './roa.ts';
 
 /** Ours, and those of validators and RIRs, without case and punctuation. */
@@ -48,7 +48,7 @@ export interface RoaFile extends Pick<RoaTable, 'unit' | 'commentLines'> {
   /** It has the column. */
   readonly hasComments: boolean;
   /** Of a validator's JSON. */
-  readonly aspas?: readonly Aspa[];
+  readonly aspas?: readonly AspaDefinition[];
 }
 
 /**
@@ -95,8 +95,13 @@ function checkColumns({ columns: found, rows }: RoaTable, ca: string | undefined
   throw usageError('the file has no column "ca"', 'nothing was changed; name the CA with --ca');
 }
 
-const quoted = (value = ''): string => `"${printable(value).slice(0, 60)}"`;
+export const quoted = (value = ''): string => `"${printable(value).slice(0, 60)}"`;
 const word = (cell = ''): string => typedWord(cell).replace(/^'/, '');
+
+export function parseAsn(cell: string | undefined): number | null {
+  const asn = Number(/^(?:AS ?)?(\d+)$/i.exec(word(cell))?.[1]);
+  return asn < 2 ** 32 ? asn : null;
+}
 
 /** @returns the ROA, or what is wrong */
 export function parseRow(cells: Cells, givenCa?: string): Roa | string {
@@ -105,8 +110,8 @@ export function parseRow(cells: Cells, givenCa?: string): Roa | string {
   // With --ca, it would be skipped as a row of another CA.
   if (ca.startsWith('#'))
     return `${quoted(ca)} is not the name of a CA; a comment begins with "# "`;
-  const asn = Number(/^(?:AS ?)?(\d+)$/i.exec(word(cells.asn))?.[1]);
-  if (!(asn < 2 ** 32)) return `${quoted(cells.asn)} is not an ASN, such as 64496 or AS64496`;
+  const asn = parseAsn(cells.asn);
+  if (asn === null) return `${quoted(cells.asn)} is not an ASN, such as 64496 or AS64496`;
 
   const given = word(cells.prefix);
   if (isIP(given))

@@ -1,5 +1,6 @@
+import { configuredRoa } from '@krillmanager/audit/roa-text';
 import { prefixBits, printable } from '@krillmanager/core';
-import type { RoaPayload } from '@krillmanager/krill-api';
+import type { RoaConfiguration, RoaPayload } from '@krillmanager/krill-api';
 
 /** One row of the file. */
 export interface Roa extends RoaPayload {
@@ -17,6 +18,20 @@ export function parseRoaText(text: string): RoaPayload {
   const [prefix = '', longest = prefix.split('/')[1]] = range.split('-');
   return { asn: Number(asn), prefix, max_length: Number(longest) };
 }
+
+/** @param text as Krill stores it */
+export const storedRoa = (ca: string, text: string, comment?: string | null): Roa => ({
+  ca,
+  ...parseRoaText(configuredRoa(text)),
+  comment: comment ?? '',
+});
+
+export const listedRoa = (ca: string, { asn, prefix, max_length, comment }: RoaConfiguration) =>
+  storedRoa(
+    ca,
+    `${prefix}${typeof max_length === 'number' ? `-${max_length}` : ''} => ${asn}`,
+    comment,
+  );
 
 export const describeRoa = (roa: Roa): string =>
   `${roaText(roa)}${roa.comment && `  # ${printable(roa.comment)}`}`;

@@ -52,6 +52,36 @@ test('one timeline has the commands, faults, actions and failovers of all nodes'
   expect(stdout).not.toMatch(/dry-run|krillmanager events/);
 });
 
+test('the commands of a server outlive it, and are shown once', async () => {
+  const world = await formedWorld(3);
+  await krillmanager(world, h3, 'pause --for=1m');
+  await world.settle();
+  const commandsOfH3 = async () =>
+    (await krillmanager(world, h1, 'events')).stdout.match(/command +alice: .*(pause|resume)/g);
+  expect(await commandsOfH3()).toHaveLength(1);
+  // A new server has the address, and none of the files.
+  stopAgent(world, h3);
+  for (const name of await world.at(h3).local.list(paths.events))
+    await world.at(h3).local.remove(`${paths.events}/${name}`);
+  expect(await commandsOfH3()).toHaveLength(1);
+  world.at(h3).agentActive = true;
+  await world.settle();
+  await krillmanager(world, h3, 'resume');
+  await world.settle();
+  stopAgent(world, h3);
+  expect(await commandsOfH3()).toHaveLength(2);
+});
+
+test('a password in a URL is not recorded', async () => {
+  const world = await formedWorld(1);
+  await expect(
+    krillmanager(world, h1, 'roas apply roas.csv --server https://ci:secret@krill.lab'),
+  ).rejects.toThrow('has a login');
+  const { stdout } = await krillmanager(world, h1, 'events');
+  expect(stdout).toContain('--server https://krill.lab');
+  expect(stdout).not.toContain('secret@');
+});
+
 test('a new cluster has no faults in its timeline', async () => {
   const { stdout } = await krillmanager(await formedWorld(3), h1, 'events');
   expect(stdout).toContain('krill-start');

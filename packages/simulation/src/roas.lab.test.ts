@@ -1,4 +1,5 @@
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, expect, jest, test } from '@jest/globals';
 import { payloadsIn } from '@krillmanager/audit/payload-text';
@@ -237,6 +238,87 @@ test('after a lost answer, the same command finishes the removal', async () => {
   expect(vrps()).toHaveLength(40);
   await apply(few, '--yes --allow-removal');
   expect(vrps()).toHaveLength(25);
+});
+
+test('the difference is on standard output in both runs, and --exit-code tells it', async () => {
+  const dryRun = await apply(changed, '--dry-run --exit-code');
+  expect(dryRun.code).toBe(6);
+  expect((await apply(changed)).stdout).toContain(dryRun.stdout);
+  expect((await apply(changed, '--dry-run --exit-code')).code).toBe(0);
+  await expect(apply(usual, '--yes --exit-code')).rejects.toMatchObject(failure(2, /--dry-run/));
+  await expect(apply([])).rejects.toMatchObject(failure(2, /is empty/));
+});
+
+const historyOf = async (word: string) =>
+  (await run(`roas history ${word}`)).stdout.replaceAll(/^\S+Z {2}/gm, '').split('\n');
+
+test('the history has each change of a prefix, and names only authors that are recorded', async () => {
+  await apply([...usual, `${a},7,10.0.0.128/25,,first`], '--yes --message=CHG-4711');
+  krillc(`roas update --ca ${a} --add`, '10.0.0.192/26 => 8');
+  expect(() => krillc(`roas update --ca ${a} --remove`, '10.0.0.192/26 => 9')).toThrow();
+  const update = { added: [{ asn: 7, prefix: '10.0.0.128/25', max_length: 25 }], removed: [] };
+  await real.api.updateRoas(a, update, { message: 'Größe\nauthor: mallory' });
+  await reset();
+  const user = userInfo().username;
+  expect((await historyOf('10.0.0.192/26')).slice(-10)).toEqual([
+    `CA ${a}  alice (${user}): CHG-4711`,
+    '  + 10.0.0.128/25 => 7  # first',
+    `CA ${a}  ${user}`,
+    '  + 10.0.0.192/26 => 8',
+    `CA ${a}  ${user}: Größe author: mallory`,
+    '  ~ 10.0.0.128/25 => 7',
+    `CA ${a}  alice (${user})`,
+    '  - 10.0.0.128/25 => 7',
+    '  - 10.0.0.192/26 => 8',
+    '',
+  ]);
+  expect((await historyOf('10.0.0.0/8'))[0]).toMatch(/author not known \(krill\)/);
+  const { file } = (await run(`backup --json ${temporaryDirectory()}`)).json;
+  const { changes } = (await run(`roas history AS8 --json --from ${file}`)).json;
+  expect(changes).toMatchObject([{ added: [{ asn: 8 }] }, { author: 'alice', removed: [{}] }]);
+});
+
+test('ASPAs are applied, exported, served and in the history', async () => {
+  const applyAspas = (rows: readonly string[], options = '--yes') =>
+    run(`aspas apply ${saved(['ca,customer,provider', ...rows])} ${options}`);
+  const servedAspas = () =>
+    globSync(`${real.publish}/rsync/current/*/*/*.asa`).flatMap((file) =>
+      payloadsIn(file, readFileSync(file)),
+    );
+  await applyAspas(['testbed,64511,2', 'testbed,AS64511,AS1']);
+  expect(servedAspas()).toEqual(['AS64511 => AS1, AS2']);
+  const csv = (await run('aspas export')).stdout;
+  expect(csv).toBe('ca,customer,provider\ntestbed,64511,1\ntestbed,64511,2\n');
+  for (const list of [csv, krillc('--format json aspas list --ca testbed')])
+    expect((await run(`aspas apply ${saved([list])} --ca testbed`)).stdout).toBe(
+      'Nothing to do.\n',
+    );
+  await expect(applyAspas(['testbed,64511,1 3'], '--no-input')).rejects.toMatchObject(
+    failure(3, /loses the provider AS2/),
+  );
+  await expect(applyAspas([`${a},64511,1`])).rejects.toMatchObject({
+    findings: [failure(2, /line 2: .* does not hold AS64511/)],
+  });
+  await applyAspas(['testbed,64511,1 3'], '--yes --message=new-upstream');
+  krillc('aspas update --ca testbed --customer AS64511 --add AS4');
+  await applyAspas(['testbed,none,']);
+  expect(servedAspas()).toEqual([]);
+  expect((await historyOf('AS64511')).filter((line) => line.startsWith(' '))).toEqual([
+    '  + AS64511 => AS1, AS2',
+    '  ~ AS64511 => AS1, AS3  (+AS3 -AS2)',
+    '  ~ AS64511 => AS1, AS3, AS4  (+AS4)',
+    '  - AS64511 => AS1, AS3, AS4',
+  ]);
+});
+
+test('a large removal of ASPAs needs --allow-removal, which also accepts its hold', async () => {
+  const rows = Array.from({ length: 15 }, (_, at) => `testbed,${65_000 + at},1`);
+  const applyAspas = (list: readonly string[], options: string) =>
+    run(`aspas apply ${saved(['ca,customer,provider', ...list])} ${options}`);
+  await applyAspas(rows, '--yes');
+  await expect(applyAspas(['testbed,none,'], '--yes')).rejects.toMatchObject(failure(3, /15 of/));
+  await applyAspas(['testbed,none,'], '--yes --allow-removal');
+  expect(globSync(`${real.publish}/rsync/current/*/*/*.asa`)).toEqual([]);
 });
 
 // From here on, CA testbed keeps its ROAs.

@@ -1,7 +1,7 @@
 import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { CommandMachine } from '@krillmanager/cli';
-import { minuteMs, onVolume } from '@krillmanager/core';
+import { type ClusterSettings, minuteMs, onVolume, repositoryUris } from '@krillmanager/core';
 import { orWhenMissing, readText, servedBelow, systemClock } from '@krillmanager/host';
 import { krillApi, overSocket } from '@krillmanager/krill-api';
 import { exportAtQuietMoment, openKrillData } from '@krillmanager/krill-data';
@@ -13,16 +13,25 @@ import {
 } from '@krillmanager/supervisor/testing/local-krill';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 
-/** A real Krill and a real krillsync with its hold, for commands on a simulated server. */
-export async function withRealKrill(cas: number, roas: number) {
+/**
+ * A real Krill and a real krillsync with its hold, for commands on a simulated server.
+ * @param keys of krill.conf
+ */
+export async function withRealKrill(
+  cas: number,
+  roas: number,
+  names: Partial<Pick<ClusterSettings, 'domains' | 'uris'>> = {},
+  keys: object = {},
+) {
   useRealKrill();
   const [volume, publish] = [temporaryDirectory(), temporaryDirectory()];
-  const krill = await startLocalKrill(settingsWith({ cas, roas }), join(volume, 'krill'));
+  const settings = { ...settingsWith({ cas, roas }), ...names };
+  const krill = await startLocalKrill(settings, join(volume, 'krill'), keys);
   const api = krillApi(overSocket(krill.socket, 5 * minuteMs));
   const served = servedBelow(publish);
   const sync = () =>
     krillsync(
-      'https://rrdp.lab/rrdp/notification.xml',
+      `${repositoryUris(settings).rrdp}notification.xml`,
       `--source-uri-base=${krill.data}/repo/rrdp/`,
       ...['state', 'rrdp', 'rsync'].map((name) => `--${name}-dir=${publish}/${name}`),
       ...['--max-removal=20', '--max-removal-least=10', '--hold-emptied'],

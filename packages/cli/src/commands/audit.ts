@@ -12,7 +12,7 @@ import {
   missingKeyRemedy,
 } from '@krillmanager/core';
 import { recallSettings } from '@krillmanager/host';
-import { noteOwnAddresses } from '@krillmanager/roas/own-addresses';
+import { noteOwnAddresses } from '@krillmanager/roas/node-target';
 import type { Context } from '../run/context.ts';
 
 /**

@@ -1,58 +1,95 @@
-import { resolve } from 'node:path';
-import { openBackup } from '@krillmanager/backup/archive/open-backup';
-import { exitCodes, UserError, usageError } from '@krillmanager/core';
-import { byVersion, type DataWithCopy, listCas } from '@krillmanager/krill-data';
+// These commands also run without a release. So this file loads nothing that needs a node.
+import { exitCodes, usageError } from '@krillmanager/core';
+import { sortAspas } from '@krillmanager/roas/aspa';
+import { formatAspaCsv, parseAspaFile } from '@krillmanager/roas/aspa-file';
+import { aspaChange, roaChange } from '@krillmanager/roas/change-cas';
+import { describeChange, parseSubject, replayCommands } from '@krillmanager/roas/history';
 import { mapCas } from '@krillmanager/roas/map-cas';
-import { openRoaSource, readRoaFile, readRoas } from '@krillmanager/roas/read-roas';
+import type { RoaSource } from '@krillmanager/roas/ports';
+import { readList } from '@krillmanager/roas/read-list';
 import { sortRoas } from '@krillmanager/roas/roa';
 import { formatCsv } from '@krillmanager/roas/roa-csv';
-import { settingsToChange } from '../configuration/present-settings.ts';
-import { applyRoas } from '../roas/apply-roas.ts';
-import type { Context } from '../run/context.ts';
-import { takeLock } from '../run/take-lock.ts';
+import { parseRoaList } from '@krillmanager/roas/roa-list';
+import { applyFile } from '../roas/apply-file.ts';
+import { chooseKrill } from '../roas/choose-krill.ts';
+import type { BusyContext } from '../roas/context.ts';
 
-/** Prints the ROAs of this cluster, or of a backup. */
-export async function roasExport(context: Context): Promise<number> {
-  const { machine, options } = context;
-  const { from } = options;
-  machine.requireRoot('krillmanager roas export');
-  if (from === undefined) {
-    // Without the volume, the list would be empty.
-    await settingsToChange(machine);
-    return printRoas(context, await openRoaSource(machine));
-  }
-  return machine.withWorkDirectory(async (work) => {
-    const { data, krillVersion } = await openBackup(resolve(from), work);
-    // An earlier Krill has its last changes in other files, so they would be missing.
-    if (byVersion(krillVersion ?? '0', '0.14') >= 0) return printRoas(context, { data });
-    throw new UserError(`cannot read the ROAs in ${from}: it is not from Krill 0.14 or later`, {
-      hint: 'list them with "krillc roas list" on that Krill',
-    });
+export async function roasExport(context: BusyContext): Promise<number> {
+  const roas = sortRoas(await readCas(context, 'roas export', (source, ca) => source.roas(ca)));
+  context.print({ roas }, formatCsv(roas));
+  return exitCodes.ok;
+}
+
+export async function aspasExport(context: BusyContext): Promise<number> {
+  const aspas = sortAspas(await readCas(context, 'aspas export', (source, ca) => source.aspas(ca)));
+  context.print({ aspas }, formatAspaCsv(aspas));
+  return exitCodes.ok;
+}
+
+/** @param word a prefix or an ASN */
+export async function roasHistory(context: BusyContext, word?: string): Promise<number> {
+  const subject = parseSubject(word);
+  const found = await readCas(
+    context,
+    'roas history',
+    async (source, ca) => replayCommands(ca, await source.commands(ca), subject).changes,
+  );
+  const changes = inOrderOfTime(found);
+  context.print({ changes }, changes.map(describeChange).join(''));
+  if (changes.length === 0)
+    context.say(`Krill's history has no change${word ? ` of ${word}` : ''}.`);
+  return exitCodes.ok;
+}
+
+/** Each CA's changes keep their order, also if Krill's clock was once set back. */
+function inOrderOfTime<T extends { readonly ca: string; readonly at: string }>(changes: T[]): T[] {
+  const latest = new Map<string, number>();
+  return changes
+    .map((change) => {
+      const atMs = Math.max(Date.parse(change.at), latest.get(change.ca) ?? 0);
+      latest.set(change.ca, atMs);
+      return { change, atMs };
+    })
+    .toSorted((a, b) => a.atMs - b.atMs)
+    .map(({ change }) => change);
+}
+
+/** Reads the CA of --ca, or all. */
+async function readCas<T>(
+  context: BusyContext,
+  name: string,
+  read: (source: RoaSource, ca: string) => Promise<readonly T[]>,
+): Promise<T[]> {
+  const krill = await chooseKrill(context, name);
+  const { ca } = krill;
+  context.busy('Reading the CAs');
+  return krill.read(async (source) => {
+    const cas = await source.cas();
+    if (ca !== undefined && !cas.includes(ca))
+      throw usageError(`there is no CA ${ca}${krill.forLogin}`, 'leave out --ca to see all CAs');
+    return (await mapCas(ca === undefined ? cas : [ca], (each) => read(source, each))).flat();
   });
 }
 
-async function printRoas(
-  { options: { ca }, print }: Context,
-  source: DataWithCopy,
-): Promise<number> {
-  const cas = await listCas(source.data);
-  if (ca !== undefined && !cas.includes(ca)) {
-    throw usageError(`there is no CA ${ca}`, 'leave out --ca to see the ROAs of all CAs');
-  }
-  const found = await mapCas(ca === undefined ? cas : [ca], (each) => readRoas(source, each));
-  const roas = sortRoas(found.flat());
-  print({ roas }, formatCsv(roas));
-  return exitCodes.ok;
+/** Makes the CAs that a file names equal to it. */
+export async function roasApply(context: BusyContext, path = ''): Promise<number> {
+  const { krill, bytes } = await prepareApply(context, 'roas apply', path);
+  const file = parseRoaList(bytes, krill.ca);
+  return krill.change((target) => applyFile(context, target, roaChange(target, file)));
 }
 
-/** Makes the CAs that a file names equal to it. */
-export async function roasApply(context: Context, path: string): Promise<number> {
-  const { machine, options } = context;
-  const name = 'krillmanager roas apply';
-  machine.requireRoot(name);
-  const file = await readRoaFile(path, options.ca);
-  const settings = await settingsToChange(machine);
-  const lock = options.dryRun ? null : await takeLock(name, machine);
-  await applyRoas(context, file, settings, lock?.renew).finally(lock?.release);
-  return exitCodes.ok;
+export async function aspasApply(context: BusyContext, path = ''): Promise<number> {
+  const { krill, bytes } = await prepareApply(context, 'aspas apply', path);
+  const file = parseAspaFile(bytes, krill.ca);
+  return krill.change((target) => applyFile(context, target, aspaChange(target, file)));
+}
+
+async function prepareApply(context: BusyContext, name: string, path: string) {
+  const { exitCode, dryRun } = context.options;
+  if (exitCode && !dryRun)
+    throw usageError('--exit-code needs --dry-run', 'nothing was done; add it, or leave out both');
+  const krill = await chooseKrill(context, name);
+  const bytes = await readList(path);
+  context.busy('Checking the file');
+  return { krill, bytes };
 }

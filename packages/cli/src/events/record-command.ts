@@ -3,7 +3,7 @@ import type { Context } from '../run/context.ts';
 
 /** Monitoring runs these all the time. `krillc` records itself. */
 const readOnly =
-  /^(status|explain|probe|logs|events|report|audit|publishers|certs|backup list|backup verify|config .*|roas export|help|users list|completion|man-page|version|krillc)$/;
+  /^(status|explain|probe|logs|events|report|audit|publishers|certs|backup list|backup verify|config .*|(roas|aspas) export|roas history|help|users list|completion|man-page|version|krillc)$/;
 
 const readOnlyInKrillc =
   /^(list|show|info|health|issues|history|bgp|stats|stale|statuses|status|connections|contact|request|response|config|report|help|--help|-h|--dryrun)$/;
@@ -21,8 +21,8 @@ export async function withEvents(
   const { machine, options } = context;
   if (readOnly.test(name) || options.dryRun || !machine.isRoot) return run();
   const record = await recorder(context, name);
-  // No option takes a secret: those are in files.
-  await record(['krillmanager', ...argv].join(' '));
+  // No option takes a secret: those are in files. But a URL may have one, which the command refuses.
+  await record(['krillmanager', ...argv].join(' ').replaceAll(/(?<=:\/\/)[^\s/]+@/g, ''));
   try {
     const code = await run();
     if (code !== exitCodes.ok) await record(`${name} has failed with exit code ${code}`);

@@ -24,6 +24,7 @@ beforeAll(async () => {
   krill = createServer({ cert: certificate, key: key.reveal() }, async (question, answer) => {
     const { method, url, headers } = question;
     asked.push(`${method} ${url} ${headers.authorization} ${await text(question)}`);
+    if (url === '/author') return void answer.end(headers['krill-author']);
     if (url === '/lost') return void question.socket.destroy();
     answer.writeHead(201).end('done');
   });
@@ -39,7 +40,15 @@ async function ask(path: string, found: readonly (Ip | null)[], body = 'a ROA') 
   let looks = 0;
   const find = async (): Promise<Ip | null> => found[Math.min(looks++, found.length - 1)] ?? null;
   const { port } = krill.address() as AddressInfo;
-  const proxy = await openKrillProxy({ socket, find, token: 't', authority, againMs: 1, port });
+  const proxy = await openKrillProxy({
+    socket,
+    find,
+    token: 't',
+    author: 'zoë',
+    authority,
+    againMs: 1,
+    port,
+  });
   try {
     return { ...(await post(path, body)), looks };
   } finally {
@@ -59,6 +68,10 @@ const post = (path: string, body: string) =>
 test('a request reaches Krill as it is, with the token', async () => {
   expect(await ask('/api', [here])).toEqual({ status: 201, body: 'done', looks: 1 });
   expect(asked).toEqual(['POST /api Bearer t a ROA']);
+});
+
+test("a request names its author for Krill's history", async () => {
+  expect((await ask('/author', [here])).body).toBe('zo%C3%AB');
 });
 
 test('a request that did not reach Krill is sent again to its new node', async () => {

@@ -15,6 +15,7 @@ import {
   messageOf,
   until,
 } from '@krillmanager/core';
+import { annotationHeaders } from '@krillmanager/krill-api';
 
 interface KrillProxyOptions {
   readonly socket: string;
@@ -23,6 +24,8 @@ interface KrillProxyOptions {
   /** Called when Krill's node takes no connection. */
   readonly onWait?: () => void;
   readonly token: string;
+  /** The person whom Krill's history names for each change. */
+  readonly author?: string;
   /** PEM of the authority that signed Krill's certificate. */
   readonly authority: string;
   /** Milliseconds before a request without a connection is sent again. 1 s by default. */
@@ -126,7 +129,7 @@ async function send(
       createConnection: () => socket,
       method,
       path: url,
-      headers: { ...headers, ...adminHeaders, connection: 'close' },
+      headers: { ...headers, ...annotationHeaders(options), ...adminHeaders, connection: 'close' },
     });
     upstreamRequest.once('response', resolve);
     upstreamRequest.on('error', reject);

@@ -72,6 +72,7 @@ export async function krillcCommand(context: Context, ...argv: readonly string[]
     onWait,
     port: krillPortOf(settings),
     token: token.trim(),
+    author: await machine.login(),
     authority,
     whyRefused: (path, body) => whyNotEnrolled(path, body, argv),
   });

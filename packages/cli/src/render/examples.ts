@@ -13,7 +13,7 @@ Examples:
   krillmanager help open-cluster-ports
 
 Exit codes: 0 done, 1 failed, 2 usage, 3 needs confirmation, 4 another run holds the lock,
-5 did not converge.
+5 did not converge, 6 differs (with --exit-code).
 `;
 
 const ofCommands: Readonly<Record<string, readonly string[]>> = {
@@ -45,14 +45,26 @@ const ofCommands: Readonly<Record<string, readonly string[]>> = {
     'krillmanager probe --json --ca-file=authority.pem https://rrdp.example.net/rrdp/notification.xml',
   ],
   roas: ['krillmanager roas export >roas.csv', 'krillmanager roas apply roas.csv'],
-  export: [
+  'roas export': [
     'krillmanager roas export >roas.csv',
     'krillmanager roas export --ca example --from /mnt/backups/krill.tgz --json',
+    'krillmanager roas export --server https://krill.example.net --token-file token',
   ],
-  apply: [
+  'roas apply': [
     'krillmanager roas apply roas.csv --dry-run',
     'krillmanager roas apply roas.csv --yes --json',
     'krillmanager roas apply vrps.csv --ca example',
+    'krillmanager roas apply roas.csv --server https://krill.example.net --user ci --yes --message CHG-4711',
+  ],
+  'roas history': [
+    'krillmanager roas history 192.0.2.0/24',
+    'krillmanager roas history AS64496 --json',
+  ],
+  aspas: ['krillmanager aspas export >aspas.csv', 'krillmanager aspas apply aspas.csv'],
+  'aspas export': ['krillmanager aspas export >aspas.csv'],
+  'aspas apply': [
+    'krillmanager aspas apply aspas.csv --dry-run',
+    'krillmanager aspas apply aspas.csv --yes --message CHG-4711',
   ],
   accept: [
     'krillmanager accept --dry-run',

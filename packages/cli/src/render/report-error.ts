@@ -1,5 +1,5 @@
 import { exitCodes, messageOf, NodeErrors, UserError } from '@krillmanager/core';
-import { errorCode } from '@krillmanager/host';
+import { errorCode } from '@krillmanager/host/files/read-text';
 import type { Output } from './write-text.ts';
 
 /** Errors of the operating system, for which a stack trace would not help. */

@@ -1,5 +1,4 @@
 import { exitCodes, UserError } from '@krillmanager/core';
-import { askText } from '../ask.ts';
 import type { Options } from '../given-options.ts';
 import type { Stream } from './machine.ts';
 
@@ -41,4 +40,6 @@ export async function requireWord({ what, word }: Pick<SevereAct, 'what' | 'word
   });
 }
 
-const ask: Ask = (word) => askText({ message: `Type ${word} to go on:` });
+// Most runs ask nothing, and the client that npm installs loads each module from its source.
+const ask: Ask = async (word) =>
+  (await import('../ask.ts')).askText({ message: `Type ${word} to go on:` });

@@ -1,4 +1,5 @@
 import { existsSync, mkdirSync } from 'node:fs';
+import { Agent } from 'node:https';
 import { join } from 'node:path';
 import type { Writable } from 'node:stream';
 import type { Machine } from '@krillmanager/agent/machine/machine';
@@ -146,7 +147,7 @@ function openParts(machine: Machine) {
 
     /** Krill's API and data directory, and the RRDP directory that this node serves. */
     roaSources: () => ({
-      api: krillApi(throughNginx(machine.files, 5 * minuteMs)),
+      api: krillApi(throughNginx(machine.files, 5 * minuteMs, new Agent({ keepAlive: true }))),
       data: async () => join(await viewWithoutLinks(paths.volume), onVolume.krillData),
       copy: presentData,
       served: async () => join(await viewWithoutLinks(paths.publish), 'rrdp'),

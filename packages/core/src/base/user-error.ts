@@ -9,9 +9,11 @@ export const exitCodes = {
   locked: 4,
   /** A wait has timed out, or steps are left. */
   notConverged: 5,
+  /** With --exit-code: a dry run has found a difference. */
+  differs: 6,
 } as const;
 
-type FailureExitCode = (typeof exitCodes)[Exclude<keyof typeof exitCodes, 'ok'>];
+type FailureExitCode = (typeof exitCodes)[Exclude<keyof typeof exitCodes, 'ok' | 'differs'>];
 
 export interface UserErrorDetails {
   /** The next action, as a command if there is one. */

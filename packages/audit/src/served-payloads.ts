@@ -1,0 +1,30 @@
+/** The payloads of an RRDP snapshot as texts. It reads no certificate of a ROA, so it is quick. */
+import { eachObject, readPayloads } from '@krillmanager/krillsync/objects';
+import { publishedAspa } from './payload-text.ts';
+import { publishedRoa } from './roa-text.ts';
+
+export interface ServedPayload {
+  /** The publication point, without a slash at its end. */
+  readonly directory: string;
+  readonly kind: 'ROA' | 'ASPA' | 'other';
+  readonly text: string;
+}
+
+export async function readServedPayloads(snapshot: string): Promise<readonly ServedPayload[]> {
+  const payloads: ServedPayload[] = [];
+  await eachObject(snapshot, snapshot, new AbortController().signal, (uri, base64) => {
+    if (uri.endsWith('.crl') || uri.endsWith('.mft')) return;
+    const directory = uri.slice(0, uri.lastIndexOf('/'));
+    // An object without readable payloads counts as one payload, which its URI identifies.
+    const { what, keys = [uri] } =
+      readPayloads(uri, Buffer.from(base64.toString('latin1'), 'base64')) ?? {};
+    for (const key of keys) {
+      if (what === 'ROA payloads')
+        payloads.push({ directory, kind: 'ROA', text: publishedRoa(key) });
+      else if (what === 'ASPAs')
+        payloads.push({ directory, kind: 'ASPA', text: publishedAspa(key) });
+      else payloads.push({ directory, kind: 'other', text: key });
+    }
+  });
+  return payloads;
+}

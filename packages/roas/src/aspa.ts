@@ -1,0 +1,37 @@
+import type { AspaDefinition } from '@krillmanager/krill-api';
+
+export interface CaAspa extends AspaDefinition {
+  readonly ca: string;
+}
+
+export const sortAsns = (asns: Iterable<number>): readonly number[] =>
+  [...asns].toSorted((a, b) => a - b);
+
+/** The order does not depend on the locale, so a file in git changes only with the ASPAs. */
+export const sortAspas = (aspas: readonly CaAspa[]): readonly CaAspa[] =>
+  aspas
+    .map(({ ca, customer, providers }) => ({ ca, customer, providers: sortAsns(providers) }))
+    .toSorted((a, b) => Number(a.ca > b.ca) - Number(a.ca < b.ca) || a.customer - b.customer);
+
+export const asnsText = (asns: readonly number[]): string =>
+  asns.map((asn) => `AS${asn}`).join(', ');
+
+/** Null before a new ASPA, and after a removed one. */
+export interface AspaChange {
+  readonly customer: number;
+  readonly before: readonly number[] | null;
+  readonly after: readonly number[] | null;
+}
+
+export const missingFrom = (list: readonly number[] | null, asns: readonly number[] | null) =>
+  sortAsns(new Set(asns).difference(new Set(list)));
+
+export function describeAspaChange({ customer, before, after }: AspaChange): string {
+  if (before === null) return `+ AS${customer} => ${asnsText(after ?? [])}`;
+  if (after === null) return `- AS${customer} => ${asnsText(before)}`;
+  const differences = [
+    ...missingFrom(before, after).map((asn) => `+AS${asn}`),
+    ...missingFrom(after, before).map((asn) => `-AS${asn}`),
+  ];
+  return `~ AS${customer} => ${asnsText(after)}  (${differences.join(' ')})`;
+}

@@ -1,0 +1,132 @@
+/**
+ * Turns the commands of Krill's history into the changes that `roas history` shows.
+ *
+ * A command says only what was ordered. Whether it added a ROA or changed its comment, and which
+ * providers an ASPA had before, follows from the earlier commands.
+ */
+import { prefixBits, printable, typedWord, usageError } from '@krillmanager/core';
+import { type Actor, type PayloadOrder, parseActor } from '@krillmanager/krill-api';
+import { type AspaChange, describeAspaChange, missingFrom, sortAsns } from './aspa.ts';
+import type { PayloadCommand } from './ports.ts';
+import { describeRoa, listedRoa, type Roa, roaText } from './roa.ts';
+import { parseAsn, parseRow } from './roa-rows.ts';
+
+export interface Change extends Actor {
+  /** ISO 8601, by Krill's clock. */
+  readonly at: string;
+  readonly ca: string;
+  /** The command's number, for `krillc history details`. */
+  readonly version: number;
+  readonly added: readonly Roa[];
+  readonly removed: readonly Roa[];
+  readonly commented: readonly Roa[];
+  readonly aspas: readonly AspaChange[];
+}
+
+export interface Subject {
+  readonly hasRoa: (roa: Pick<Roa, 'asn' | 'prefix'>) => boolean;
+  readonly hasAspa: (change: AspaChange) => boolean;
+}
+
+/** @param word a prefix, an address or an ASN; undefined for all @throws UserError (usage) */
+export function parseSubject(word: string | undefined): Subject {
+  if (word === undefined) return { hasRoa: () => true, hasAspa: () => true };
+  const asn = parseAsn(word);
+  if (asn !== null) {
+    return {
+      hasRoa: (roa) => roa.asn === asn,
+      hasAspa: ({ customer, before, after }) =>
+        [customer, ...missingFrom(before, after), ...missingFrom(after, before)].includes(asn),
+    };
+  }
+  const given = typedWord(word);
+  const prefix = given.includes('/') ? given : `${given}/${given.includes(':') ? 128 : 32}`;
+  const row = parseRow({ asn: '0', prefix }, 'any');
+  if (typeof row === 'string') {
+    throw usageError(
+      row.endsWith('bits set') ? row : `"${printable(word)}" is neither a prefix nor an ASN`,
+      'write it as 192.0.2.0/24, 2001:db8::/32 or AS64496',
+    );
+  }
+  const bits = prefixBits(row.prefix);
+  return {
+    hasRoa: (roa) => {
+      const other = prefixBits(roa.prefix);
+      return other.startsWith(bits) || bits.startsWith(other);
+    },
+    hasAspa: () => false,
+  };
+}
+
+/** @returns the changes that concern the subject, and the ROAs of it that the CA has in the end */
+export function replayCommands(ca: string, commands: readonly PayloadCommand[], subject: Subject) {
+  const roas = new Map<string, Roa>();
+  const aspas = new Map<number, readonly number[]>();
+  const changes: Change[] = [];
+  for (const { actor, atMs, version, order } of commands) {
+    const effect = {
+      ...applyToRoas(ca, roas, order, subject),
+      aspas: applyToAspas(aspas, order).filter(subject.hasAspa),
+    };
+    if (Object.values(effect).every(({ length }) => length === 0)) continue;
+    changes.push({
+      at: new Date(atMs).toISOString(),
+      ca,
+      version,
+      ...parseActor(actor),
+      ...effect,
+    });
+  }
+  return { changes, roas: [...roas.values()] };
+}
+
+/** Krill removes first, and adds then. */
+function applyToRoas(ca: string, roas: Map<string, Roa>, order: PayloadOrder, subject: Subject) {
+  const [added, removed, commented]: [Roa[], Roa[], Roa[]] = [[], [], []];
+  if (order.type !== 'roa_definition_updates') return { added, removed, commented };
+  for (const listed of order.updates.removed.filter(subject.hasRoa)) {
+    const roa = listedRoa(ca, listed);
+    removed.push(roas.get(roaText(roa)) ?? roa);
+    roas.delete(roaText(roa));
+  }
+  for (const listed of order.updates.added.filter(subject.hasRoa)) {
+    const roa = listedRoa(ca, listed);
+    (roas.has(roaText(roa)) ? commented : added).push(roa);
+    roas.set(roaText(roa), roa);
+  }
+  return { added, removed, commented };
+}
+
+function applyToAspas(aspas: Map<number, readonly number[]>, order: PayloadOrder) {
+  const changes: AspaChange[] = [];
+  const set = (customer: number, providers: readonly number[]): void => {
+    const before = aspas.get(customer) ?? null;
+    const after = providers.length > 0 ? sortAsns(new Set(providers)) : null;
+    if (after === null) aspas.delete(customer);
+    else aspas.set(customer, after);
+    if (before?.join() !== after?.join()) changes.push({ customer, before, after });
+  };
+  if (order.type === 'aspa_remove') set(order.customer, []);
+  if (order.type === 'aspas_update_existing') {
+    const { customer, update } = order;
+    set(customer, [...missingFrom(update.removed, aspas.get(customer) ?? []), ...update.added]);
+  }
+  if (order.type === 'aspas_update') {
+    for (const customer of order.updates.remove) set(customer, []);
+    for (const { customer, providers } of order.updates.add_or_replace) set(customer, providers);
+  }
+  return changes;
+}
+
+export function describeChange(change: Change): string {
+  const { at, ca, login, author, message } = change;
+  const person = author === login ? login : `${author ?? 'author not known'} (${login})`;
+  const title = `${at.slice(0, 19)}Z  CA ${ca}  ${person}${message === null ? '' : `: ${message}`}`;
+  const lines = [
+    ...change.added.map((roa) => `+ ${describeRoa(roa)}`),
+    ...change.removed.map((roa) => `- ${describeRoa(roa)}`),
+    ...change.commented.map((roa) => `~ ${describeRoa(roa)}`),
+    ...change.aspas.map(describeAspaChange),
+  ];
+  return `${[title, ...lines].map(printable).join('\n  ')}\n`;
+}

@@ -1,0 +1,103 @@
+/** Compares a file with what a repository serves, as the hold does. Payloads are compared as texts. */
+import { dirname } from 'node:path';
+import { exceedsShare } from '@krillmanager/audit';
+import type { ServedPayload } from '@krillmanager/audit/served-payloads';
+import { count, exitCodes, UserError } from '@krillmanager/core';
+import type { CaInfo } from '@krillmanager/krill-api';
+
+export interface HoldRule {
+  readonly enabled: boolean;
+  readonly percent: number;
+  readonly least: number;
+  readonly holdsEmptied: boolean;
+}
+
+export interface Served {
+  /** The CA that publishes in each directory. CAs that publish elsewhere are not here. */
+  readonly caAt: ReadonlyMap<string, string>;
+  readonly payloads: readonly ServedPayload[];
+}
+
+export interface WantedPayloads {
+  readonly noun: 'ROA' | 'ASPA';
+  readonly cas: ReadonlyMap<string, CaInfo>;
+  /** Krill publishes a row only while the CA holds its resource. */
+  readonly rows: readonly {
+    readonly ca: string;
+    readonly text: string;
+    readonly isHeld: () => boolean;
+  }[];
+  /** What Krill has configured. */
+  readonly present: (ca: string) => readonly string[];
+  /** @returns a test for whether one of the new payloads takes the place of a removed one */
+  readonly replacedBy: (added: readonly string[]) => (removed: string) => boolean;
+}
+
+/** Where the CA's keys publish. During a change of repository, those are two places. */
+export const publicationPoints = ({ resource_classes }: CaInfo) =>
+  Object.values(resource_classes)
+    .flatMap(({ keys }) => Object.values(keys))
+    .flatMap(({ active_key, new_key, old_key }) => [active_key, new_key, old_key])
+    .flatMap((key) => key?.incoming_cert ?? [])
+    .map(({ rpki_manifest, rpki_notify }) => ({
+      directory: dirname(rpki_manifest),
+      notification: rpki_notify,
+    }));
+
+/** Krill's own list would not do: after an interrupted run it equals the file, and the removal is still held. */
+export function compareServed(wanted: WantedPayloads, { caAt, payloads }: Served, hold: HoldRule) {
+  const { noun, rows } = wanted;
+  const here = new Set(caAt.values());
+  const elsewhere = [...wanted.cas.keys()].filter((ca) => !here.has(ca));
+  const published = [
+    ...payloads.map(({ directory, kind, text }) => ({
+      ca: kind === noun ? caAt.get(directory) : undefined,
+      text,
+    })),
+    // Another repository has no hold, so a truncated file would do even more harm there.
+    ...elsewhere.flatMap((ca) => wanted.present(ca).map((text) => ({ ca, text }))),
+  ];
+  const all = new Set(published.map(({ text }) => text));
+  const kept = new Set([
+    ...rows.map(({ text }) => text),
+    ...published.flatMap(({ ca, text }) => (ca ? [] : [text])),
+  ]);
+  const surplus = all.difference(kept);
+  const missing = rows.flatMap(({ text, isHeld }) => (!all.has(text) && isHeld() ? text : []));
+  const isReplaced = wanted.replacedBy(missing);
+  const lostTexts = new Set([...surplus].filter((text) => !isReplaced(text)));
+  const lost = lostTexts.size;
+  const isChecked = hold.enabled && hold.holdsEmptied && noun === 'ROA' && lost > 0;
+  const emptiedCas = isChecked ? findEmptiedCas(published, rows, lostTexts, hold.least) : [];
+  const aboveLimits =
+    hold.enabled &&
+    (emptiedCas.length > 0 || exceedsShare({ of: all.size, removed: lost, points: [] }, hold));
+  return {
+    surplus,
+    differing: [...missing, ...surplus],
+    elsewhere,
+    removal: { lost, of: all.size, aboveLimits, emptiedCas },
+  };
+}
+
+/** The CAs that keep none of their published VRPs, and lose enough of them to be held. */
+function findEmptiedCas(
+  published: readonly { readonly ca: string | undefined; readonly text: string }[],
+  rows: WantedPayloads['rows'],
+  lostVrps: ReadonlySet<string>,
+  minLoss: number,
+): readonly string[] {
+  const rowsByCa = Map.groupBy(rows, ({ ca }) => ca);
+  return [...Map.groupBy(published, ({ ca }) => ca)].flatMap(([ca, payloads]) => {
+    if (ca === undefined) return [];
+    const vrps = new Set(payloads.map(({ text }) => text));
+    const keepsVrp = rowsByCa.get(ca)?.some(({ text }) => vrps.has(text));
+    return !keepsVrp && vrps.intersection(lostVrps).size >= minLoss ? [ca] : [];
+  });
+}
+
+export const stillDiffers = (noun: string, differing: readonly string[], hint: string) =>
+  new UserError(
+    `the repository differs from the file in ${count(differing.length, noun)}, such as ${differing[0]}`,
+    { hint, exitCode: exitCodes.notConverged },
+  );

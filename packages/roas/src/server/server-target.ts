@@ -1,0 +1,138 @@
+/** `apply --server`: it knows only Krill's API, and what relying parties get over RRDP. */
+import { mkdtempDisposable, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { readServedPayloads, type ServedPayload } from '@krillmanager/audit/served-payloads';
+import {
+  type Clock,
+  exitCodes,
+  messageOf,
+  minuteMs,
+  rethrowAs,
+  timeoutsMs,
+  UserError,
+  until,
+  usualSettings,
+} from '@krillmanager/core';
+import type { CaInfo } from '@krillmanager/krill-api';
+import { mapCas } from '../map-cas.ts';
+import { warnOfOwnAddresses } from '../own-addresses.ts';
+import type { ApplyTarget, Resolve } from '../ports.ts';
+import { compareServed, publicationPoints, stillDiffers } from '../served-payloads.ts';
+import type { Connection } from './connect.ts';
+import { serverRemedy, serverSource } from './server-source.ts';
+
+/** A client cannot read the cluster's settings. */
+const hold = { ...usualSettings.hold, holdsEmptied: true };
+
+const whoAccepts = 'This client cannot accept a hold. Root on any node can: "krillmanager accept"';
+
+const hostOf = (url: string): string => URL.parse(url)?.hostname ?? '';
+
+export function serverTarget(
+  connection: Connection,
+  { clock, resolve }: { readonly clock: Clock; readonly resolve: Resolve },
+): ApplyTarget {
+  const { api } = connection;
+  const readRrdp = rrdpReader(connection);
+  let points: Awaited<ReturnType<typeof findOwnPoints>> | undefined;
+
+  const readServed: ApplyTarget['readServed'] = async (cas) => {
+    points ??= await findOwnPoints(connection, cas).catch(
+      rethrowAs('cannot ask Krill where its CAs publish', serverRemedy),
+    );
+    const notifications = [...new Set(points.map(({ notification }) => notification))];
+    const payloads = await Promise.all(notifications.map(readRrdp)).catch(
+      rethrowAs(
+        `cannot read what ${notifications.join(', ')} serves`,
+        'this machine needs to reach RRDP, too; or run the command on a node, without --server',
+      ),
+    );
+    const caAt = new Map(points.map(({ directory, ca }) => [directory, ca]));
+    return { caAt, payloads: payloads.flat() };
+  };
+
+  return {
+    ...serverSource(api),
+    api,
+    clock,
+    hold,
+    readServed,
+    comparesWithBgp: true,
+    remedies: {
+      silentKrill: serverRemedy,
+      unknownCa: 'check its name, and the role of this login',
+    },
+    holdWarning: `a cluster holds such a removal. ${whoAccepts}`,
+    warnOfOwnAddresses: async (steps) => {
+      const [point] = points ?? [];
+      if (point === undefined) return [];
+      const domains = { rrdp: hostOf(point.notification), rsync: hostOf(point.directory) };
+      return warnOfOwnAddresses(steps, { domains, nodes: [] }, resolve);
+    },
+    awaitServed: async (wanted, { isLarge }, progress) => {
+      const { noun } = wanted;
+      const hint = `Krill has the ${noun}s, but the update may be held. ${whoAccepts}`;
+      let differing: readonly string[] = [];
+      const isServed = async (): Promise<boolean> => {
+        differing = [];
+        ({ differing } = compareServed(wanted, await readServed(wanted.cas), hold));
+        if (differing.length > 0) progress(`waiting until RRDP serves the ${noun}s …`);
+        return differing.length === 0;
+      };
+      // A large removal is most likely held, so a long wait would only delay the pipeline's failure.
+      const timeoutMs = isLarge ? minuteMs : timeoutsMs.published;
+      const what = `RRDP to serve the ${noun}s`;
+      await until(isServed, { clock, timeoutMs, what, failing: progress }).catch(
+        (cause: unknown) => {
+          if (differing.length > 0) throw stillDiffers(noun, differing, hint);
+          throw new UserError(messageOf(cause), {
+            hint: `Krill has the ${noun}s: run the same command again once RRDP answers`,
+            exitCode: exitCodes.notConverged,
+            cause,
+          });
+        },
+      );
+    },
+    describeServed: (noun, elsewhere) =>
+      elsewhere.length === 0
+        ? `RRDP serves these ${noun}s.`
+        : `${hostOf(connection.url)} is not the repository of ${elsewhere.join(', ')}, so this command has not waited for the publication.`,
+  };
+}
+
+/** As on a node, only Krill's own repository counts. An RIR's is too large to measure a removal by. */
+async function findOwnPoints({ url, api }: Connection, cas: ReadonlyMap<string, CaInfo>) {
+  // All CAs with one notification have one publication server, so one of them is asked.
+  const isOwnByNotification = new Map<string, Promise<boolean>>();
+  const isOwn = async (ca: string): Promise<boolean> =>
+    hostOf((await api.repository(ca)).contact.server_info.service_uri) === hostOf(url);
+  const found = await mapCas(cas.keys(), async (ca) => {
+    const own: { ca: string; directory: string; notification: string }[] = [];
+    for (const { directory, notification } of publicationPoints(cas.get(ca) as CaInfo)) {
+      if (notification === null) continue;
+      if (await isOwnByNotification.getOrInsertComputed(notification, () => isOwn(ca)))
+        own.push({ ca, directory, notification });
+    }
+    return own;
+  });
+  return found.flat();
+}
+
+/** @returns a function that gives a repository's payloads. It downloads each snapshot once */
+function rrdpReader({ download }: Connection) {
+  const lastRead = new Map<string, { snapshot: string; payloads: readonly ServedPayload[] }>();
+  return async (notification: string): Promise<readonly ServedPayload[]> => {
+    const xml = (await download(notification)).toString();
+    const [element, , snapshot] = /<snapshot\s[^>]*uri=(["'])(https:.+?)\1[^>]*>/.exec(xml) ?? [];
+    if (!element || !snapshot) throw new Error('its notification names no snapshot');
+    const known = lastRead.get(notification);
+    if (known?.snapshot === element) return known.payloads;
+    await using work = await mkdtempDisposable(join(tmpdir(), 'krillmanager-'));
+    const file = join(work.path, 'snapshot.xml');
+    await writeFile(file, await download(snapshot));
+    const payloads = await readServedPayloads(file);
+    lastRead.set(notification, { snapshot: element, payloads });
+    return payloads;
+  };
+}
