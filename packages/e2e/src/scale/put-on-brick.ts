@@ -1,5 +1,5 @@
 /**
- * Runs on a host of the lab: put-on-brick.ts ARCHIVE BRICK SEED COMMANDS. It unpacks a registry as
+ * Runs on a host of the lab: put-on-brick.ts ARCHIVE BRICK SEED COMMANDS [CAS]. It unpacks a registry as
  * krill/data-restored of the brick, as GlusterFS would store it. Through the volume, that takes up to
  * half an hour. With the same seed, the files have the same ids on all bricks.
  */
@@ -15,9 +15,9 @@ import {
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 
-const [archive = '', brick = '', seed = '', commands = ''] = process.argv.slice(2);
+const [archive = '', brick = '', seed = '', commands = '', withHistory] = process.argv.slice(2);
 const data = `${brick}/krill/data-restored`;
-const oldCas = 10;
+const oldCas = Number(withHistory ?? 10);
 
 const readJson = (file: string) => JSON.parse(readFileSync(file, 'utf8'));
 const writeJson = (file: string, value: object): void =>

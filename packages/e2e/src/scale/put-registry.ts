@@ -16,8 +16,9 @@ const program = fileURLToPath(new URL('./make-registry', import.meta.url));
 export interface RegistrySize {
   readonly cas: number;
   readonly roas: number;
-  /** Further commands of history. It needs ten CAs. */
+  /** Further commands of history, spread over `oldCas` CAs: ten by default. */
   readonly commands?: number;
+  readonly oldCas?: number;
 }
 
 export const objectsOf = ({ cas, roas }: RegistrySize): number => cas * (roas + 3);
@@ -48,13 +49,13 @@ const acceptAndCompare = `
  */
 export async function putRegistry(
   lab: Lab,
-  { cas, roas, commands = 0 }: RegistrySize,
+  { cas, roas, commands = 0, oldCas = 10 }: RegistrySize,
 ): Promise<void> {
   const { stdout } = await promisify(execFile)(program, [String(cas), String(roas)]);
   const { hosts } = await lab.status();
   const onBrick = [process.execPath, `${import.meta.dirname}/put-on-brick.ts`].map(inLabHost);
   const unpack = `[ -d ${paths.brick}/krill ] || exit 0
-    ${onBrick.join(' ')} /root/registry.tar ${paths.brick} ${randomUUID()} ${commands} && sync -f ${paths.brick}`;
+    ${onBrick.join(' ')} /root/registry.tar ${paths.brick} ${randomUUID()} ${commands} ${oldCas} && sync -f ${paths.brick}`;
   await Promise.all(
     hosts.map(async ({ name }) => {
       await lab.push(name, stdout.trim(), '/root/registry.tar');
