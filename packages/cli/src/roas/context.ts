@@ -13,7 +13,7 @@ export interface RoaContext extends Dialogue {
   readonly node: NodeAccess | null;
 }
 
-export interface NodeAccess {
+interface NodeAccess {
   /** Whether root runs the command, on a node of a cluster. */
   readonly isUsable: () => Promise<boolean>;
   /** @param name the command @throws UserError without root, or on a mirror */
