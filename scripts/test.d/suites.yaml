@@ -542,7 +542,7 @@ hold:
   proves: An update that removes a whole CA is held on all nodes, also on an emptied, a replaced and a new one, and accepted. A FORT that keeps running gets it. A new origin AS and a transfer need no `accept`. `roas apply` removes many ROAs
   paths:
     - packages/audit/src/{here,jobs,hold/review-hold,run-audit,tasks/audit,tasks/hold}
-    - packages/cli/src/{commands/accept,commands/audit,roas/apply-roas}
+    - packages/cli/src/{commands/accept,commands/audit,roas/apply-file}
     - packages/roas/src/{change-cas,served-roas}
     - packages/{core/src/status/held-,krillsync/src/checks}
     - packages/{krillsync/src/source/hold-peers,plan/src/plans/plan-serving}
