@@ -4,6 +4,26 @@ import { initRequest, joinRequest, ownMembership } from './docker-swarm.ts';
 import type { Engine } from './engine.ts';
 import { membership } from './led-engine.ts';
 
+describe('leave', () => {
+  const leaveWith = (swarmLeave: () => Promise<void>) => {
+    const docker = { swarmLeave, info: () => Promise.reject(new Error('no answer within 10 s')) };
+    const ask = (_what: string, request: (given: object) => unknown) => request(docker);
+    return ownMembership({ ask } as unknown as Engine).leave();
+  };
+
+  test('works while a manager without a leader does not tell its membership', async () => {
+    const swarmLeave = jest.fn(async () => undefined);
+    await leaveWith(swarmLeave);
+    expect(swarmLeave).toHaveBeenCalledTimes(1);
+  });
+
+  test('is done on a node that is in no Swarm, and reports any other refusal', async () => {
+    const refuses = (text: string) => leaveWith(() => Promise.reject(new Error(text)));
+    await refuses('Docker answers 503: This node is not part of a swarm');
+    await expect(refuses('context deadline exceeded')).rejects.toThrow('deadline');
+  });
+});
+
 describe('membership', () => {
   const alone = {
     LocalNodeState: 'inactive',

@@ -1,4 +1,11 @@
-import { bracketed, type Ip, type Ipv4Network, Secret, type Swarm } from '@krillmanager/core';
+import {
+  bracketed,
+  type Ip,
+  type Ipv4Network,
+  messageOf,
+  Secret,
+  type Swarm,
+} from '@krillmanager/core';
 import type Dockerode from 'dockerode';
 import { nanoseconds } from './create-options.ts';
 import { type DockerSocket, Engine } from './engine.ts';
@@ -53,10 +60,13 @@ export function ownMembership(
   };
   const change = async (what: string, request: (docker: Dockerode) => Promise<unknown>) =>
     void (await engine.ask(what, request, membershipTimeoutMs));
-  const leave = async () => {
-    if ((await local()).state === 'inactive') return;
-    await change('leaving the Swarm', (docker) => docker.swarmLeave({ force: true }));
-  };
+  /** It does not ask for the membership first: a manager that has just lost its leader does not answer. */
+  const leave = () =>
+    change('leaving the Swarm', (docker) => docker.swarmLeave({ force: true })).catch(
+      (error: unknown) => {
+        if (!messageOf(error).includes('not part of a swarm')) throw error;
+      },
+    );
   /** The last answer, if this node was a manager of a working Swarm. */
   let asManager: Awaited<ReturnType<typeof local>> | null = null;
   return {
