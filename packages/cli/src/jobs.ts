@@ -1,3 +1,4 @@
+import { repairPermissionsJob } from '@krillmanager/agent/machine/permissions-job';
 import { auditJob, probeSelfJob, reviewHoldJob } from '@krillmanager/audit/jobs';
 import { backupJob, deleteOwnBackupsJob, ownBackupsJob } from '@krillmanager/backup/jobs';
 import { exitCodes, messageOf, UserError, usageError } from '@krillmanager/core';
@@ -35,6 +36,7 @@ const allJobs: readonly Job<never, unknown, ReturnType<typeof jobContext>>[] = [
   probeSelfJob,
   removeOrphansJob,
   repairKeysJob,
+  repairPermissionsJob,
   repairSurvivorsJob,
   reviewHoldJob,
   takeOverKeysJob,

@@ -1,4 +1,5 @@
 export * from './event-inbox.ts';
+export { inspectPaths } from './facts/inspect-paths.ts';
 export * from './facts/local-facts.ts';
 export {
   allListeningPorts,
@@ -26,8 +27,9 @@ export { readReport } from './files/read-report.ts';
 export { errorCode, orWhenMissing, readText } from './files/read-text.ts';
 export { removeLinks } from './files/remove-links.ts';
 export { pageRenderer, templateRenderer } from './files/render-template.ts';
+export * from './files/repair-permissions.ts';
 export { viewWithoutLinks, withoutLinks } from './files/without-links.ts';
-export { removeTree, withWorkDirectory } from './files/work-directory.ts';
+export { removeAbandonedWork, removeTree, withWorkDirectory } from './files/work-directory.ts';
 export { type Archive, timeInName, writeArchive, writeArchivePart } from './files/write-archive.ts';
 export { writeDurably } from './files/write-durably.ts';
 export { admitNodes } from './firewall/admit-nodes.ts';
@@ -109,3 +111,4 @@ export { removeSyncedWrites, timeSyncedWrite } from './system/synced-write.ts';
 export { sysctl } from './system/sysctl.ts';
 export { notifySystemd, rememberedSince, systemctl, systemdUnits } from './system/systemd-units.ts';
 export { unitEnvironment } from './system/unit-environment.ts';
+export { explainUnit } from './system/unit-failure.ts';

@@ -25,6 +25,13 @@ describe('runCommand', () => {
     );
   });
 
+  test('a program that may not be run is not reported as killed', async () => {
+    await expect(runCommand([import.meta.filename])).rejects.toMatchObject({
+      message: `${import.meta.filename} cannot be run: EACCES`,
+      hint: expect.stringContaining('noexec'),
+    });
+  });
+
   test('a program that does not end is killed at the deadline', async () => {
     const error = await runCommand(['sleep', '1h'], { timeoutMs: 100 }).catch((e: unknown) => e);
     expect(error).toBeInstanceOf(CommandTimeoutError);

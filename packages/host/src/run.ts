@@ -100,6 +100,15 @@ export function abandon(
 
 function failure([program]: Argv, result: Finished): UserError {
   if (result.code === 'ENOENT') return new MissingProgramError(program);
+  // A program that has started has an exit code or a signal.
+  if (result.exitCode === undefined && result.signal === undefined) {
+    const hint = 'check its mode, and whether its file system is mounted with noexec';
+    const details = { cause: result, ...(result.code === 'EACCES' && { hint }) };
+    return new UserError(
+      `${program} cannot be run: ${result.code ?? result.shortMessage}`,
+      details,
+    );
+  }
   const end =
     result.exitCode === undefined ? `was killed by ${result.signal}` : `exit ${result.exitCode}`;
   const said = result.stderr.trimEnd().split('\n').slice(-quotedLines).join('\n');

@@ -2,6 +2,7 @@ import { open, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   accessLogOf,
+  accessOf,
   allEnded,
   type Clock,
   type ContainerState,
@@ -11,14 +12,11 @@ import {
   isFresh,
   type LogSettings,
   mebibyte,
-  openDirectory,
   paths,
 } from '@krillmanager/core';
 import { orWhenMissing } from '@krillmanager/host';
 import { lineTime } from './log-entry.ts';
 
-/** The uid of Debian's www-data. NGINX's workers open a new log themselves. */
-const workersUid = 33;
 /** The signal ends a program that has just started. It has opened the new files anyway. */
 const startedMs = 5000;
 
@@ -45,7 +43,8 @@ export function logRotation(
     if (found !== null) {
       const isLarge = found.size > largestBytes(keepMiB);
       const isOld = found.at !== null && found.at.slice(0, 10) < now.slice(0, 10);
-      if (!isLarge && !isOld && found.uid === workersUid) return;
+      // Up to 1.6.0, the file belonged to NGINX's workers.
+      if (!isLarge && !isOld && found.uid === accessOfLog(name).uid) return;
       await rename(path, `${path}-${now.replace(/[-:.]/g, '')}`);
     }
     mustReopen = true;
@@ -95,12 +94,12 @@ export async function makeAccessLog(
 ): Promise<void> {
   const name = accessLogOf(service);
   if (name === null) return;
-  await local.directory(directory, openDirectory);
+  await local.directory(directory, accessOf(paths.accessLogs));
   if ((await local.list(directory)).includes(name)) return;
-  // NGINX's master process may open files of another owner only by their group.
-  const access = { mode: 0o660, uid: workersUid, gid: 0 };
-  await local.write(join(directory, name), '', access);
+  await local.write(join(directory, name), '', accessOfLog(name));
 }
+
+const accessOfLog = (name: string) => accessOf(join(paths.accessLogs, name));
 
 /** Null if there is no such file. */
 async function beginningOf(path: string) {

@@ -1,5 +1,6 @@
 import {
   appendFileSync,
+  chownSync,
   readdirSync,
   readFileSync,
   rmSync,
@@ -66,7 +67,7 @@ testIfRoot('a large log is rotated, and every NGINX opens the new one', async ()
   containers = [container('nginx', nowMs - 1000), container('nginx.old')];
   await look();
   expect(names()).toEqual(['nginx.log', 'nginx.log-20261121T120000000Z']);
-  expect(statSync(path('nginx.log'))).toMatchObject({ size: 0, uid: 33, gid: 0 });
+  expect(statSync(path('nginx.log'))).toMatchObject({ size: 0, uid: 0, gid: 0 });
   // The signal would end a container that has just started.
   expect(signalled()).toEqual([]);
   nowMs += 5000;
@@ -87,9 +88,10 @@ testIfRoot('a log that was removed or has another owner is created again', async
   expect(names()).toEqual(['nginx.log']);
   rmSync(path('nginx.log'));
   writeFileSync(path('nginx.log'), line);
+  chownSync(path('nginx.log'), 33, 0);
   await look();
   expect(names()).toHaveLength(2);
-  expect(statSync(path('nginx.log')).uid).toBe(33);
+  expect(statSync(path('nginx.log'))).toMatchObject({ uid: 0, mode: 0o100640 });
   expect(signalled()).toEqual(['nginx SIGUSR1', 'nginx SIGUSR1']);
 });
 

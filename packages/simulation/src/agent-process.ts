@@ -145,6 +145,7 @@ export class AgentProcess {
         status: () => this.status(),
         release: () => installation.present.release,
         installationOf: async () => installation.state,
+        inspectPaths: async () => this.#node.pathProblems,
         diskFacts: async () => [{ ...this.#node.disk, ...inodes }],
       },
     });

@@ -30,7 +30,8 @@ export class FakeBrick {
   state(): NodeFacts['brick'] {
     const volume = this.#pools.poolOf(this.#ip).volumes.get(volumeName);
     const brick = volume?.bricks.find((each) => each.host === hostName(this.#ip));
-    if (volume === undefined || volume.status === 'created' || brick === undefined) return 'absent';
+    if (volume === undefined || volume.status === 'created' || brick === undefined)
+      return this.#trees.orphans.has(hostName(this.#ip)) ? 'used' : 'absent';
     return volume.ended.get(formatBrick(brick)) ?? 'used';
   }
 
@@ -63,8 +64,17 @@ export class FakeBrick {
     return new Map(names.map((path) => [path, `id ${this.corruptFiles.has(path)}`]));
   }
 
+  /** As if glusterd had lost its records, while the brick keeps its files. */
+  orphan(): void {
+    const { tree } = this;
+    if (tree !== null) this.#trees.orphans.set(hostName(this.#ip), tree);
+    this.#pools.endBrick({ host: hostName(this.#ip), path: paths.brick }, { lost: true });
+    this.#pools.forget(this.#ip);
+  }
+
   /** As if its disk was replaced. */
   lose(): void {
+    this.#trees.orphans.delete(hostName(this.#ip));
     this.#pools.endBrick({ host: hostName(this.#ip), path: paths.brick }, { lost: true });
     this.#isComplete = false;
   }

@@ -13,9 +13,12 @@ import { VolumeTree } from './volume-tree.ts';
 /** The trees of all volumes. All nodes share them. */
 export class VolumeTrees {
   readonly #trees = new WeakMap<FakeVolume, VolumeTree>();
+  /** The bricks whose glusterd has lost its records, by their host. A new volume keeps their files. */
+  readonly orphans = new Map<string, VolumeTree>();
 
   of(volume: FakeVolume): VolumeTree {
-    const tree = this.#trees.get(volume) ?? new VolumeTree();
+    const tree =
+      this.#trees.get(volume) ?? this.orphans.get(volume.bricks[0]?.host ?? '') ?? new VolumeTree();
     this.#trees.set(volume, tree);
     return tree;
   }

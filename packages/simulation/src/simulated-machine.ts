@@ -88,6 +88,8 @@ export function simulatedMachine(
     brickSeed: node.brickSeed,
     served: node.serving.files,
     brickState: async () => (await node.facts()).brick,
+    inspectPaths: async () => node.pathProblems,
+    explainUnit: async () => (node.agentActive ? null : 'its unit is stopped'),
 
     stdout,
     stderr,
@@ -124,6 +126,7 @@ export function simulatedMachine(
       return text;
     },
     withWorkDirectory: async (use) => use(await newDirectory()),
+    withReleaseDirectory: async (use) => use(await newDirectory()),
 
     network: {
       hostName: async () => `host-${ip}`,

@@ -78,6 +78,9 @@ export class SimulatedNode {
   /** The remotes that this server's rclone.conf does not encrypt. */
   cleartextRemotes: readonly string[] = [];
   routes: NonNullable<NodeFacts['routes']> = [];
+  pathProblems: NonNullable<NodeFacts['pathProblems']> = [];
+  /** The free space for releases, if they have a disk of their own. */
+  releasesFreeBytes: number | null = null;
   memoryBytes = 8 * 2 ** 30;
   freeBytes = 20 * 2 ** 30;
   readonly installation: FakeInstallation;
@@ -149,6 +152,11 @@ export class SimulatedNode {
     return { path: paths.state, freeBytes: this.freeBytes, totalBytes: 40 * 2 ** 30 };
   }
 
+  get disks() {
+    const { disk, releasesFreeBytes: freeBytes } = this;
+    return freeBytes === null ? [disk] : [disk, { ...disk, path: paths.releases, freeBytes }];
+  }
+
   get role(): Role {
     return this.local.directories.has(paths.mirror) ? 'mirror' : 'member';
   }
@@ -181,6 +189,13 @@ export class SimulatedNode {
     this.serving.published = null;
     await this.storageTls.close();
     this.awaitMaster();
+  }
+
+  /** As after a purge and a new installation of GlusterFS's packages. */
+  async purgeGluster(): Promise<void> {
+    await this.mount.unmount();
+    this.ownBrick.orphan();
+    this.machine.host.tls.isOn = false;
   }
 
   async enrol(request: SealedEnrolment, caller: Ip): Promise<NodeFacts> {
@@ -228,7 +243,8 @@ export class SimulatedNode {
         addresses: [ip],
         clockMs: host.clock.now(),
         brick: this.ownBrick.state(),
-        disks: [this.disk],
+        disks: this.disks,
+        pathProblems: this.pathProblems,
         routes: this.routes,
         memoryBytes: this.memoryBytes,
         named: await this.names.named(),

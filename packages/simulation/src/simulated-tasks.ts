@@ -1,5 +1,5 @@
 import type { Probes, Readings, TaskPorts } from '@krillmanager/agent/logic';
-import { capabilitiesOf, dataPatches, unsentBytes } from '@krillmanager/core';
+import { capabilitiesOf, dataPatches, systemAccounts, unsentBytes } from '@krillmanager/core';
 import { keyStore } from '@krillmanager/storage/keys/key-store';
 import { isFakePair } from './fake-certificates.ts';
 
@@ -30,6 +30,7 @@ export interface TaskHost {
     | 'release'
     | 'installationOf'
     | 'diskFacts'
+    | 'inspectPaths'
     | 'served'
     | 'brickSeed'
     | 'jobs'
@@ -107,7 +108,8 @@ export function simulatedTaskPorts({
     requests: { look: async () => undefined, metrics: () => [] },
     readFirewalls: async () => ({ chains: [], server: { addresses: [], interfaces: [] } }),
     firewall: { apply: async () => undefined, isLoaded: async () => true },
-    accountsOf: async () => '',
+    accountsOf: async () => systemAccounts.map(({ name, id }) => `${name}:x:${id}`).join('\n'),
+    repairPermissions: async () => ({}),
     refreshParents: async () => undefined,
   };
   return {

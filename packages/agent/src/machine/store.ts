@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import type { RecordFiles, Role, VolumeFiles, VolumeMount } from '@krillmanager/core';
-import { paths, rootOnly } from '@krillmanager/core';
+import { accessOf, paths } from '@krillmanager/core';
 import { confinedFiles, hostFiles } from '@krillmanager/host';
 import type { OwnStorageTls } from '@krillmanager/storage/glusterd/storage-tls';
 import type { VolumeFilesOptions } from '@krillmanager/storage/volume/volume-files';
@@ -13,7 +13,7 @@ export const presentRole = (): Role => (existsSync(paths.mirror) ? 'mirror' : 'm
 /** A glusterd without peers joins any pool that probes it. A mirror need not have one. */
 export async function becomeMirror(storageTls: Pick<OwnStorageTls, 'close'>): Promise<void> {
   if (existsSync('/usr/sbin/glusterd')) await storageTls.close();
-  await hostFiles().directory(paths.mirror, { ...rootOnly, mode: 0o700 });
+  await hostFiles().directory(paths.mirror, accessOf(paths.mirror));
 }
 
 /** Stands in for the mount on a mirror, whose directory exists or not. */

@@ -11,6 +11,7 @@
 
 import type { WantedServing } from '@krillmanager/core';
 import {
+  accessOf,
   type ClusterRecord,
   type ClusterSettings,
   type ContainerSpec,
@@ -18,10 +19,8 @@ import {
   type IpFamily,
   type JoinMaterial,
   type KeyOffer,
-  krillsyncUid,
   type MemberRecord,
   onVolume,
-  openDirectory,
   paths,
   readableToAll,
   rootOnly,
@@ -121,7 +120,7 @@ const handlers: {
   writeFiles: {
     describe: ({ changes }) => `writing ${changes.map(({ path }) => path).join(', ')}`,
     run: async ({ changes }, { local }) => {
-      await local.directory(paths.webroot, openDirectory);
+      await local.directory(paths.webroot, accessOf(paths.webroot));
       for (const { path, mode, encoding, content } of changes) {
         const access = { uid: 0, gid: 0, mode };
         await local.write(`${paths.serving}/${path}`, content(), access, encoding);
@@ -132,8 +131,7 @@ const handlers: {
     describe: ({ container }) => `starting ${container.name}`,
     run: async ({ container }, { local, containers }) => {
       // krillsync writes here; the other services read.
-      const access = { mode: 0o755, uid: krillsyncUid, gid: krillsyncUid };
-      await local.directory(paths.publish, access);
+      await local.directory(paths.publish, accessOf(paths.publish));
       await makeAccessLog(local, container.name);
       await containers.apply(container);
     },

@@ -51,6 +51,7 @@ import { checkClosedPorts } from './server/closed-ports.ts';
 import { checkDisks } from './server/disks.ts';
 import { keepFirewall } from './server/firewall.ts';
 import { checkImages } from './server/images.ts';
+import { keepPaths } from './server/paths.ts';
 import { followRelease, readInstallation } from './server/release.ts';
 import { restartDocker } from './server/restart-docker.ts';
 import {
@@ -73,6 +74,7 @@ import type { TaskPorts } from './task-ports.ts';
 /** All that the agent does beside its loop. `status` shows faults and notes in this order. */
 const allTasks: readonly ((ports: TaskPorts) => Task<View> | readonly Task<View>[])[] = [
   checkAddress,
+  keepPaths,
   checkClock,
   checkMemoryAndClock,
   checkDocker,

@@ -14,11 +14,13 @@ import {
   countConnections,
   diskFacts,
   hasClusterTable,
+  inspectPaths,
   installationOf,
   installedRelease,
   listenerUids,
   ownIpv4Routes,
   planClusterPorts,
+  type RepairRequest,
   readForeignFirewalls,
   readTimeSync,
   resolveName,
@@ -44,6 +46,7 @@ import { tryImage } from '@krillmanager/trial/try-image';
 import { stopKrill } from '../cluster/stop-krill.ts';
 import { readSupervisorActions } from '../events/collect-events.ts';
 import type { Machine } from '../machine/machine.ts';
+import { repairPermissionsJob } from '../machine/permissions-job.ts';
 import { hasFreshTroubles } from '../status/supervisor-reports.ts';
 import { dockerUnit } from './server/docker-unit.ts';
 import { raftState } from './swarm/raft-state.ts';
@@ -79,6 +82,8 @@ export const openProbes = (
   countConnections,
   sysctl,
   diskFacts,
+  inspectPaths,
+  repairPermissions: (request: RepairRequest) => machine.jobs.run(repairPermissionsJob, request),
   missingFiles,
   installationOf,
   uploadBackups,

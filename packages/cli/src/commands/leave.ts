@@ -8,6 +8,7 @@ import {
   UserError,
 } from '@krillmanager/core';
 import { localStore } from '@krillmanager/host';
+import { withRemedy } from '@krillmanager/plan';
 import {
   confirmationFor,
   confirmationOnMirror,
@@ -50,7 +51,9 @@ export async function leaveCommand(context: Context): Promise<number> {
   try {
     for (const { what, run } of steps) {
       if (!options.json) say(`${what} …`);
-      await run();
+      await run().catch((cause: unknown) => {
+        throw withRemedy(what, cause);
+      });
     }
   } finally {
     await lock.release();

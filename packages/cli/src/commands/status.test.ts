@@ -24,7 +24,10 @@ async function watched(words: Words): Promise<readonly string[]> {
   const rest = async (): Promise<void> => {
     rests += 1;
   };
-  const { machine } = contextHere({}, { agents, clock: { now: Date.now, sleep: rest } });
+  const { machine } = contextHere(
+    {},
+    { agents, clock: { now: Date.now, sleep: rest }, explainUnit: async () => null },
+  );
   for await (const text of statusEvery(machine, words)) {
     if (seen.push(text.split('\n')[0] ?? '') === 3) break;
   }

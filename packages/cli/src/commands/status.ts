@@ -4,6 +4,7 @@ import type { Context } from '../run/context.ts';
 import type { CommandMachine } from '../run/machine.ts';
 import { type ClusterStatus, clusterStatus, ownStatus } from '../status/cluster-status.ts';
 import { configurationDrift } from '../status/configuration-drift.ts';
+import { explainSilentAgent } from '../status/explain-silent-agent.ts';
 import { noteOldImages } from '../status/old-images.ts';
 import { statusText } from '../status/print-status.ts';
 
@@ -53,7 +54,10 @@ export async function* statusEvery(
 async function statusNow(machine: CommandMachine): Promise<ClusterStatus> {
   const { agents, network } = machine;
   const [found, configuration, release] = await Promise.all([
-    ownStatus(agents).then((own) => clusterStatus(own, agents, network.resolve)),
+    ownStatus(agents).then(
+      (own) => clusterStatus(own, agents, network.resolve),
+      (error: unknown) => explainSilentAgent(error, machine),
+    ),
     configurationDrift(machine),
     machine.release().catch(() => null),
   ]);

@@ -107,7 +107,7 @@ export async function upgradeCommand(context: Context, given?: string): Promise<
       before: null,
     });
   }
-  return machine.withWorkDirectory(async (work) => {
+  return machine.withReleaseDirectory(async (work) => {
     say(`Checking ${given} …`);
     const { file, sha256, release } = await machine.openRelease(resolve(given), work);
     const { release: to, krillVersion } = release;

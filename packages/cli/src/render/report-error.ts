@@ -7,6 +7,7 @@ const remedies: Readonly<Record<string, string>> = {
   ENOSPC: 'a disk of this server is full: see "df -h" and "df -i"',
   EDQUOT: 'a quota of this server is used up: see "quota"',
   EROFS: 'a file system of this server cannot be written: see "mount" and "dmesg"',
+  EPERM: 'the file may be immutable, or a security module protects it: see "lsattr" and "dmesg"',
   EIO: 'a disk of this server fails: see "dmesg"',
 };
 

@@ -26,6 +26,8 @@ import {
   addressTowards,
   brickState,
   copyDurably,
+  explainUnit,
+  inspectPaths,
   installedRelease,
   leaveEvent,
   localStore,
@@ -62,6 +64,7 @@ import { pino } from 'pino';
 import { readRunbooks } from '../explain/read-runbooks.ts';
 import { dryRunKrillsync } from '../init/dry-run-krillsync.ts';
 import { getPublicCertificate } from '../init/public-certificate.ts';
+import { withReleaseDirectory } from '../upgrade/change-release.ts';
 import { openRelease } from '../upgrade/open-release.ts';
 import { knowsCommand, runInstalled, schemaOf, tryKrillOf } from '../upgrade/run-installed.ts';
 import { onInterrupt } from './on-interrupt.ts';
@@ -92,6 +95,8 @@ function openParts(machine: Machine) {
     ...machine,
     facts: (release: string) => collectFacts(machine, release),
     brickState: () => brickState(paths.brick),
+    inspectPaths,
+    explainUnit,
 
     stdout: process.stdout as Stream,
     stderr: process.stderr as Stream,
@@ -119,6 +124,7 @@ function openParts(machine: Machine) {
     readSecretFile,
     withWorkDirectory: <T>(use: (work: string) => Promise<T>) =>
       withWorkDirectory(paths.state, use),
+    withReleaseDirectory,
 
     network: {
       /** `hostname -f`. */

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { createReadStream, createWriteStream, existsSync } from 'node:fs';
-import { mkdir, readdir, rm } from 'node:fs/promises';
+import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -11,6 +11,7 @@ import {
   exitCodes,
   isUnderWay,
   isWell,
+  lackOfUpgradeSpace,
   messageOf,
   onVolume,
   parseIp,
@@ -28,11 +29,14 @@ import {
   changeFile,
   changeUnit,
   changeUnitFile,
+  diskFacts,
   hostFiles,
   installedRelease,
   leaveEvent,
+  removeAbandonedWork,
   runCommand,
   runTar,
+  withWorkDirectory,
 } from '@krillmanager/host';
 
 /** The main function of krillmanager-release.service, in the release that is to be replaced. */
@@ -59,6 +63,8 @@ export async function runReleaseChange(): Promise<number> {
       },
     });
   }
+  // After a power cut, the releases that this unit and `upgrade` had unpacked are still there.
+  await removeAbandonedWork(paths.releases);
   await runCommand(['systemctl', 'disable', changeUnit]);
   await local.remove(changeUnitFile);
   await runCommand(['systemctl', 'daemon-reload']);
@@ -137,31 +143,36 @@ export async function runInstall(directory: string, ...options: readonly string[
   });
 }
 
-/** On the disk of this server, because the release must be checked before it is used. */
-const work = join(paths.state, 'release');
+/**
+ * Gives `use` a directory in which to unpack a release and run its programs. It is beside the installed
+ * releases, because other places may be mounted with noexec.
+ * @throws UserError if that disk lacks the space
+ */
+export const withReleaseDirectory = <T>(use: (work: string) => Promise<T>): Promise<T> =>
+  // First, because it removes what an interrupted run has left.
+  withWorkDirectory(paths.releases, async (work) => {
+    const [shortage] = lackOfUpgradeSpace('this server', await diskFacts([paths.releases]));
+    if (shortage) throw shortage;
+    return use(work);
+  });
 
-async function installOrdered(order: ReleaseOrder, machine: Machine): Promise<void> {
-  try {
-    const isKept = existsSync(join(keptIn(order.to), 'install'));
-    const directory = isKept ? keptIn(order.to) : await unpackOrdered(order);
-    // Before the agent is replaced. Otherwise it would load them before it answers.
-    const release = await installedRelease(directory);
-    const missing = await imagesToLoad(Object.values(release.images), machine);
-    if (missing.length > 0) await loadImages(await release.imageArchive(), missing, machine);
-    await runInstall(directory);
-  } finally {
-    await rm(work, { recursive: true, force: true });
-  }
+async function installOrdered({ to, sha256 }: ReleaseOrder, machine: Machine): Promise<void> {
+  if (existsSync(join(keptIn(to), 'install'))) return installFrom(keptIn(to), machine);
+  if (sha256 === null) throw new UserError(`release ${to} is not on this server any more`);
+  await withReleaseDirectory(async (work) => {
+    // A copy on this server's disk, because the archive must be checked before it is used.
+    const archive = join(work, 'release.tar.gz');
+    await copyChecked(join(paths.volume, onVolume.releases, `${sha256}.tar.gz`), archive, sha256);
+    await installFrom(await unpackRelease(archive, work), machine);
+  });
 }
 
-/** @returns the directory of the release */
-async function unpackOrdered({ to, sha256 }: ReleaseOrder): Promise<string> {
-  if (sha256 === null) throw new UserError(`release ${to} is not on this server any more`);
-  await rm(work, { recursive: true, force: true });
-  await mkdir(work, { recursive: true, mode: 0o700 });
-  const archive = join(work, 'release.tar.gz');
-  await copyChecked(join(paths.volume, onVolume.releases, `${sha256}.tar.gz`), archive, sha256);
-  return unpackRelease(archive, work);
+async function installFrom(directory: string, machine: Machine): Promise<void> {
+  // Before the agent is replaced. Otherwise it would load them before it answers.
+  const release = await installedRelease(directory);
+  const missing = await imagesToLoad(Object.values(release.images), machine);
+  if (missing.length > 0) await loadImages(await release.imageArchive(), missing, machine);
+  await runInstall(directory);
 }
 
 /** @throws UserError if the copy is not the ordered archive */

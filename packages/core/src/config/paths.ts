@@ -29,6 +29,8 @@ export const paths = {
   bars: '/var/lib/krillmanager/local/bars.json',
   /** `init` names here the addresses at which it takes in new servers. The agent ends their bars. */
   newServers: '/var/lib/krillmanager/local/new-servers',
+  /** It has a block with the names of the nodes. */
+  hosts: '/etc/hosts',
   dockerConfiguration: '/etc/docker/daemon.json',
   /** Debian's public certificate authorities. */
   authorities: '/etc/ssl/certs/ca-certificates.crt',
@@ -163,6 +165,8 @@ export const onVolume = {
   restore: 'krill/restore.json',
   /** What it has replaced beside Krill's data. Below `krill`, Krill could exchange this file. */
   formerSecrets: 'former-secrets.json',
+  /** Copies of objects that validators refuse. */
+  krillRemoved: 'krill/removed',
   krillGuard: 'krill/guard',
   /** Written by `reissue`, for Krill's supervisor. */
   reissueOrder: 'krill/guard/reissue-order.json',

@@ -204,6 +204,13 @@ const table = {
     trigger: 'it was reverted to a snapshot',
     limit: 'once for each revert',
   },
+  'permissions-repair': {
+    does: 'Repairs the owners and modes of our own files',
+    trigger:
+      'another program has changed them, so that a service lacks access or a key is readable',
+    budget: { count: 5, perMs: hourMs },
+    isPausable: true,
+  },
   'service-start': {
     does: 'Starts NGINX, rsyncd or krillsync',
     trigger: 'its container does not run, or still uses an earlier mount of the volume',

@@ -275,6 +275,15 @@ const table = {
     manual: 'runbooks/disk-full.md',
     explains: ['task-fails'],
   },
+  'permissions-wrong': {
+    means: 'Our files have a wrong owner or mode, and the agent cannot repair that now',
+    manual: 'runbooks/paths-changed.md',
+  },
+  'path-unusable': {
+    means: 'One of our directories is a symbolic link, or the release is on a noexec mount',
+    manual: 'runbooks/paths-changed.md',
+    explains: ['task-fails'],
+  },
   'docker-down': {
     means: 'Docker does not answer',
     manual: 'runbooks/docker-down.md',
@@ -362,6 +371,11 @@ const table = {
   'volume-not-mounted': {
     means: 'The volume is not mounted on a node',
     manual: 'runbooks/volume-not-mounted.md',
+    explains: [...withoutVolume, 'krill-off-volume'],
+  },
+  'volume-records-lost': {
+    means: 'GlusterFS on a node has lost its records of the volume',
+    manual: 'runbooks/glusterfs-purged.md',
     explains: [...withoutVolume, 'krill-off-volume'],
   },
   'volume-silent': {

@@ -1,5 +1,6 @@
 import type { Ip, IpFamily } from '../base/ip.ts';
 import { field, type RecordOf, recordOf } from '../base/record-schema.ts';
+import type { PathNeeds } from '../config/path-table.ts';
 import { clusterSchema } from './cluster-record.ts';
 import type { StorageTlsFacts } from './storage-trust.ts';
 
@@ -50,6 +51,8 @@ export const factsSchema = recordOf(() => ({
   hasSeed: extra<true>(),
   /** The file systems that the product writes to, each once. */
   disks: partOf<DiskFacts>({ path: text, freeBytes: number }).array(),
+  /** Where the server differs from the table of paths. Absent up to 1.6.0. */
+  pathProblems: partOf<PathProblem>({ path: text, kind: text, what: text }).array().optional(),
   memoryBytes: number,
   /** TCP ports on which a program outside the cluster listens. */
   takenPorts: number.array(),
@@ -60,6 +63,14 @@ export const factsSchema = recordOf(() => ({
   /** Absent unless this server waits for a master. */
   recruit: extra<RecruitFacts>(),
 }));
+
+export interface PathProblem {
+  readonly path: string;
+  /** A wrong owner or mode, or the need that is not met. */
+  readonly kind: 'permissions' | NonNullable<PathNeeds['needs']>;
+  /** The rest of a sentence that begins with the path, e.g. "is immutable". */
+  readonly what: string;
+}
 
 export interface RouteFacts {
   /** e.g. "10.0.0.0/24" */

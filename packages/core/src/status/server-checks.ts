@@ -9,6 +9,7 @@
 import type { Ip } from '../base/ip.ts';
 import { smallestWith } from '../base/prefixes.ts';
 import { mebibyte } from '../base/units.ts';
+import { spaceNeedsOf } from '../config/path-table.ts';
 import { paths } from '../config/paths.ts';
 import {
   clusterPort,
@@ -20,7 +21,8 @@ import {
 import { roleOf } from '../config/role.ts';
 import type { ServiceSettings } from '../config/settings.ts';
 import { type Fault, fault } from '../faults/fault.ts';
-import type { NodeFacts } from './node-facts.ts';
+import type { NodeFacts, PathProblem } from './node-facts.ts';
+import { adviseOnPath } from './path-problems.ts';
 import { dockerFaults } from './server-faults.ts';
 
 export interface CheckedServer {
@@ -87,7 +89,7 @@ const checkRoutes: Check<Advice> = ({ name, facts: { routes = [] }, peers }) =>
 
 const checkFreeSpace: Check<Advice> = ({ name, facts: { disks = [] }, getsData }) =>
   disks.flatMap(({ path, freeBytes }) => {
-    const minMiB = getsData?.(path) ? 2048 : 256;
+    const minMiB = spaceNeedsOf(path)[getsData?.(path) ? 'newData' : 'always'];
     if (freeBytes >= minMiB * mebibyte) return [];
     return {
       what: `${name} has only ${Math.round(freeBytes / mebibyte)} MiB free for ${path}`,
@@ -112,6 +114,28 @@ const checkFullDisks: Check<Fault> = ({ facts: { disks = [] } }) =>
         return fault('disk-full', what, 'free disk space there');
       });
   });
+
+const checkPaths =
+  (...kinds: readonly PathProblem['kind'][]): Check<Advice> =>
+  ({ name, facts: { pathProblems = [] } }) =>
+    pathProblems.filter(({ kind }) => kinds.includes(kind)).map((each) => adviseOnPath(name, each));
+
+const checkUsablePaths: Check<Fault> = (server) =>
+  checkPaths(
+    'no-link',
+    'execute',
+  )(server).map(({ what, todo }) => fault('path-unusable', what, todo));
+
+/** A file that cannot be written does no harm while it has the names of all nodes. A mirror needs none. */
+const checkHostsFile =
+  (names: 'missing' | 'complete'): Check<Advice> =>
+  (server) => {
+    const { facts, peers, settings } = server;
+    const lacksName =
+      facts.named?.length === 0 || peers.some((ip) => facts.named?.includes(ip) === false);
+    const applies = roleOf(settings) === 'member' && names === (lacksName ? 'missing' : 'complete');
+    return applies ? checkPaths('write')(server) : [];
+  };
 
 const checkPorts: Check<Fault> = ({ name, facts: { takenPorts = [] }, settings }) => {
   const serving = [...Object.values(servedPorts(settings)), nginxHealthPort];
@@ -205,6 +229,10 @@ const serverChecks: readonly Row[] = [
   { check: checkHostsFile, init: 'warns', status: 'note' },
   { check: checkFreeSpace, init: 'refuses', status: 'note' },
   { check: checkFullDisks, init: 'warns', status: 'fault' },
+  { check: checkUsablePaths, init: 'refuses', status: 'fault' },
+  { check: checkHostsFile('missing'), init: 'refuses', status: 'note' },
+  { check: checkHostsFile('complete'), init: 'warns', status: 'note' },
+  { check: checkPaths('permissions'), init: 'warns', status: 'note' },
   { check: checkPorts, init: 'refuses', status: 'fault' },
   { check: checkMemory('new'), init: 'refuses', status: 'note' },
   { check: checkMemory('present'), init: 'warns', status: 'note' },

@@ -11,7 +11,7 @@ import {
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { beforeAll, expect, test } from '@jest/globals';
-import { paths, rootOnly } from '@krillmanager/core';
+import { paths, rootOnly, systemAccounts } from '@krillmanager/core';
 import { addresses, formedWorld } from '@krillmanager/simulation/crash-scenarios';
 import { runProgram } from '@krillmanager/testkit/run-program';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
@@ -81,6 +81,39 @@ test('an installation removes older releases with their images, but for what is 
     existsSync(join(dir, 'releases', each)),
   );
   expect(left).toEqual(['previous', 'running']);
+});
+
+test('an installation removes what an interrupted one has left, but no unpacked release', async () => {
+  const releases = join(dir, 'releases');
+  const left = ['.1.6.1-0123456789ab.812', '.1.6.1-0123456789ab.813.replaced'];
+  for (const name of [...left, '.krillmanager-host-900-abc']) mkdirSync(join(releases, name));
+  symlinkSync('gone', join(releases, 'current.812'));
+  symlinkSync('gone', join(releases, 'current.installing'));
+  expect(await install('remove_leftovers; link_to "$prefix/current" new')).toMatchObject({
+    code: 0,
+  });
+  expect(readdirSync(releases).filter((name) => name.includes('.'))).toEqual([
+    '.krillmanager-host-900-abc',
+  ]);
+});
+
+test('the ids of the table of paths get accounts where they are free', async () => {
+  const created = async (taken: string, exitCode = 0) => {
+    const { code, stdout } = await install(`getent() { [[ "$1 $2" =~ ^(${taken})$ ]]; }
+      groupadd() { echo "made group \${*: -1} $5"; }
+      useradd() { echo "made user \${*: -1} $5"; return ${exitCode}; }
+      create_accounts`);
+    expect(code).toBe(0);
+    return stdout.match(/(?<=^made ).*|is left out/gm) ?? [];
+  };
+  const all = systemAccounts.flatMap(({ name, id }) => [
+    `group ${name} ${id}`,
+    `user ${name} ${id}`,
+  ]);
+  expect(await created('none')).toEqual(all);
+  expect(await created('passwd.1012')).toEqual(all.toSpliced(1, 1));
+  expect(await created('.*krillmanager-.*')).toEqual([]);
+  expect(await created('none', 1)).toContain('is left out');
 });
 
 test('glusterd has a key before it needs TLS, and the agent replaces that key', async () => {

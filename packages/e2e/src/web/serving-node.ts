@@ -47,7 +47,7 @@ export class ServingNode {
       /root/release/install
       docker load -qi /opt/krillmanager/current/images.tar
       install -d ${paths.serving}/tls ${paths.serving}/ta ${paths.serving}/peers ${paths.accessLogs}
-      cd ${paths.accessLogs}; for f in ${accessLogs.join(' ')}; do install -m 660 -o 33 -g 0 /dev/null $f; done
+      cd ${paths.accessLogs}; for f in ${accessLogs.join(' ')}; do install -m 640 /dev/null $f; done
       install -d ${paths.heartbeats}
       install -d -o ${krillsyncUid} -g ${krillsyncUid} ${paths.publish} ${sourceDirectory} ${paths.volume}/${onVolume.barrier}
       for d in rrdp rsync state; do install -d -o ${krillsyncUid} -g ${krillsyncUid} ${paths.publish}/$d; done`);

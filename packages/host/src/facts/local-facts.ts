@@ -13,6 +13,7 @@ import {
 } from '@krillmanager/core';
 import { errorCode, orWhenMissing } from '../files/read-text.ts';
 import { serviceAddresses } from '../network/service-addresses.ts';
+import { inspectPaths } from './inspect-paths.ts';
 import { ownIpv4Routes } from './net-tables.ts';
 
 interface LocalFactsOptions {
@@ -27,14 +28,17 @@ interface LocalFactsOptions {
 export async function collectLocalFacts(options: LocalFactsOptions) {
   const { names, brick = paths.brick, state = paths.state } = options;
   const machineId = await hashedMachineId();
+  const stateOfBrick = await brickState(brick);
+  const pathProblems = await inspectPaths({ hasBrick: stateOfBrick === 'used' });
   return {
     hostname: hostname(),
     addresses: ownAddresses(),
     ...(machineId !== undefined && { machineId }),
     clockMs: Date.now(),
-    brick: await brickState(brick),
+    brick: stateOfBrick,
     ...(hasSeed(brick) && { hasSeed: true as const }),
-    disks: await diskFacts([state, brick]),
+    disks: await diskFacts([state, brick, paths.releases]),
+    ...(pathProblems.length > 0 && { pathProblems }),
     memoryBytes: totalmem(),
     named: await names.named(),
     routes: await ownIpv4Routes(),

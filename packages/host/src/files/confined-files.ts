@@ -122,6 +122,13 @@ export function partsOf(path: string): readonly string[] {
   return parts;
 }
 
+/** A descriptor that only names the entry. If that is a link, it names the link itself. */
+export async function openConfined(root: string, path: string): Promise<FileHandle> {
+  const parts = partsOf(path);
+  await using parent = await enter(root, parts.slice(0, -1), 'fail');
+  return await open(below(parent, parts.at(-1) ?? '.'), O_PATH | constants.O_NOFOLLOW);
+}
+
 /** Never follows a link. In place of openat(2), which Node lacks, it uses /proc/self/fd/N. */
 async function enter(root: string, parts: readonly string[], missing: 'fail' | 'make') {
   let directory = await open(root, directoryItself);

@@ -1,5 +1,13 @@
 import { readFile, stat, writeFile } from 'node:fs/promises';
-import { type HostNames, hostName, type Ip, isIp, parseIp } from '@krillmanager/core';
+import {
+  type HostNames,
+  hostName,
+  type Ip,
+  isIp,
+  parseIp,
+  paths,
+  UserError,
+} from '@krillmanager/core';
 import { writeAtomically } from './host-files.ts';
 import { errorCode } from './read-text.ts';
 
@@ -8,7 +16,7 @@ const end = '# krillmanager: end';
 const block = /^# krillmanager: begin.*\n(?:.*\n)*?# krillmanager: end.*(?:\n|$)/gm;
 
 /** The product's block in /etc/hosts. The agent checks it often, because cloud-init rewrites it. */
-export function hostNames(path = '/etc/hosts'): HostNames {
+export function hostNames(path: string = paths.hosts): HostNames {
   return {
     named: async () => namedIn(await readFile(path, 'utf8')),
     assign: async (ips) => {
@@ -46,6 +54,12 @@ async function replace(path: string, text: string): Promise<void> {
   try {
     await writeAtomically(path, text, { mode: mode & 0o7777, uid, gid });
   } catch (error) {
+    if (errorCode(error) === 'EPERM') {
+      throw new UserError(`${path} cannot be changed, because it is immutable or append-only`, {
+        hint: `run "chattr -ia ${path}", then the same command again`,
+        cause: error,
+      });
+    }
     // In a container, the file may be a mount of its own. Such a file cannot be replaced by rename.
     if (errorCode(error) !== 'EBUSY') throw error;
     await writeFile(path, text, { flush: true });

@@ -14,19 +14,26 @@ export async function withWorkDirectory<T>(
   use: (work: string) => Promise<T>,
 ): Promise<T> {
   await mkdir(parent, { recursive: true });
-  // Other servers may use the same directory.
-  const prefix = `.krillmanager-${hostname()}-`;
-  for (const name of await readdir(parent)) {
-    const pid = name.startsWith(prefix) ? Number.parseInt(name.slice(prefix.length), 10) : 0;
-    if (pid > 0 && !isProcessRunning(pid)) removeTree(join(parent, name));
-  }
-  const work = mkdtempSync(join(parent, `${prefix}${process.pid}-`));
+  await removeAbandonedWork(parent);
+  const work = mkdtempSync(join(parent, `${ownPrefix()}${process.pid}-`));
   const stopWatching = onExit(() => removeTree(work));
   try {
     return await use(work);
   } finally {
     removeTree(work);
     stopWatching();
+  }
+}
+
+/** Other servers may use the same directory. */
+const ownPrefix = (): string => `.krillmanager-${hostname()}-`;
+
+/** Removes the work directories of processes that have exited. */
+export async function removeAbandonedWork(parent: string): Promise<void> {
+  const prefix = ownPrefix();
+  for (const name of await readdir(parent)) {
+    const pid = name.startsWith(prefix) ? Number.parseInt(name.slice(prefix.length), 10) : 0;
+    if (pid > 0 && !isProcessRunning(pid)) removeTree(join(parent, name));
   }
 }
 

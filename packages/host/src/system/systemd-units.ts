@@ -1,8 +1,9 @@
 import { readlink } from 'node:fs/promises';
-import type { Units } from '@krillmanager/core';
+import { messageOf, type Units, UserError } from '@krillmanager/core';
 import { syncFileSystem } from '../files/host-files.ts';
 import type { Argv } from '../programs/start-program.ts';
 import { runCommand } from '../run.ts';
+import { explainUnit } from './unit-failure.ts';
 
 const unitTimeoutMs = 90_000;
 
@@ -25,11 +26,20 @@ export function systemdUnits(): Units {
       const argv = systemctl('is-active', '--quiet', unit);
       return (await runCommand(argv, { accept: notActive })).exitCode === 0;
     },
-    enable: (unit) => change('enable', unit),
-    restart: (unit) => run('restart', unit),
+    enable: (unit) => change('enable', unit).catch(addReason(unit)),
+    restart: (unit) => run('restart', unit).catch(addReason(unit)),
     disable: (unit) => change('disable', unit),
   };
 }
+
+/** systemctl's own message only points to the journal. */
+const addReason =
+  (unit: string) =>
+  async (cause: unknown): Promise<never> => {
+    const reason =
+      /Job for .* failed/.test(messageOf(cause)) && (await explainUnit(unit).catch(() => null));
+    throw reason ? new UserError(`${unit} does not start: ${reason}`, { cause }) : cause;
+  };
 
 /** The messages of sd_notify(3) that this product uses. */
 export type SystemdState = 'READY=1' | 'WATCHDOG=1' | 'STOPPING=1' | `STATUS=${string}`;

@@ -106,7 +106,7 @@ async function executeStep(entry: NumberedStep, execution: Execution): Promise<v
 }
 
 /** Adds the name of the failed step and a hint to an error that has no hint yet. */
-function withRemedy(title: string, cause: unknown): UserError {
+export function withRemedy(title: string, cause: unknown): UserError {
   const userError = cause instanceof UserError ? cause : null;
   if (userError?.hint !== undefined) return userError;
   return new UserError(`could not ${title}: ${messageOf(cause)}`, {

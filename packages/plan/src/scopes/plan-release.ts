@@ -21,7 +21,7 @@ import {
   isUnderWay,
   isWell,
   knownSettings,
-  mebibyte,
+  lackOfUpgradeSpace,
   type NodeStatus,
   paths,
   type ReleaseOrder,
@@ -157,7 +157,7 @@ function checkServers(observed: Observed, { nodes, settings }: Desired, target: 
       return status === undefined ? [] : checkLeftOut(ip, isAbsent, target);
     if (isAbsent) return refuseAbsent(ip, status === undefined);
     const errors = checkServer(ip, status, target, isCatchUp);
-    return errors.length > 0 ? errors : checkFreeSpace(ip, observed);
+    return errors.length > 0 ? errors : checkFreeSpace(ip, observed, target);
   });
 }
 
@@ -232,14 +232,9 @@ function checkServer(
   return finding(`${ip} is unhealthy: ${problems.join('; ') || status.doing}`, { hint });
 }
 
-/** For the archive, what it contains, the copy that is installed, and its images. */
-const minFreeMiB = 1024;
-
-function checkFreeSpace(ip: Ip, { facts }: Observed): readonly UserError[] {
-  const disk = facts.get(ip)?.disks.find(({ freeBytes }) => freeBytes < minFreeMiB * mebibyte);
-  if (disk === undefined) return [];
-  const free = Math.floor(disk.freeBytes / mebibyte);
-  return finding(`${ip} has only ${free} MiB free for ${disk.path}`, {
-    hint: `free at least ${minFreeMiB} MiB on that file system`,
-  });
+function checkFreeSpace(ip: Ip, { facts }: Observed, { sha256 }: WantedRelease) {
+  const disks = facts.get(ip)?.disks ?? [];
+  // A rollback unpacks nothing.
+  const usedDisks = disks.filter(({ path }) => sha256 !== null || path !== paths.releases);
+  return lackOfUpgradeSpace(ip, usedDisks);
 }

@@ -11,6 +11,7 @@
  */
 
 import {
+  accessOf,
   type FormerKrill,
   type Ip,
   type KrillTrial,
@@ -24,7 +25,7 @@ import {
   type VolumeFiles,
 } from '@krillmanager/core';
 import type { Desired } from '../state/desired.ts';
-import { krillOnly, privateDirectory } from './krill.ts';
+import { krillOnly } from './krill.ts';
 import type { Handlers, StepContext } from './step.ts';
 
 export type CustomSettingsStep = Readonly<
@@ -55,7 +56,7 @@ export const customSettingsHandlers: Handlers<CustomSettingsStep> = {
       `test Krill's settings in a temporary container on ${nodes.join(', ')}`,
     apply: async ({ nodes, hash }, context) => {
       const { files } = context.ports;
-      await files.directory(onVolume.trialSigners, privateDirectory);
+      await files.directory(onVolume.trialSigners, accessOf(onVolume.trialSigners));
       try {
         // One after the other: an HSM may lock its user after a few wrong PINs.
         for (const node of nodes) {

@@ -16,6 +16,7 @@
  */
 
 import {
+  accessOf,
   addRevoked,
   type ClusterRecord,
   type ClusterSettings,
@@ -52,10 +53,7 @@ export type KrillStep = Readonly<
   | { kind: 'krill.await'; mode: ClusterSettings['krill']['mode'] }
 >;
 
-export const privateDirectory = { mode: 0o700, uid: krillUid, gid: krillUid } as const;
 export const krillOnly = { mode: 0o600, uid: krillUid, gid: krillUid } as const;
-const traversableDirectory = { mode: 0o711, uid: krillUid, gid: krillUid } as const;
-const publicDirectory = { mode: 0o755, uid: krillUid, gid: krillUid } as const;
 
 export const krillHandlers: Handlers<KrillStep> = {
   'krill.prepare': {
@@ -208,22 +206,13 @@ export const listFormerData = async ({ files }: Pick<Ports, 'files'>) =>
     .filter((name) => /^data-\d/.test(name))
     .map((name) => `${onVolume.krill}/${name}`);
 
-/** krillsync runs as another user. It must reach the repository and nothing else. */
 async function makeDirectories({ files }: Ports): Promise<void> {
-  await files.directory(onVolume.krill, publicDirectory);
-  await files.directory(onVolume.krillData, traversableDirectory);
-  await files.directory(onVolume.krillGuard, privateDirectory);
-  await files.directory(`${onVolume.krillData}/ssl`, privateDirectory);
-  await files.directory(onVolume.trustAnchor, publicDirectory);
-  await files.directory(`${onVolume.krillData}/repo`, publicDirectory);
-  await files.directory(`${onVolume.krillData}/repo/rrdp`, publicDirectory);
-  // Krill's container mounts a tmpfs on each of these, which inherits the mode of its mount point.
-  for (const mountPoint of ['repo/rsync', '.locks']) {
-    await files.directory(`${onVolume.krillData}/${mountPoint}`, {
-      ...publicDirectory,
-      mode: 0o1777,
-    });
-  }
+  const { krill, krillData, krillGuard, trustAnchor } = onVolume;
+  const inData = ['ssl', 'repo', 'repo/rrdp', 'repo/rsync', '.locks'].map(
+    (name) => `${krillData}/${name}`,
+  );
+  for (const path of [krill, krillData, krillGuard, trustAnchor, ...inData])
+    await files.directory(path, accessOf(path));
 }
 
 /** The token from the operator's file, or a new random one. */

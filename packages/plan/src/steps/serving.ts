@@ -5,9 +5,9 @@
  */
 
 import {
+  accessOf,
   type Ip,
   isShutOut,
-  krillsyncUid,
   type NodeStatus,
   onVolume,
   rootOnly,
@@ -42,8 +42,6 @@ export interface RollReason {
   readonly isStart?: true;
   readonly restarted?: readonly ServingName[];
 }
-
-const krillsyncDirectory = { mode: 0o755, uid: krillsyncUid, gid: krillsyncUid } as const;
 
 export const servingHandlers: Handlers<ServingStep> = {
   'serving.assign': {
@@ -117,7 +115,7 @@ async function assignAll(
 
 async function assign(node: Ip, hash: string, { ports, desired }: StepContext): Promise<void> {
   // The nodes' krillsyncs coordinate through this directory, so it must exist before they start.
-  await ports.files.directory(onVolume.barrier, krillsyncDirectory);
+  await ports.files.directory(onVolume.barrier, accessOf(onVolume.barrier));
   const record = JSON.stringify({ hash, spec: desired.serving, release: desired.release.release });
   await ports.files.write(onVolume.wanted(node), record, rootOnly);
 }

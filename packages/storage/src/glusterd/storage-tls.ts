@@ -1,4 +1,5 @@
 import {
+  accessOf,
   type Glusterd,
   type HostFiles,
   type KeyPair,
@@ -35,7 +36,7 @@ export function storageTls({ local, glusterd, selfSigned }: TlsPorts) {
 
   const makeKey = async (file: string): Promise<string> => {
     const { key, certificate } = await selfSigned();
-    await local.directory(paths.storageTls, { ...rootOnly, mode: 0o700 });
+    await local.directory(paths.storageTls, accessOf(paths.storageTls));
     await local.write(file, `${key.reveal()}${certificate}`, rootOnly);
     return certificate;
   };

@@ -8,6 +8,7 @@
 import { join } from 'node:path';
 import {
   type Agents,
+  accessOf,
   type Clock,
   type ClusterSettings,
   count,
@@ -120,7 +121,7 @@ async function putBack({ files, local, clock }: Machine, damage: Damage): Promis
     await local.write(paths.restartDue, '', rootOnly);
   const write = async (): Promise<void> => {
     if ((await files.list(onVolume.krillKeys)).length === 0)
-      await files.directory(onVolume.krillKeys, { ...ofKrill, mode: 0o700 });
+      await files.directory(onVolume.krillKeys, accessOf(onVolume.krillKeys));
     for (const [id, text] of damage.copies)
       await files.write(join(onVolume.krillKeys, id), text, { ...ofKrill, mode: 0o600 });
   };

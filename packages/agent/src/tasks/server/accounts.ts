@@ -1,8 +1,6 @@
-import { hourMs, krillsyncUid, krillUid, membersOnly, minuteMs } from '@krillmanager/core';
+import { hourMs, membersOnly, minuteMs, paths, systemAccounts } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
-
-const users = { [krillUid]: 'Krill', [krillsyncUid]: 'krillsync' } as Record<string, string>;
 
 /** The kernel knows numbers only: an account with Krill's user id can do all that Krill can. */
 export const checkAccounts = ({ accountsOf }: Pick<TaskPorts, 'accountsOf'>): Task => ({
@@ -11,10 +9,14 @@ export const checkAccounts = ({ accountsOf }: Pick<TaskPorts, 'accountsOf'>): Ta
   everyMs: hourMs,
   timeoutMs: 5 * minuteMs,
   run: async () => {
-    const lines = (await accountsOf(Object.keys(users))).split('\n').filter((line) => line !== '');
-    const notes = lines.map((line) => {
-      const [name, , id = ''] = line.split(':');
-      return `the account ${name} has the user id ${id} of ${users[id]}, and all its rights: give it another id`;
+    const lines = (await accountsOf(systemAccounts.map(({ id }) => String(id)))).split('\n');
+    const notes = systemAccounts.flatMap(({ name, id, service }) => {
+      const [holder] =
+        lines.map((line) => line.split(':')).find(([, , uid]) => uid === `${id}`) ?? [];
+      if (holder === name) return [];
+      return holder === undefined
+        ? `the user id ${id} of ${service} has no account, so a hardening tool may take its files for orphans: run "${paths.release}/install"`
+        : `the account ${holder} has the user id ${id} of ${service}, and all its rights: give it another id`;
     });
     return { notes };
   },

@@ -1,0 +1,121 @@
+/**
+ * Keeps this server in line with the table of paths. The rows are checked every minute, which costs one
+ * system call each. Their contents need a walk by a job, which also makes the repairs. It runs if a row
+ * is wrong, if a service fails, and once a day.
+ */
+import {
+  allRoles,
+  count,
+  dayMs,
+  describeBudget,
+  type Fault,
+  type FaultCode,
+  fault,
+  hourMs,
+  isFresh,
+  minuteMs,
+} from '@krillmanager/core';
+import type { PermissionReport, Tally } from '@krillmanager/host';
+import type { NodeView, Task } from '@krillmanager/tasks';
+import { hasSettings } from '@krillmanager/tasks';
+import type { TaskPorts } from '../task-ports.ts';
+import { checkFacts } from './server-checks.ts';
+
+type Ports = Pick<
+  TaskPorts,
+  | 'inspectPaths'
+  | 'repairPermissions'
+  | 'actions'
+  | 'brick'
+  | 'nodeFaults'
+  | 'isDegraded'
+  | 'monotonicMs'
+>;
+
+/** A single file with a wrong owner may cause these. */
+const symptoms: readonly FaultCode[] = [
+  'krill-ends',
+  'krill-not-publishing',
+  'data-damaged',
+  'nothing-new',
+];
+
+/** Not at once, because a node that starts or upgrades is busy. */
+const firstWalkMs = 10 * minuteMs;
+const retryWalkMs = 10 * minuteMs;
+
+export function keepPaths(ports: Ports): Task {
+  const { actions, monotonicMs } = ports;
+  const startedAtMs = monotonicMs();
+  let lastWalk: { atMs: number; cause: string; report: PermissionReport } | null = null;
+  let lastRepair: { atMs: number; tally: Tally } | null = null;
+
+  /** A brick that is being filled has files whose owner is not set yet. */
+  const hasBrick = async ({ role, mount }: NodeView): Promise<boolean> =>
+    role === 'member' && mount.answering && (await ports.brick.report())?.complete === true;
+
+  const isWalkDue = (hasWrongRow: boolean, cause: string): boolean => {
+    const hasSymptom = ports
+      .nodeFaults()
+      .some(({ code }) => symptoms.some((each) => each === code));
+    if (lastWalk === null)
+      return hasWrongRow || hasSymptom || monotonicMs() - startedAtMs >= firstWalkMs;
+    const ageMs = monotonicMs() - lastWalk.atMs;
+    // The other program may not have finished when the last walk passed.
+    if (lastWalk.report.repaired) return true;
+    if (hasWrongRow || lastWalk.report.unrepaired)
+      return cause !== lastWalk.cause || ageMs >= retryWalkMs;
+    return ageMs >= (hasSymptom ? hourMs : dayMs);
+  };
+
+  return {
+    name: 'paths',
+    roles: allRoles,
+    everyMs: minuteMs,
+    timeoutMs: 2 * hourMs,
+    // A starting agent acts as in a pause, until it has asked the others.
+    firstAfterMs: minuteMs / 3,
+    retryMs: (failures) => (failures === 0 ? 0 : retryWalkMs),
+    // A stalled disk has its own fault, and would keep one of Node's four file threads.
+    isNeeded: (view) => hasSettings(view) && !ports.isDegraded(),
+    run: async (view) => {
+      const scope = { hasBrick: await hasBrick(view) };
+      const problems = await ports.inspectPaths(scope);
+      const wrongRows = problems.filter(({ kind }) => kind === 'permissions');
+      const mayRepair = actions.permits('permissions-repair', { isDue: false });
+      const cause = JSON.stringify([wrongRows, scope, mayRepair]);
+      if (isWalkDue(wrongRows.length > 0, cause)) {
+        const report = await ports.repairPermissions({ ...scope, mayRepair });
+        lastWalk = { atMs: monotonicMs(), cause, report };
+        if (report.repaired) {
+          lastRepair = { atMs: monotonicMs(), tally: report.repaired };
+          actions.record('permissions-repair', `repaired ${describeRepair(report.repaired)}`);
+        }
+      }
+      const otherProblems = problems.filter(({ kind }) => kind !== 'permissions');
+      const { faults, notes } = checkFacts(view, { pathProblems: otherProblems });
+      const unrepaired = lastWalk?.report.unrepaired;
+      const repaired =
+        lastRepair && isFresh(monotonicMs() - lastRepair.atMs, dayMs) ? lastRepair.tally : null;
+      return {
+        faults: [...faults, ...(unrepaired ? [permissionsFault(unrepaired, mayRepair)] : [])],
+        notes: [...notes, ...(repaired ? [repairNote(repaired)] : [])],
+      };
+    },
+  };
+}
+
+const describeRepair = (tally: Tally): string =>
+  `the owner or mode of ${count(tally.count, 'file')} (${tally.example})`;
+
+const repairNote = (tally: Tally): string =>
+  `the agent has repaired ${describeRepair(tally)}; find the program that changes our files`;
+
+const permissionsFault = (tally: Tally, mayRepair: boolean): Fault =>
+  fault(
+    'permissions-wrong',
+    `${tally.example}${tally.count > 1 ? `; ${tally.count} files have a wrong owner or mode` : ''}`,
+    mayRepair
+      ? 'remove that cause: the agent then repairs it'
+      : `stop the program that changes it: the agent repairs it at most ${describeBudget('permissions-repair')}, and not during a pause`,
+  );
