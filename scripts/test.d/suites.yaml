@@ -466,6 +466,13 @@ changed-servers:
     - packages/{core/src/status/server-checks,trial/src/try-image,docker/src/discard-images,docker/src/log-files}
     - packages/cli/src/{hang-up,run/on-interrupt,run/check-failover}
     - packages/host/src/firewall/foreign
+paths:
+  needs: [hosts]
+  minutes: 9
+  proves: "Owners and modes are repaired on one brick and on all. `status` names an immutable file, and why the agent does not start. `recover` creates a single server's volume again. The last server can leave"
+  paths:
+    - packages/{core/src/config/path-table,host/src/facts/inspect-paths,host/src/files/repair-permissions,host/src/system/unit-failure}
+    - packages/{agent/src/tasks/server/paths,plan/src/checks/check-volume-records,cli/src/status/explain-silent-agent}
 clients:
   needs: [hosts, routinator]
   minutes: 8

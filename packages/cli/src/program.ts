@@ -267,7 +267,9 @@ function addCommands(program: Command, add: Add): void {
     membersOnly,
     [lastCopy, dryRun, yes, noInput, json],
     recoverCommand,
-  ).description('regain the quorum with the remaining servers, if a majority is lost for good');
+  ).description(
+    "regain the quorum if a majority of the servers is lost for good, or a single server's volume",
+  );
   add(
     program,
     'replace-keys',

@@ -170,6 +170,7 @@ async function observeStorageTls(ports: NodePorts, { settings }: Memory): Promis
   const peerStatuses = await Promise.all(peers.map((ip) => ports.agents.status(ip)));
   return {
     ...facts,
+    isUnknown: volume === null,
     isDue: peerStatuses.some((status) => status?.storageTls && status.cluster !== null),
   };
 }

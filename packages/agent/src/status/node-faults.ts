@@ -8,6 +8,7 @@ import {
   heldFault,
   type Ip,
   listFormerDefaults,
+  lostVolumeRecordsFault,
   refusalFault,
 } from '@krillmanager/core';
 import { selfOf, volumeFault } from '@krillmanager/tasks';
@@ -36,7 +37,9 @@ export function nodeFaults(sources: StatusSources): readonly Fault[] {
     swarmDrainedFault(sources),
     ...(containers ?? []).map(healthFault),
     memory.settings
-      ? formerDefaultsFault(listFormerDefaults(memory.settings, view.storageTls))
+      ? formerDefaultsFault(
+          listFormerDefaults(memory.settings, view.storageTls?.isUnknown ? null : view.storageTls),
+        )
       : null,
   ].filter((each) => each !== null);
   // Most failures are already reported above, with their effect on the node.
@@ -103,9 +106,11 @@ function imagesFault({ view: { missingImages, attempts }, doing }: StatusSources
 }
 
 function mountFault({
-  view: { mount, volumeProblem, recordFault },
+  view: { mount, volumeProblem, recordFault, pool, memory, role },
   doing,
 }: StatusSources): Fault | null {
+  if (role === 'member' && pool?.volumeExists === false)
+    return lostVolumeRecordsFault('this server', memory.settings?.nodes.length === 1);
   if (!mount.mounted) {
     const todo = 'if it stays so, see "journalctl -u var-lib-krillmanager-volume.mount"';
     return fault('volume-not-mounted', `the volume is not mounted, ${doing}`, todo);

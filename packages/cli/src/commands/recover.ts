@@ -1,4 +1,4 @@
-import { paths, statusOfAll, waitAWhile } from '@krillmanager/core';
+import { paths, statusOfAll, volumeName, waitAWhile } from '@krillmanager/core';
 import {
   type CommandScope,
   checkRecoveryNeeded,
@@ -27,7 +27,7 @@ export async function recoverCommand(context: Context): Promise<number> {
   const survivors = await findSurvivors(machine, machine.agents, machine.network.reaches);
   await awaitSwarm(context, survivors);
   const { living, lost, reinstalled, epoch } = survivors;
-  const act = confirmationFor(survivors);
+  const act = confirmationFor(survivors, (await machine.glusterd.volumes()).includes(volumeName));
   if (options.dryRun) for (const line of [`${act.what}:`, ...act.warnings]) say(line);
   let { isBegun } = survivors;
   const scope = recovery({ ...survivors, isLastCopy: options.lastCopy === true });
@@ -85,10 +85,14 @@ async function survivingCluster({ machine }: Context, survivors: Survivors): Pro
   return desiredCluster(wanted, release, { self, slaveTimeoutSeconds: joinSeconds });
 }
 
-function confirmationFor({ living, lost, reinstalled }: Survivors): SevereAct {
+function confirmationFor({ living, lost, reinstalled }: Survivors, hasVolume: boolean): SevereAct {
   const ips = lost.join(', ');
   const silentIps = lost.filter((ip) => !reinstalled.includes(ip)).join(', ');
   const swarm = `a new Docker Swarm begins on ${living.join(', ')}, and Krill is away until it runs there`;
+  if (!hasVolume) {
+    const volume = `the volume is created again on ${paths.brick}, which keeps its data`;
+    return { what: "Recovering GlusterFS's records", warnings: [volume, swarm], word: 'recover' };
+  }
   if (lost.length === 0)
     return { what: 'Recovering the Swarm', warnings: [swarm], word: 'recover' };
   return {

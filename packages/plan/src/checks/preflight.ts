@@ -37,6 +37,7 @@ import { checkNode } from './check-node.ts';
 import { checkPermanent } from './check-permanent.ts';
 import { checkRemoval } from './check-removal.ts';
 import { checkLockedOut, checkStorageTls } from './check-storage-tls.ts';
+import { checkVolumeRecords } from './check-volume-records.ts';
 
 type Check = (observed: Observed, desired: Desired) => readonly UserError[];
 
@@ -45,6 +46,7 @@ export const preflight: Check = (observed, desired) => {
   // A failure of one of these would make the other checks misleading, so it is reported alone.
   for (const check of [
     checkReinstalledSelf,
+    checkVolumeRecords,
     checkManager,
     checkIncompleteBricks,
     checkBarredBricks,
@@ -82,7 +84,9 @@ const checkNodes: Check = (observed, desired) =>
  * The checks that run before `init` waits for the other servers, because waiting would not help.
  */
 export const preflightHere: Check = (observed, desired) => {
-  const soleErrors = [...checkReinstalledSelf(observed), ...checkMemberAliases(observed, desired)];
+  const soleErrors = [checkReinstalledSelf, checkVolumeRecords, checkMemberAliases].flatMap(
+    (check: Check) => check(observed, desired),
+  );
   if (soleErrors.length > 0) return soleErrors;
   const { self } = desired;
   const facts = observed.facts.get(self);

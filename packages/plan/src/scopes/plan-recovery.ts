@@ -13,7 +13,8 @@
  *
  * The caller plans again after each run, so a recovery has two phases. First, the lost bricks are
  * removed, which gives the surviving ones the quorum. Then the epoch is raised, and the plan of
- * `init` builds a new Swarm.
+ * `init` builds a new Swarm. If a single server's glusterd has lost its records, the first phase
+ * creates the volume again on the old brick.
  *
  * Invariant: a recovery starts only if no lost server answers, and only on a server with a complete
  * brick. The operator may accept an incomplete brick if there is no complete one. A waiting slave
@@ -33,10 +34,14 @@ import {
 } from '@krillmanager/core';
 import { checkGlusterVersion, checkRelease } from '../checks/check-node.ts';
 import { checkDaemons } from '../checks/check-node-server.ts';
+import { hasLostVolumeRecords, refuseLostRecords } from '../checks/check-volume-records.ts';
 import { checkBarredBricks } from '../checks/preflight.ts';
 import { diffBricks, planBrickRepair } from '../plans/bricks.ts';
 import { planInit } from '../plans/plan-init.ts';
-import { planBrickRemoval } from '../plans/plan-storage.ts';
+import { planNode } from '../plans/plan-node.ts';
+import { planBrickRemoval, planStorage } from '../plans/plan-storage.ts';
+import { withTlsOptions } from '../plans/plan-storage-tls.ts';
+import { planTrust } from '../plans/plan-storage-tls-trust.ts';
 import type { Desired } from '../state/desired.ts';
 import { hasQuorum } from '../state/layout.ts';
 import { isVolumeUnreadable, type Observed } from '../state/observed.ts';
@@ -63,6 +68,8 @@ export const recovery = (request: Recovery): CommandScope => ({
 
 function planRecovery(observed: Observed, desired: Desired, { epoch }: Recovery): Plan {
   const { contents } = observed;
+  if (hasLostVolumeRecords(observed))
+    return { version: 1, steps: planNewVolume(observed, desired) };
   if (isVolumeUnreadable(observed) || isVolumeLost(observed, desired)) {
     return { version: 1, steps: planVolumeRecovery(observed, desired) };
   }
@@ -90,6 +97,12 @@ function planRecovery(observed: Observed, desired: Desired, { epoch }: Recovery)
 const hasEpoch = ({ self, contents, status }: Observed, epoch: number): boolean =>
   [contents?.cluster, status.get(self)?.cluster].every((record) => (record?.epoch ?? 0) >= epoch);
 
+/** GlusterFS keeps the files of a brick that was used before. The plan ends with the mount. */
+function planNewVolume(observed: Observed, rawDesired: Desired): readonly Step[] {
+  const desired = withTlsOptions(observed, rawDesired);
+  return [planNode, planTrust, planStorage].flatMap((plan) => plan(observed, desired));
+}
+
 function planVolumeRecovery(observed: Observed, desired: Desired): readonly Step[] {
   const { volume } = observed;
   if (volume === null) return [];
@@ -110,6 +123,7 @@ function checkRecovery(
   desired: Desired,
   request: Recovery,
 ): readonly UserError[] {
+  if (hasLostVolumeRecords(observed)) return checkNewVolume(observed, desired, request);
   const returnedNodes = request.lost.filter((ip) => observed.facts.has(ip));
   if (returnedNodes.length > 0) {
     return finding(`${returnedNodes.join(', ')} answers again`, { hint: notLostHint });
@@ -127,6 +141,14 @@ function checkRecovery(
   if (barredErrors.length > 0) return barredErrors;
   const brickErrors = checkOwnBrick(observed, desired, request);
   return brickErrors.length > 0 ? brickErrors : checkSurvivors(observed, desired);
+}
+
+function checkNewVolume(observed: Observed, desired: Desired, { lost }: Recovery) {
+  if (desired.nodes.length + lost.length > 1) return refuseLostRecords(observed, false);
+  if (!observed.mounted) return checkSurvivors(observed, desired);
+  return finding('the process of the old brick still runs, although glusterd does not know it', {
+    hint: 'reboot this server, so that the brick does not get a second one. Then run this command again',
+  });
 }
 
 /** Whether glusterd or the mount of any survivor reaches a brick of the volume there. */
@@ -202,7 +224,8 @@ function checkSurvivors(observed: Observed, desired: Desired): readonly UserErro
 
 /** Refuses a recovery if neither the volume nor the Swarm has lost its quorum. */
 export function checkRecoveryNeeded(observed: Observed, desired: Desired): readonly UserError[] {
-  if (isVolumeLost(observed, desired) || isSwarmLost(observed)) return [];
+  const isVolumeGone = hasLostVolumeRecords(observed) || isVolumeLost(observed, desired);
+  if (isVolumeGone || isSwarmLost(observed)) return [];
   return finding('the cluster has its quorum: there is nothing to recover', { hint: notLostHint });
 }
 

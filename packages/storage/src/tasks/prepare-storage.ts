@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { membersOnly, messageOf, minuteMs, openDirectory, paths } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
-import { failsAs } from '@krillmanager/tasks';
+import { failsAs, hasSettings } from '@krillmanager/tasks';
 import { tuneGlusterd } from '../glusterd/glusterd-options.ts';
 import type { StorageTaskPorts } from './ports.ts';
 
@@ -32,13 +32,20 @@ export async function prepareGluster(ports: PreparationPorts): Promise<void> {
   ports.setGlusterPrepared(true);
 }
 
-/** Repeats a preparation that has failed at the agent's start. */
-export const prepareStorage = (ports: PreparationPorts): Task => ({
+/**
+ * Repeats a preparation that has failed at the agent's start. And a purge of GlusterFS's packages takes
+ * our options away, together with the volume.
+ */
+export const prepareStorage = (
+  ports: PreparationPorts & Pick<StorageTaskPorts, 'storageState'>,
+): Task => ({
   name: 'prepare-storage',
   roles: membersOnly,
   everyMs: minuteMs,
   timeoutMs: 10 * minuteMs,
-  isNeeded: () => !ports.isGlusterPrepared(),
+  isNeeded: (view) =>
+    !ports.isGlusterPrepared() ||
+    (hasSettings(view) && !view.mount.answering && ports.storageState().health === 'absent'),
   retryMs: minuteMs,
   run: async () => void (await prepareGluster(ports)),
   explain: failsAs(
