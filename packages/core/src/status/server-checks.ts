@@ -69,7 +69,7 @@ const checkResolvers: Check<Advice> = ({ name, facts: { formerResolvers = [] } }
     todo: `run "krillmanager restart ${service}"`,
   }));
 
-const checkHostsFile: Check<Advice> = ({ name, facts: { staleHosts = [] } }) =>
+const checkStaleHosts: Check<Advice> = ({ name, facts: { staleHosts = [] } }) =>
   staleHosts.map(({ service, names }) => ({
     what: `${service} does not see what has changed in /etc/hosts on ${name} since its start: ${names.slice(0, 3).join(', ')}${names.length > 3 ? ', …' : ''}`,
     todo: `if it needs that, run "krillmanager restart ${service}"`,
@@ -226,7 +226,7 @@ const serverChecks: readonly Row[] = [
   { check: checkSwarmLock, init: 'refuses', status: 'fault' },
   { check: checkAutolock, init: 'warns', status: 'note' },
   { check: checkResolvers, init: 'warns', status: 'note' },
-  { check: checkHostsFile, init: 'warns', status: 'note' },
+  { check: checkStaleHosts, init: 'warns', status: 'note' },
   { check: checkFreeSpace, init: 'refuses', status: 'note' },
   { check: checkFullDisks, init: 'warns', status: 'fault' },
   { check: checkUsablePaths, init: 'refuses', status: 'fault' },
