@@ -41,6 +41,7 @@ import { examples, examplesOf } from './render/examples.ts';
 import { groupHelp } from './render/group-help.ts';
 import { asksForJson } from './render/report-error.ts';
 import { risksOf } from './render/risks.ts';
+import { addTicker, withTicker } from './render/ticker.ts';
 import { addRoaCommands } from './roas/add-commands.ts';
 import { roaContextOf } from './roas/node-access.ts';
 import { type Context, contextOf } from './run/context.ts';
@@ -240,10 +241,10 @@ function addCommands(program: Command, add: Add): void {
   add(program, 'reissue', membersOnly, [dryRun, yes, noInput, json], reissueCommand).description(
     'reissue all manifests and rejoin parents, after a revert to a snapshot or a wrong clock',
   );
-  add(program, 'audit', membersOnly, [json], auditCommand).description(
+  add(program, 'audit', membersOnly, [json], addTicker(auditCommand)).description(
     'check that relying parties get exactly the ROAs that are configured',
   );
-  add(program, 'publishers', membersOnly, [json], publishersCommand)
+  add(program, 'publishers', membersOnly, [json], addTicker(publishersCommand))
     .description("list the repository's publishers and their states, those with problems first")
     .argument('[name]', 'show only this publisher, and what to do');
   const fromBrick = new Option(
@@ -255,7 +256,7 @@ function addCommands(program: Command, add: Add): void {
     'compare-copies',
     membersOnly,
     [fromBrick, dryRun, yes, noInput, json],
-    compareCopiesCommand,
+    addTicker(compareCopiesCommand),
   ).description('find files in which the bricks differ, and repair them from the other replicas');
   const lastCopy = new Option(
     '--last-copy',
@@ -292,7 +293,7 @@ function addCommands(program: Command, add: Add): void {
       '[file]',
       'archive of the release; leave it out to finish an upgrade by apt or by hand',
     );
-  add(program, 'report', allRoles, [yes, noInput, json], reportCommand)
+  add(program, 'report', allRoles, [yes, noInput, json], addTicker(reportCommand))
     .description('collect status, versions and logs in one archive for support, without secrets')
     .argument('[file]', 'file or directory (default: /var/backups/krillmanager)');
   add(program, 'certs', allRoles, [json], certsCommand).description(
@@ -349,9 +350,9 @@ function addEvents(program: Command, add: Add): void {
     new Option('-f, --follow', 'keep printing new events'),
     json,
   ];
-  add(program, 'events', allRoles, ofEvents, eventsCommand).description(
-    'timeline of all nodes: faults, failovers, automatic actions and commands',
-  );
+  add(program, 'events', allRoles, ofEvents, (context) =>
+    context.options.follow ? eventsCommand(context) : withTicker(context, eventsCommand),
+  ).description('timeline of all nodes: faults, failovers, automatic actions and commands');
   const duration = new Option(
     '--for <duration>',
     'when it expires: 30m, 1d, up to 7d (default: 2h)',

@@ -62,3 +62,9 @@ export async function withTicker<T>(
     stderr.write(eraseLine);
   }
 }
+
+/** The same for a whole command. */
+export const addTicker =
+  (run: (context: Context, ...words: string[]) => Promise<number>) =>
+  (context: Context, ...words: string[]): Promise<number> =>
+    withTicker(context, (watched) => run(watched, ...words));
