@@ -2,6 +2,7 @@
 // npm brings no container images and no units. So this calls the release, which `init` offers to build.
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { isInit, offerRelease } from './build-release.js';
 import { runClientIfAsked } from './roa-client.js';
 
@@ -9,6 +10,13 @@ const program = '/opt/krillmanager/current/krillmanager';
 const argv = process.argv.slice(2);
 await runClientIfAsked(existsSync(program));
 if (!existsSync(program) && isInit(argv)) await offerRelease(argv);
+if (!existsSync(program) && /^(--)?version$/.test(argv.join(' '))) {
+  const { version } = createRequire(import.meta.url)('../package.json');
+  process.stdout.write(
+    `krillmanager ${version}, without a release: it has "roas" and "aspas" with --server\n`,
+  );
+  process.exit(0);
+}
 if (!existsSync(program)) {
   process.stderr.write(
     `✗ the release of Krill Manager is not installed on this machine

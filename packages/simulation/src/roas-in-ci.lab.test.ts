@@ -189,6 +189,14 @@ test("the manual's pipeline checks a change, applies it, and leaves its record",
   expect(requests.filter((line) => /rrdp.*login/.test(line))).toEqual([]);
 });
 
+test('a long message keeps its beginning and its end, and the client tells its version', async () => {
+  const message = `Subject-${'x'.repeat(600)}-CHG-9999`;
+  await apply([...hosts, `${ca},9,10.0.0.99/32,32,`], `--yes --message ${message}`);
+  await apply(hosts, '--yes');
+  const { stdout } = await shell('krillmanager roas history AS9; krillmanager --version', ci);
+  expect(stdout).toMatch(/ci: Subject-x+…x+-CHG-9999\n.*without a release/s);
+});
+
 test('the history is the same as on a node, also with a comment that looks like a ROA', async () => {
   await apply([...hosts, `${ca},7,10.0.0.128/25,26,was 10.0.0.0/8 => 1`], '--yes', admin);
   await apply([...hosts, `${ca},8,10.0.0.128/25,,a  REMOVE:`], '--yes');
@@ -241,7 +249,9 @@ test('a login changes nothing beyond its role, and an empty input nothing at all
     failure(2, /no CA benchmark-1.*role/),
   );
   const reader = { KRILL_CLI_USER: 'ci-check', KRILL_CLI_PASSWORD: 'password of ci-check' };
-  expect(await apply(hosts.slice(1), '--yes', reader)).toMatchObject(failure(1, /routes-update/));
+  expect(await apply(hosts.slice(1), '--yes', reader)).toMatchObject(
+    failure(1, /may not change CA.*role/s),
+  );
   expect(await shell('true | krillmanager roas apply - --yes', ci)).toMatchObject(
     failure(2, /standard input is empty/),
   );

@@ -301,6 +301,7 @@ test('ASPAs are applied, exported, served and in the history', async () => {
   });
   await applyAspas(['testbed,64511,1 3'], '--yes --message=new-upstream');
   krillc('aspas update --ca testbed --customer AS64511 --add AS4');
+  await expect(applyAspas([])).rejects.toMatchObject(failure(2, /no rows, but CA testbed has/));
   await applyAspas(['testbed,none,']);
   expect(servedAspas()).toEqual([]);
   expect((await historyOf('AS64511')).filter((line) => line.startsWith(' '))).toEqual([

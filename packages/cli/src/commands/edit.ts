@@ -18,7 +18,7 @@ export async function editCommand(context: Context): Promise<number> {
     (await machine.local.read(paths.configuration)) === null ? null : paths.configuration;
   const opened = await openText(name, before);
   let text = before;
-  const howToApply = `To apply your text later: krillmanager --config=${opened.file} init`;
+  const howToApply = `krillmanager --config=${opened.file} init`;
   try {
     for (let code: number | null = null; ;) {
       text = await opened.edit();
@@ -28,13 +28,13 @@ export async function editCommand(context: Context): Promise<number> {
         code = exitCodes.ok;
       } else code = await applyDraft(context, { name, text }, { file, applied });
       if (code === null) continue;
-      if (options.dryRun && text !== before) say(howToApply);
+      if (options.dryRun && text !== before) say(`To apply your text later: ${howToApply}`);
       else await opened.remove();
       return code;
     }
   } catch (error) {
     if (text === before) await opened.remove();
-    else say(howToApply);
+    else say(`Your text is kept. To try it again, once it is corrected: ${howToApply}`);
     throw error;
   }
 }

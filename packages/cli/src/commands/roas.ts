@@ -14,6 +14,8 @@ import { applyFile } from '../roas/apply-file.ts';
 import { chooseKrill } from '../roas/choose-krill.ts';
 import type { BusyContext } from '../roas/context.ts';
 
+type ChosenKrill = Awaited<ReturnType<typeof chooseKrill>>;
+
 export async function roasExport(context: BusyContext): Promise<number> {
   const roas = sortRoas(await readCas(context, 'roas export', (source, ca) => source.roas(ca)));
   context.print({ roas }, formatCsv(roas));
@@ -75,13 +77,33 @@ async function readCas<T>(
 export async function roasApply(context: BusyContext, path = ''): Promise<number> {
   const { krill, bytes } = await prepareApply(context, 'roas apply', path);
   const file = parseRoaList(bytes, krill.ca);
+  if (context.options.exitCode && file.rows.length + file.wrong.length === 0)
+    throw usageError(
+      'the file has no rows, so it names no CA to compare',
+      'fill it with "roas export"',
+    );
   return krill.change((target) => applyFile(context, target, roaChange(target, file)));
 }
 
 export async function aspasApply(context: BusyContext, path = ''): Promise<number> {
   const { krill, bytes } = await prepareApply(context, 'aspas apply', path);
   const file = parseAspaFile(bytes, krill.ca);
+  if (file.cas.size + file.wrong.length === 0) await refuseUnlistedAspas(krill);
   return krill.change((target) => applyFile(context, target, aspaChange(target, file)));
+}
+
+/** A file without rows names no CA. Otherwise it would pass for equal, or for the removal of the last ASPA. */
+async function refuseUnlistedAspas(krill: ChosenKrill): Promise<void> {
+  const { ca } = krill;
+  const aspas = await krill.read(async (source) =>
+    mapCas(ca === undefined ? await source.cas() : [ca], (each) => source.aspas(each)),
+  );
+  const [first] = aspas.flat();
+  if (first === undefined) return;
+  throw usageError(
+    `the file has no rows, but CA ${first.ca} has an ASPA`,
+    `nothing was changed; list its ASPAs, or say that it has none with the row "${first.ca},none,"`,
+  );
 }
 
 async function prepareApply(context: BusyContext, name: string, path: string) {

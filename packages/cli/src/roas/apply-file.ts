@@ -8,7 +8,7 @@ import {
   until,
   usageError,
 } from '@krillmanager/core';
-import { maxAnnotationLength } from '@krillmanager/krill-api';
+import { KrillRefusal, maxAnnotationLength } from '@krillmanager/krill-api';
 import { type FileChange, observeCas } from '@krillmanager/roas/change-cas';
 import { mapCas } from '@krillmanager/roas/map-cas';
 import { describeComments } from '@krillmanager/roas/plan-roas';
@@ -65,14 +65,7 @@ export async function applyFile<Payload, Step extends { readonly ca: string }>(
     await target.beforeChange?.();
     say(`Changing CA ${step.ca} …`);
     busy('Waiting for Krill');
-    await change
-      .update(step, annotation)
-      .catch(
-        rethrowAs(
-          `Krill has not confirmed the change of CA ${step.ca}`,
-          'a CA changes as a whole or not at all; run the same command again: it plans what is left',
-        ),
-      );
+    await change.update(step, annotation).catch(explainRefusal(step.ca));
   }
   const isEqual = async (): Promise<boolean> => {
     await mapCas(
@@ -100,6 +93,20 @@ export async function applyFile<Payload, Step extends { readonly ca: string }>(
   print({ ok: true, ...plan, elsewhere }, `${isNews ? outcome : 'Nothing to do.'}\n`);
   return exitCodes.ok;
 }
+
+const explainRefusal =
+  (ca: string) =>
+  (error: unknown): never => {
+    if (error instanceof KrillRefusal && error.status === 403) {
+      throw new UserError(`this login may not change CA ${ca}`, {
+        hint: 'use one with the role "roas" for this CA; on a node, "krillmanager users list" shows the roles',
+      });
+    }
+    return rethrowAs(
+      `Krill has not confirmed the change of CA ${ca}`,
+      'a CA changes as a whole or not at all; run the same command again: it plans what is left',
+    )(error);
+  };
 
 type Removal = ReturnType<typeof compareServed>['removal'];
 
@@ -138,7 +145,9 @@ async function checkMessage({ options, say }: BusyContext, { api, remedies }: Ap
   }
   const characters = [...options.message.trim().replaceAll(/\s+/g, ' ')];
   if (characters.length === 0) say('! --message is empty, so none is recorded');
-  if (characters.length > maxAnnotationLength)
-    say(`! only the first ${maxAnnotationLength} characters of --message are recorded`);
-  return characters.slice(0, maxAnnotationLength).join('');
+  if (characters.length <= maxAnnotationLength) return characters.join('');
+  say(`! --message has more than ${maxAnnotationLength} characters, so its middle is left out`);
+  // A commit's message has its ticket in the subject, or in a trailer.
+  const half = maxAnnotationLength / 2;
+  return [...characters.slice(0, half - 1), '…', ...characters.slice(-half)].join('');
 }

@@ -1,4 +1,4 @@
-import { resolve } from 'node:path';
+import { resolveBackup } from '@krillmanager/backup/archive/fetch-backup';
 import { openBackup } from '@krillmanager/backup/archive/open-backup';
 import { membersOnly, UserError } from '@krillmanager/core';
 import { localStore } from '@krillmanager/host';
@@ -40,7 +40,8 @@ function openNode({ machine, options }: Context, name: string): KrillAccess {
         return work(await openNodeSource(machine));
       }
       return machine.withWorkDirectory(async (directory) => {
-        const { data, krillVersion } = await openBackup(resolve(from), directory);
+        const proxy = (await localStore(machine.local).recall()).settings?.proxy;
+        const { data, krillVersion } = await openBackup(resolveBackup(from), directory, proxy);
         // An earlier Krill has its last changes in other files, so they would be missing.
         if (byVersion(krillVersion ?? '0', '0.14') >= 0) return work(fileSource({ data }));
         throw new UserError(`cannot read the ROAs in ${from}: it is not from Krill 0.14 or later`, {

@@ -119,4 +119,4 @@ function explainLogin({ url, user }: ServerAccess, cause: unknown): UserError {
 }
 
 const tlsHint =
-  'use the name that the certificate has. If a private TLS CA has signed it, name that with --ca-file';
+  'use the name that the certificate has. If a private TLS CA has signed it, name that with --ca-file or KRILL_HTTPS_ROOT_CERTS';
