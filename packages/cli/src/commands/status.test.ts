@@ -18,6 +18,7 @@ async function watched(words: Words): Promise<readonly string[]> {
   const answers = [own, null, own];
   const agents = {
     status: async () => answers.shift() as unknown as NodeStatus,
+    facts: async () => null,
   } as unknown as Agents;
   let rests = 0;
   const seen: string[] = [];

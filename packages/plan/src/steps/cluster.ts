@@ -56,7 +56,7 @@ const tlsCaName = 'Krill Manager';
 
 export const clusterHandlers: Handlers<ClusterStep> = {
   'cluster.found': {
-    describe: ({ cluster }) => `create the cluster with the id ${cluster.id}`,
+    describe: ({ cluster }) => `record the new id ${cluster.id}`,
     apply: async ({ cluster }, context) => {
       const { files } = context.ports;
       const existingCluster = await readRecord(files, onVolume.cluster, clusterSchema);
@@ -111,7 +111,7 @@ export const clusterHandlers: Handlers<ClusterStep> = {
   },
   'certificate.issue': {
     describe: ({ names }) =>
-      `issue a TLS certificate for ${names.join(', ')} from the cluster's TLS CA`,
+      `issue a TLS certificate for ${names.join(', ')} from the private TLS CA`,
     apply: ({ names }, { ports }) => issueCertificate(names, ports),
   },
   'certificate.copy': {

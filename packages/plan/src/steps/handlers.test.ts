@@ -136,7 +136,7 @@ const lines: { readonly [K in Step['kind']]: readonly [Extract<Step, { kind: K }
     'replace the lost brick a:/b of volume v with c:/b',
   ],
   'volume.mount': [{ kind: 'volume.mount', volume: 'krillmanager' }, 'mount volume krillmanager'],
-  'cluster.found': [{ kind: 'cluster.found', cluster }, 'create the cluster with the id c1'],
+  'cluster.found': [{ kind: 'cluster.found', cluster }, 'record the new id c1'],
   'cluster.renew': [
     { kind: 'cluster.renew', cluster: { ...cluster, epoch: 2 } },
     'begin epoch 2 of the cluster: its nodes leave the old Swarm',
@@ -144,7 +144,7 @@ const lines: { readonly [K in Step['kind']]: readonly [Extract<Step, { kind: K }
   'settings.publish': [{ kind: 'settings.publish', settings }, 'save the settings for 3 nodes'],
   'certificate.issue': [
     { kind: 'certificate.issue', names: ['a.lab', 'b.lab'] },
-    "issue a TLS certificate for a.lab, b.lab from the cluster's TLS CA",
+    'issue a TLS certificate for a.lab, b.lab from the private TLS CA',
   ],
   'join.open': [
     { kind: 'join.open', managers: [h1], nodes },
