@@ -550,7 +550,7 @@ hold:
   paths:
     - packages/audit/src/{here,jobs,hold/review-hold,run-audit,tasks/audit,tasks/hold}
     - packages/cli/src/{commands/accept,commands/audit,roas/apply-file}
-    - packages/roas/src/{change-cas,served-roas}
+    - packages/roas/src/{change-cas,node-target}
     - packages/{core/src/status/held-,krillsync/src/checks}
     - packages/{krillsync/src/source/hold-peers,plan/src/plans/plan-serving}
 ipv6:
