@@ -11,10 +11,8 @@ import { sortRoas } from '@krillmanager/roas/roa';
 import { formatCsv } from '@krillmanager/roas/roa-csv';
 import { parseRoaList } from '@krillmanager/roas/roa-list';
 import { applyFile } from '../roas/apply-file.ts';
-import { chooseKrill } from '../roas/choose-krill.ts';
+import { type ChosenKrill, chooseKrill } from '../roas/choose-krill.ts';
 import type { BusyContext } from '../roas/context.ts';
-
-type ChosenKrill = Awaited<ReturnType<typeof chooseKrill>>;
 
 export async function roasExport(context: BusyContext): Promise<number> {
   const roas = sortRoas(await readCas(context, 'roas export', (source, ca) => source.roas(ca)));

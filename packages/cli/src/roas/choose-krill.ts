@@ -5,7 +5,7 @@ import { serverTarget } from '@krillmanager/roas/server/server-target';
 import type { KrillAccess, RoaContext } from './context.ts';
 import { readServerAccess } from './server-access.ts';
 
-interface ChosenKrill extends KrillAccess {
+export interface ChosenKrill extends KrillAccess {
   /** The only CA that counts. */
   readonly ca: string | undefined;
   /** Completes "there is no CA …". */
