@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { RrdpRepository } from '@krillmanager/testkit';
+import { freePorts } from '@krillmanager/testkit/free-ports';
 import { waitUntil } from '@krillmanager/testkit/until';
 import { expectServes } from '../testing/first-publication.ts';
 import type { NodeOnDisk } from '../testing/node-on-disk.ts';
@@ -121,15 +122,16 @@ describe('--watch', () => {
 
   test('serves metrics, and looks at everything again on SIGHUP', async () => {
     repository.commit();
-    startAnew(['--metrics', '127.0.0.1:39657', '--poll-interval', '600']);
+    const address = `127.0.0.1:${(await freePorts(1))[0]}`;
+    startAnew(['--metrics', address, '--poll-interval', '600']);
     await until(() => existsSync(healthFile()) && health().serial === 1);
-    const response = await fetch('http://127.0.0.1:39657/metrics');
+    const response = await fetch(`http://${address}/metrics`);
     const text = await response.text();
     expect(text).toContain('krillsync_serial 1\n');
     expect(text).toContain('krillsync_failures_total{fault="source"} 0');
     // Without a manifest, there is no time of expiry.
     expect(text).not.toContain('valid_until');
-    expect((await fetch('http://127.0.0.1:39657/')).status).toBe(404);
+    expect((await fetch(`http://${address}/`)).status).toBe(404);
     const object = join(node.rsyncDir, 'current/a.roa');
     rmSync(object);
     daemon.kill('SIGHUP');
