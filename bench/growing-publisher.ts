@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { mebibyte, minuteMs } from '../packages/core/src/index.ts';
 import { readNotification } from '../packages/krill-data/src/index.ts';
-import { placesBelow } from '../packages/supervisor/src/paths.ts';
+import { krillPathsBelow } from '../packages/supervisor/src/paths.ts';
 import { PublisherGuard } from '../packages/supervisor/src/publishers/publisher-guard.ts';
 import {
   settingsWith,
@@ -28,11 +28,11 @@ const dir = mkdtempSync(join(tmpdir(), 'growing-'));
 const settings = settingsWith({});
 const krill = await startLocalKrill(settings, dir);
 try {
-  const places = { ...placesBelow(dir), data: krill.data, removed: join(dir, 'removed') };
+  const krillPaths = { ...krillPathsBelow(dir), data: krill.data, removed: join(dir, 'removed') };
   const given = {
     api: krill.api,
-    say() {},
-    places,
+    log() {},
+    paths: krillPaths,
     settings,
     delayMs: 0,
     can: { limitsObjects: false, keepsScratchLocal: false },
@@ -47,7 +47,7 @@ try {
     const delay = monitorEventLoopDelay();
     const began = process.cpuUsage();
     delay.enable();
-    await guard.look();
+    await guard.poll();
     delay.disable();
     const { user, system } = process.cpuUsage(began);
     const status = readFileSync(`/proc/${krill.process.pid}/status`, 'utf8');

@@ -139,10 +139,10 @@ class Memory {
   #resident = 0;
 
   constructor(child: ChildProcess) {
-    this.#timer = setInterval(() => this.#look(child.pid ?? 0), 10);
+    this.#timer = setInterval(() => this.#poll(child.pid ?? 0), 10);
   }
 
-  #look(pid: number): void {
+  #poll(pid: number): void {
     try {
       const status = readFileSync(`/proc/${pid}/status`, 'latin1');
       const value = (name: string) =>

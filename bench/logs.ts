@@ -95,9 +95,9 @@ async function measureAll(lines: number): Promise<void> {
   const agents: ChildProcess[] = [];
   try {
     await writeLog(join(place, 'nginx.log'), lines);
-    const authority = await opensslCertificates().authority('Bench', 10);
+    const tlsCa = await opensslCertificates().authority('Bench', 10);
     for (const ip of [self, ...peers]) {
-      const { key, ...others } = await identityOf(ip, authority, place);
+      const { key, ...others } = await identityOf(ip, tlsCa, place);
       writeFileSync(join(place, `${ip}.json`), JSON.stringify({ ...others, key: key.reveal() }));
     }
     for (const ip of peers) {

@@ -25,10 +25,10 @@ try {
   const log = join(directory, 'nginx.log');
   writeFileSync(log, '');
   const counts = requestCounts({ now: Date.now, sleep: async () => undefined }, directory);
-  await counts.look();
+  await counts.poll();
   writeLog(log);
   const before = process.cpuUsage();
-  await counts.look();
+  await counts.poll();
   const { user, system } = process.cpuUsage(before);
   const each = (user + system) / lines;
   const [requests] = counts.metrics();

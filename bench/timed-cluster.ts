@@ -84,8 +84,8 @@ export async function timeOfBackup(): Promise<number> {
 export async function script(name: string, size: Case, before: readonly string[] = []) {
   const text = readFileSync(new URL(`distance.d/${name}.sh`, import.meta.url), 'utf8');
   const variables = ['env', `BRICK=${paths.brick}`, `PAUSE=${pauseMs(size) / 4000}`];
-  const said = await lab.exec('h1', [...variables, ...before, 'bash', '-euc', text], patient);
-  return said.trim().split(' ').map(Number);
+  const output = await lab.exec('h1', [...variables, ...before, 'bash', '-euc', text], patient);
+  return output.trim().split(' ').map(Number);
 }
 
 /** As the agent runs it once a day. */

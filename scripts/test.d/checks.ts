@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { say, seconds } from './say.ts';
+import { print, seconds } from './say.ts';
 import { nothing, type Tally } from './tally.ts';
 
 export const allChecks = ['format', 'lint', 'types', 'unused', 'scripts'] as const;
@@ -18,10 +18,10 @@ export async function runStep(
   ...words: readonly string[]
 ): Promise<Tally> {
   const began = seconds();
-  say(`${name} …`);
+  print(`${name} …`);
   try {
     await promisify(execFile)(program, words, { maxBuffer: 2 ** 28 });
-    say(`✓ ${name}: ${seconds(began)} s`);
+    print(`✓ ${name}: ${seconds(began)} s`);
     return { ...nothing, passed: 1 };
   } catch (error) {
     // The message has the standard error.

@@ -133,8 +133,8 @@ function fitToMachine(plan: Plan, { scope, named }: Options, machine: Machine): 
         !byLack.get(lack)?.some(({ name }) => named.includes(name))
       : named.length === 0 && (scope === 'readme' || scope === 'since');
   if ([...byLack.keys()].some((lack) => lack !== null && !maySkip(lack))) {
-    const todo = 'scripts/test without options runs what this machine can run';
-    throw new Refusal(`suites cannot run here, ${skipped.join('; ')}`, todo, 1);
+    const remedy = 'scripts/test without options runs what this machine can run';
+    throw new Refusal(`suites cannot run here, ${skipped.join('; ')}`, remedy, 1);
   }
   return { ...plan, suites: byLack.get(null) ?? [], skipped };
 }

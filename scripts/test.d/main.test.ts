@@ -40,9 +40,10 @@ test("only the README's command leaves out long files, and says so", () => {
   const row = '{ needs: [], minutes: 1, proves: u, longFiles: ["packages/a/src/{a,b}"] }';
   clone.write('scripts/test.d/suites.yaml', `unit: ${row}`);
   for (const name of ['a', 'b', 'short']) clone.write(`packages/a/src/${name}.test.ts`, '');
-  const said = (line: string) => clone.run(`scripts/test ${line}`, { KRILLMANAGER_SEED: '3' }).said;
-  expect(said('')).toMatch(/Jest has the files b short\n.*! skipped: 1 long files of unit/s);
-  for (const line of ['unit', '--since HEAD']) expect(said(line)).toContain('files a b short\n');
+  const output = (line: string) =>
+    clone.run(`scripts/test ${line}`, { KRILLMANAGER_SEED: '3' }).said;
+  expect(output('')).toMatch(/Jest has the files b short\n.*! skipped: 1 long files of unit/s);
+  for (const line of ['unit', '--since HEAD']) expect(output(line)).toContain('files a b short\n');
 });
 
 test('without hosts, the rest runs, and a run for proof fails before it installs anything', () => {
@@ -159,8 +160,8 @@ test('CI skips a suite that lacks the clone of Krill and says so, but a release 
   // The next commit has its turn.
   clone.commit();
   for (const [line, status] of Object.entries({ '--turn': 0, '--ci': 0, '--all': 1, theirs: 1 })) {
-    const said = expect.stringContaining('set KRILLMANAGER_KRILL_CLONE');
-    expect({ line, ...clone.run(`scripts/test ${line}`) }).toEqual({ line, status, said });
+    const output = expect.stringContaining('set KRILLMANAGER_KRILL_CLONE');
+    expect({ line, ...clone.run(`scripts/test ${line}`) }).toEqual({ line, status, said: output });
   }
   const variables = { KRILLMANAGER_KRILL_CLONE: '.' };
   expect(clone.run('scripts/test theirs', variables).said).toMatch(/has the clone.*✓ theirs/s);
@@ -178,9 +179,9 @@ test('CI counts a run that is killed as failed', () => {
 });
 
 test('a suite names its failed tests when it ends, because the run may be cut off', () => {
-  const { said } = clone.run('scripts/test lab', { FAILS: 'cluster' });
-  expect(said).toMatch(/✗ cluster: it heals: .*h2 is behind\n.*✗ cluster: \d+ s/s);
-  expect(said.match(/cluster …/g)).toHaveLength(1);
+  const { said: output } = clone.run('scripts/test lab', { FAILS: 'cluster' });
+  expect(output).toMatch(/✗ cluster: it heals: .*h2 is behind\n.*✗ cluster: \d+ s/s);
+  expect(output.match(/cluster …/g)).toHaveLength(1);
 });
 
 test.each([
@@ -194,10 +195,10 @@ test.each([
       'hang',
       `#!/bin/sh\ntrap '' HUP ${ignoredSignal}\nsetsid sleep 300 & echo $PPID $$ $! >pids; wait`,
     );
-    const { status, said } = clone.run(`scripts/test drill >log 2>&1 &
+    const { status, said: output } = clone.run(`scripts/test drill >log 2>&1 &
     timeout 100 sh -c 'until [ -s pids ]; do sleep 0.1; done'; kill $!; wait $!; code=$?; cat log; exit $code`);
     expect(status).toBe(143);
-    expect(said).toContain('✗ stopped by SIGTERM\n0 passed, 1 failed');
+    expect(output).toContain('✗ stopped by SIGTERM\n0 passed, 1 failed');
     const pids = clone.run('cat pids').said.split(' ').map(Number);
     expect(pids).toHaveLength(3);
     await waitUntil(() => !pids.some(isProcessRunning));
@@ -217,8 +218,8 @@ test('--resume runs only what has not passed, and counts all', () => {
 describe('--all', () => {
   test('repeats what has failed, and what a later commit selects', () => {
     const first = clone.git('rev-parse', '--short=8', 'HEAD');
-    const { status, said } = clone.run('scripts/test --all', { FAILS: 'vm' });
-    expect([status, said]).toEqual([1, expect.stringContaining(`| vm | ${first} | failed | 0.`)]);
+    const { status, said: output } = clone.run('scripts/test --all', { FAILS: 'vm' });
+    expect([status, output]).toEqual([1, expect.stringContaining(`| vm | ${first} | failed | 0.`)]);
     const second = clone.commit({ 'packages/a/src/audit.ts': '' }).slice(0, 8);
     const changed = `changed since ${first}: packages/a/src/audit.ts`;
     expect(reasons('--all')).toEqual({
@@ -238,8 +239,8 @@ describe('--all', () => {
 
   test('counts no result of uncommitted code, and none of a trial', () => {
     clone.write('packages/a/src/unlisted.ts', '');
-    const { said } = clone.run('scripts/test --all audit', { KRILLMANAGER_TRIAL: '1' });
-    expect(said).toMatch(/and trial 0\n.*\| audit \| uncommitted \| outdated \|/s);
+    const { said: output } = clone.run('scripts/test --all audit', { KRILLMANAGER_TRIAL: '1' });
+    expect(output).toMatch(/and trial 0\n.*\| audit \| uncommitted \| outdated \|/s);
     clone.run('scripts/test drill');
     clone.git('clean', '--force');
     expect(reasons('--all')).toMatchObject({

@@ -9,7 +9,7 @@ import { isForRelease, type Options, parseOptions, Refusal } from './options.ts'
 import { buildFor, installTools } from './prepare.ts';
 import { readProofs, releaseTable, remember } from './proofs.ts';
 import { earlierPass, runSuite } from './run-suite.ts';
-import { say, seconds } from './say.ts';
+import { print, seconds } from './say.ts';
 import { anyNeeds, outsideSample, readSuites, type Suite } from './suites.ts';
 import { addUp, nothing, report, type Tally } from './tally.ts';
 import { seedOf } from './turns.ts';
@@ -58,7 +58,7 @@ async function runSuites(
   await runInLanes(suites, availableParallelism(), async (suite, givesWay) => {
     const earlier = resumes ? earlierPass(suite, results) : null;
     if (earlier !== null) {
-      say(`✓ ${suite.name}: in the earlier run`);
+      print(`✓ ${suite.name}: in the earlier run`);
       tallies.push(earlier);
       return;
     }
@@ -92,10 +92,10 @@ async function runPlan(options: Options, { checks, suites, skipped }: Plan): Pro
     ...checks.map(runCheck),
   ]);
   if (built.failures.length > 0) {
-    say('no suite runs, because a build has failed');
+    print('no suite runs, because a build has failed');
     return addUp([...checked, built]);
   }
-  say(`KRILLMANAGER_SEED=${process.env['KRILLMANAGER_SEED']}`);
+  print(`KRILLMANAGER_SEED=${process.env['KRILLMANAGER_SEED']}`);
   return addUp([
     { ...nothing, skipped },
     ...checked,
@@ -122,7 +122,7 @@ async function main(): Promise<number> {
   const tally = options.isDry ? null : await runPlan(options, plan);
   if (isForRelease(options)) console.log(`\n${releaseTable(table, readProofs())}\n`);
   if (tally === null) return 0;
-  say('done');
+  print('done');
   console.log(report(tally));
   return tally.failures.length === 0 ? 0 : 1;
 }

@@ -4,8 +4,8 @@ import { parseArgs } from 'node:util';
 export class Refusal extends Error {
   readonly exitCode: number;
 
-  constructor(what: string, todo: string, exitCode: 1 | 2) {
-    super(`${what}\n  ${todo}`);
+  constructor(what: string, remedy: string, exitCode: 1 | 2) {
+    super(`${what}\n  ${remedy}`);
     this.exitCode = exitCode;
   }
 }

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
-import { say, seconds } from './say.ts';
+import { print, seconds } from './say.ts';
 import { manualFiles, needsAll, type Suite, unitFiles } from './suites.ts';
 import { readTally, type Tally } from './tally.ts';
 
@@ -29,7 +29,7 @@ export async function runSuite(suite: Suite, conditions: Conditions): Promise<Ta
   const [log, file] = [`${conditions.results}/${name}.log`, `${conditions.results}/${name}.json`];
   const began = seconds();
   rmSync(file, { force: true });
-  say(`${name} … (${log})`);
+  print(`${name} … (${log})`);
   await runJest(suite, log, file, conditions);
   const tally = readTally(name, file);
   const hasPassed = tally.failures.length === 0;
@@ -38,7 +38,7 @@ export async function runSuite(suite: Suite, conditions: Conditions): Promise<Ta
   }
   // A run that hits a time limit never reaches its report.
   for (const line of tally.failures) console.log(`✗ ${line}`);
-  say(`${hasPassed ? '✓' : '✗'} ${name}: ${seconds(began)} s`);
+  print(`${hasPassed ? '✓' : '✗'} ${name}: ${seconds(began)} s`);
   return tally;
 }
 

@@ -1,5 +1,5 @@
 /** Seconds since this run began, or since an earlier reading. */
 export const seconds = (since = 0): number => Math.round(performance.now() / 1000) - since;
 
-export const say = (line: string): void =>
+export const print = (line: string): void =>
   console.log(`== ${String(seconds()).padStart(4)} s  ${line}`);

@@ -38,6 +38,6 @@ test.each([
     results('passed', 'pending'),
     '! skipped: s: is pending\n✗ s: no test has run\n0 passed, 1 failed',
   ],
-])('a suite %s has failed', (_, text, said) => {
-  expect(reportOf(text)).toBe(said);
+])('a suite %s has failed', (_, text, output) => {
+  expect(reportOf(text)).toBe(output);
 });

@@ -6,10 +6,10 @@ afterEach(() => void jest.useRealTimers());
 
 test('the watchdog is fed while the loop goes on, and not while it hangs', () => {
   let hangs = false;
-  const said: unknown[] = [];
+  const output: unknown[] = [];
   let fed = 0;
-  const log = { error: (what: unknown) => void said.push(what) };
-  const end = feedWatchdog({ hangs: () => hangs }, log, async () => {
+  const logger = { error: (what: unknown) => void output.push(what) };
+  const end = feedWatchdog({ hangs: () => hangs }, logger, async () => {
     fed += 1;
   });
   jest.advanceTimersByTime(30_000);
@@ -17,6 +17,6 @@ test('the watchdog is fed while the loop goes on, and not while it hangs', () =>
   hangs = true;
   jest.advanceTimersByTime(30_000);
   expect(fed).toBe(3);
-  expect(said).toEqual(['the loop hangs: systemd restarts this agent']);
+  expect(output).toEqual(['the loop hangs: systemd restarts this agent']);
   end();
 });

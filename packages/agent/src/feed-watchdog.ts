@@ -10,17 +10,18 @@ const watchdogMs = 10_000;
  */
 export function feedWatchdog(
   watch: { readonly hangs: () => boolean },
-  log: Pick<Logger, 'error'>,
+  logger: Pick<Logger, 'error'>,
   notify: typeof notifySystemd = notifySystemd,
 ): () => void {
   let hasLoggedHang = false;
   const feed = (): void => {
     if (watch.hangs()) {
-      if (!hasLoggedHang) log.error('the loop hangs: systemd restarts this agent');
+      if (!hasLoggedHang) logger.error('the loop hangs: systemd restarts this agent');
       hasLoggedHang = true;
       return;
     }
-    const logFailure = (error: unknown) => log.error({ error: String(error) }, 'watchdog not fed');
+    const logFailure = (error: unknown) =>
+      logger.error({ error: String(error) }, 'watchdog not fed');
     void notify('WATCHDOG=1').catch(logFailure);
   };
   const timer = setInterval(feed, watchdogMs);

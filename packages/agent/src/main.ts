@@ -8,8 +8,8 @@ import { runAgent } from './run-agent.ts';
 export async function agentMain(): Promise<number> {
   const stop = new AbortController();
   for (const name of ['SIGTERM', 'SIGINT'] as const) process.once(name, () => stop.abort());
-  const log = pino({ base: null, timestamp: false }, pino.destination(1));
-  await runAgent(openMachine(), await installedRelease(), log, stop.signal);
+  const logger = pino({ base: null, timestamp: false }, pino.destination(1));
+  await runAgent(openMachine(), await installedRelease(), logger, stop.signal);
   return 0;
 }
 

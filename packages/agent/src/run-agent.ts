@@ -17,7 +17,7 @@ import {
 import { watchAdmission } from '@krillmanager/storage/admission/watch-admission';
 import { revertWatch } from '@krillmanager/storage/reverts/revert-watch';
 import type { Logger } from 'pino';
-import { type AgentParts, newAgentState, rememberTick } from './api/agent-parts.ts';
+import { type AgentParts, newAgentState, recordTick } from './api/agent-parts.ts';
 import { agentStatus } from './api/agent-status.ts';
 import { agentServers, routesByCaller } from './api/all-routes.ts';
 import { listenForRoot, listenOnSocket, listenWhenFree } from './api/listen.ts';
@@ -45,38 +45,38 @@ import {
 export async function runAgent(
   adapters: Machine,
   release: InstalledRelease,
-  log: Logger,
+  logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {
   // Both end in reverse order. The timers stop first, so that none acts on a part that is closed.
   await using cleanUps = new AsyncDisposableStack();
   using timers = new DisposableStack();
-  const say = (line: string) => log.info(line);
-  const warn = (line: string) => log.warn(line);
+  const log = (line: string) => logger.info(line);
+  const warn = (line: string) => logger.warn(line);
   const state = newAgentState();
   const readings = agentReadings();
   const volume = watchVolume(adapters.files);
   timers.defer(volume.close);
   // Whoever asks for this node's state gets what the volume has now.
   const wakeUp = new WakeUp(volume.forget);
-  const lookSoon = () => wakeUp.request();
+  const observeSoon = () => wakeUp.request();
   // Otherwise the agent ends after its pause of up to 30 s, which is longer than systemd waits.
-  signal.addEventListener('abort', lookSoon, { once: true });
+  signal.addEventListener('abort', observeSoon, { once: true });
 
   // The server, with the agent's own health checks and its account of automatic actions.
   const { serving, services } = watchServing(adapters, state, readings);
   timers.defer(services.close);
-  await prepareHost(adapters, log);
+  await prepareHost(adapters, logger);
   const { isDiskStalled } = readings;
-  const actions = await openAutomation({ ...adapters, isDiskStalled, say: warn });
+  const actions = await openAutomation({ ...adapters, isDiskStalled, log: warn });
   const containers = { ...adapters.containers, list: services.list };
   const machine = { ...adapters, files: volume.files, actions, containers };
   const ports = loopPorts(machine, release, readings);
 
   // The parts that observe this node and the others.
-  const link = clusterLink({ ...machine, ...readings, volume: machine.files, log, lookSoon });
+  const link = clusterLink({ ...machine, ...readings, volume: machine.files, logger, observeSoon });
   volume.trustWhile(link.areBricksInSync);
-  const admission = watchAdmission({ ...machine, link, say });
+  const admission = watchAdmission({ ...machine, link, log });
   const reverts = revertWatch(
     { ...machine, isBarred: admission.isBarred },
     false,
@@ -87,7 +87,7 @@ export async function runAgent(
   const view = () => state.tick?.view ?? null;
   const freshness = watchFreshness({ ...machine, ...readings, serving, view, warn });
   timers.defer(freshness.close);
-  const taskPorts = { ...machine, ...probes, ...readings, link, monotonicMs, say, warn };
+  const taskPorts = { ...machine, ...probes, ...readings, link, monotonicMs, log, warn };
   const tasks = openTasks(taskPorts);
   // The next agent may be of 1.4.0, which would leave the sweeps hourly.
   cleanUps.defer(async () => {
@@ -122,12 +122,12 @@ export async function runAgent(
 
   const watchdog = loopWatchdog(monotonicMs);
   // No new agent could start on a stalled disk, and this one has to keep clients away.
-  timers.defer(feedWatchdog({ hangs: () => watchdog.isHung() && !isDiskStalled() }, log));
+  timers.defer(feedWatchdog({ hangs: () => watchdog.isHung() && !isDiskStalled() }, logger));
   timers.defer(keepMemorySmall());
   timers.defer(keepBarrierPeers(parts, warn));
-  timers.defer(watchSilentVolume(parts, log));
-  timers.defer(watchHeldUpdate(lookSoon));
-  log.info({ release: release.release }, 'agent started');
+  timers.defer(watchSilentVolume(parts, logger));
+  timers.defer(watchHeldUpdate(observeSoon));
+  logger.info({ release: release.release }, 'agent started');
 
   if (machine.role === 'member') await admission.start();
   const closeAdmission = () => admission.close(release.release);
@@ -145,13 +145,13 @@ export async function runAgent(
     isStopped: () => signal.aborted,
     onProgress: watchdog.onProgress,
     onTick: (result, doing) => {
-      if (doing !== state.doing) log[result.error === null ? 'info' : 'warn'](doing);
-      rememberTick(state, result, doing);
+      if (doing !== state.doing) logger[result.error === null ? 'info' : 'warn'](doing);
+      recordTick(state, result, doing);
       // No task runs on an old view. The history still learns of the failure.
       if (result.view === null) return void status().catch(() => undefined);
       link.announce(result.view);
       // The view is from before the action. With it, tasks would write the deleted records again.
-      if (result.action.do !== 'leave') void tasks.look(result.view);
+      if (result.action.do !== 'leave') void tasks.poll(result.view);
     },
   });
 }

@@ -21,7 +21,7 @@ import type { Readings } from './tasks/readings.ts';
 
 /** Asks the serving stack as a client does, and checks the health of its containers by the answers. */
 export function watchServing(adapters: Machine, state: Readonly<AgentState>, readings: Readings) {
-  const settings = () => state.tick?.view.memory.settings ?? null;
+  const settings = () => state.tick?.view.localState.settings ?? null;
   const serving = servingWatch(adapters, keptContext(), () =>
     (readings.peerState().lag?.forMs ?? 0) < lagAfterMs ? readings.publishers() : null,
   );
@@ -95,7 +95,7 @@ export const keepBarrierPeers = ({ link, readings }: AgentParts, warn: (line: st
  * Ends a silent client after Krill was killed for it. That does not help a cut-off node.
  * @returns a function that stops the watch
  */
-export function watchSilentVolume({ machine, link, wakeUp }: AgentParts, log: Logger) {
+export function watchSilentVolume({ machine, link, wakeUp }: AgentParts, logger: Logger) {
   const endSilentVolume = async (): Promise<void> => {
     if (!link.majority() || !(await machine.mount.endSilent())) return;
     machine.actions.record(
@@ -106,7 +106,7 @@ export function watchSilentVolume({ machine, link, wakeUp }: AgentParts, log: Lo
   return watchKrillKill(() => {
     endSilentVolume()
       .catch((error: unknown) =>
-        log.warn(
+        logger.warn(
           { error: String(error) },
           'could not stop the client of a volume that does not answer',
         ),

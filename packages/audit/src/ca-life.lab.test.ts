@@ -69,7 +69,7 @@ beforeAll(async () => {
   await life.begin();
   upsets = await openIncidents(life, krills, {
     state,
-    validate: look,
+    validate: poll,
     validateAllowingRefusal: lookAtTrouble,
   });
 }, 10 * minuteMs);
@@ -129,7 +129,7 @@ function runValidators(which = validators) {
   return Promise.all(which.map((each) => each.run()));
 }
 
-async function look(source?: string): Promise<void> {
+async function poll(source?: string): Promise<void> {
   await synchronise(source);
   expect((await runValidators()).flatMap(refusalsIn)).toEqual([]);
 }

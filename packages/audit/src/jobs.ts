@@ -4,7 +4,7 @@
  */
 
 import { type HoldReview, hourMs, messageOf, minuteMs } from '@krillmanager/core';
-import { recallSettings } from '@krillmanager/host';
+import { loadSettings } from '@krillmanager/host';
 import type { Job } from '@krillmanager/tasks';
 import type { RrdpResult } from './follow/follow-rrdp.ts';
 import type { AuditContext } from './run-audit.ts';
@@ -33,7 +33,7 @@ export const reviewHoldJob: Job<{ readonly asksParents: boolean }, HoldReview, A
   name: 'review-hold',
   timeoutMs: 5 * minuteMs,
   run: async ({ asksParents }, { machine }) =>
-    machine.reviewHeld(await recallSettings(machine.local), asksParents),
+    machine.reviewHeld(await loadSettings(machine.local), asksParents),
 };
 
 /** Fetches from this node over RRDP and rsync, as a relying party does. */
@@ -41,5 +41,5 @@ export const probeSelfJob: Job<undefined, Omit<RrdpResult, 'objects'>, AuditCont
   name: 'probe-self',
   // rpki-client gives a repository 15 minutes.
   timeoutMs: 20 * minuteMs,
-  run: async (_, { machine }) => machine.probeSelf(await recallSettings(machine.local)),
+  run: async (_, { machine }) => machine.probeSelf(await loadSettings(machine.local)),
 };

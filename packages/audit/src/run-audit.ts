@@ -24,7 +24,7 @@ import {
   readRecord,
   restoreSchema,
 } from '@krillmanager/core';
-import { recallSettings, rarely as throttled } from '@krillmanager/host';
+import { loadSettings, rarely as throttled } from '@krillmanager/host';
 import { hasGoodBrick } from '@krillmanager/plan';
 import type { JobContext, TaskPorts } from '@krillmanager/tasks';
 import { auditFingerprint } from './audit-fingerprint.ts';
@@ -42,12 +42,12 @@ export type AuditContext = JobContext<
  * @param isScheduled a scheduled audit may use cached files of other repositories; a manual one
  *   does not
  */
-export async function runAudit({ machine, say }: AuditContext, isScheduled = false) {
+export async function runAudit({ machine, log }: AuditContext, isScheduled = false) {
   const { files, clock } = machine;
   // The audit's CPU time decides when the next one runs. Earlier work of this process must not
   // count.
   const cpuAtStart = process.cpuUsage();
-  const settings = await recallSettings(machine.local);
+  const settings = await loadSettings(machine.local);
   const triedAtMs = clock.now();
   // Once the release or the served version changes, this audit is outdated.
   const fingerprint = await auditFingerprint((await machine.release()).release, machine.served);
@@ -72,10 +72,10 @@ export async function runAudit({ machine, say }: AuditContext, isScheduled = fal
     };
     return files
       .write(onVolume.audit, JSON.stringify(record), readableToAll)
-      .catch((error: unknown) => say(`! "status" will not show this audit: ${messageOf(error)}`));
+      .catch((error: unknown) => log(`! "status" will not show this audit: ${messageOf(error)}`));
   };
   try {
-    const reportProgress = throttled(say);
+    const reportProgress = throttled(log);
     const restore = await readRecord(files, onVolume.restore, restoreSchema).catch(() => null);
     const options = {
       // A restore from a backup counts as a change of every ROA, which takes time to publish.

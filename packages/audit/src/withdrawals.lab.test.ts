@@ -6,7 +6,7 @@ import { readHeldUpdate, readSnapshotPath } from '@krillmanager/host';
 import { element, manifest } from '@krillmanager/krillsync/testing/manifest';
 import { roa } from '@krillmanager/krillsync/testing/payload-objects';
 import { krillsync } from '@krillmanager/krillsync/testing/run-command';
-import { placesBelow } from '@krillmanager/supervisor/paths';
+import { krillPathsBelow } from '@krillmanager/supervisor/paths';
 import { PublisherGuard } from '@krillmanager/supervisor/publishers/publisher-guard';
 import {
   settingsWith,
@@ -35,10 +35,10 @@ const nothing = { '0/a.mft': null, '0/a.roa': null };
 
 /** A real Krill with the supervisor's guard, and krillsync with its hold. */
 async function start(krillSettings: Partial<ClusterSettings['krill']> = { mode: 'repository' }) {
-  const [places, publish] = [placesBelow(temporaryDirectory()), temporaryDirectory()];
-  mkdirSync(dirname(places.publisherList), { recursive: true });
+  const [paths, publish] = [krillPathsBelow(temporaryDirectory()), temporaryDirectory()];
+  mkdirSync(dirname(paths.publisherList), { recursive: true });
   const settings = settingsWith(krillSettings);
-  const krill = await startLocalKrill(settings, places.krill);
+  const krill = await startLocalKrill(settings, paths.krill);
   stopKrill = krill.stop;
   const krillc = (line: string) => krill.krillc(...line.split(' '));
   if (settings.krill.mode === 'repository')
@@ -46,11 +46,11 @@ async function start(krillSettings: Partial<ClusterSettings['krill']> = { mode: 
   const guard = new PublisherGuard(
     {
       api: krill.api,
-      places,
+      paths,
       settings,
       delayMs: 0,
       can: { limitsObjects: true, keepsScratchLocal: false },
-      say() {},
+      log() {},
     },
     new AbortController().signal,
   );
@@ -65,7 +65,7 @@ async function start(krillSettings: Partial<ClusterSettings['krill']> = { mode: 
       expect((chars / 4) * 3).toBe(
         Object.values(publishers).reduce((sum, { size }) => sum + size, 0),
       );
-      await guard.look();
+      await guard.poll();
       await krillsync(
         'https://rrdp.lab/rrdp/notification.xml',
         `--source-uri-base=${krill.data}/repo/rrdp/`,
@@ -77,7 +77,7 @@ async function start(krillSettings: Partial<ClusterSettings['krill']> = { mode: 
   return {
     krill,
     krillc,
-    places,
+    paths,
     sync,
     enrol: async (name: string, itsManifest = manifestUntil(2099)) => {
       const publisher = await OutsidePublisher.add(krill.socket, name);
@@ -91,14 +91,14 @@ async function start(krillSettings: Partial<ClusterSettings['krill']> = { mode: 
       expect(await readHeldUpdate(join(publish, 'state'))).not.toBeNull();
       const input = await readReviewInput(
         { ...settings, ...changes },
-        { volume: dirname(places.krill), publish },
+        { volume: dirname(paths.krill), publish },
       );
       const { isHarmless, publishers } = await reviewHold({ ...input, shell: null });
       return isHarmless ? null : publishers?.toSorted();
     },
     states: () =>
       assessPublishers(
-        JSON.parse(readFileSync(places.publisherList, 'utf8')),
+        JSON.parse(readFileSync(paths.publisherList, 'utf8')),
         settings,
         Date.now(),
       ).map(({ name, state, isOwn }) => `${name} ${state}${isOwn ? ' own' : ''}`),
@@ -106,7 +106,7 @@ async function start(krillSettings: Partial<ClusterSettings['krill']> = { mode: 
 }
 
 test("a third party's withdrawal passes, but only with the key and with evidence", async () => {
-  const { krill, krillc, places, enrol, review } = await start();
+  const { krill, krillc, paths, enrol, review } = await start();
   const [shrinking, leaving] = [await enrol('shrinking'), await enrol('leaving')];
   await shrinking.publish({ '0/a.roa': roaOf(64_501, 10) });
   await leaving.publish(nothing);
@@ -119,10 +119,10 @@ test("a third party's withdrawal passes, but only with the key and with evidence
   expect(await review({ defaultsVersion: 5 })).toEqual(both);
   expect(await review({ defaultsVersion: 5, publishers: { independent: true } })).toBeNull();
   expect(await review({ publishers: { own: ['leaving'] } })).toEqual(['leaving']);
-  cpSync(places.publisherList, `${places.publisherList}.saved`);
-  writeFileSync(places.publisherList, '{');
+  cpSync(paths.publisherList, `${paths.publisherList}.saved`);
+  writeFileSync(paths.publisherList, '{');
   expect(await review()).toEqual(both);
-  cpSync(`${places.publisherList}.saved`, places.publisherList);
+  cpSync(`${paths.publisherList}.saved`, paths.publisherList);
   // As the daily compaction of an unpatched Krill does.
   for (const file of globSync(`${krill.data}/pubd_objects/0/wal-*`)) rmSync(file);
   expect(await review()).toEqual(both);

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { exitCodes, hardwareSigners, paths, rootOnly, UserError } from '@krillmanager/core';
-import { rarely, recallMembership } from '@krillmanager/host';
+import { loadMembership, rarely } from '@krillmanager/host';
 import type { JobContext } from '@krillmanager/tasks';
 import type { BackupAdapters } from './adapters.ts';
 import { type ArchiveFile, outsideVolume } from './archive/archive-file.ts';
@@ -19,8 +19,8 @@ export async function backUp(
   context: BackupContext,
   options?: SourceOptions,
 ) {
-  const { machine, say } = context;
-  const { cluster, settings } = await recallMembership(machine.local);
+  const { machine, log } = context;
+  const { cluster, settings } = await loadMembership(machine.local);
   const about = {
     configuration: await machine.local.read(paths.configuration),
     release: (await machine.release()).release,
@@ -28,7 +28,7 @@ export async function backUp(
     now,
     isNameGenerated,
     check: (data: string) => machine.checkData(data, hardwareSigners(settings).length > 0),
-    progress: rarely((line) => say(`  ${line}`)),
+    progress: rarely((line) => log(`  ${line}`)),
   };
   return readKrill(
     context,

@@ -18,7 +18,7 @@ export class Stopped extends UserError {
 export class WentBack extends Stopped {}
 
 /** A line between questions. */
-export const say = (line: string): void => void process.stderr.write(`${line}\n`);
+export const log = (line: string): void => void process.stderr.write(`${line}\n`);
 
 export const isTerminal = (): boolean =>
   process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY;
@@ -69,7 +69,7 @@ export async function askSecret(
     const secret = new Secret(line.trim().split(/\s/).at(-1) ?? '');
     const found = await fault(secret);
     if (found === null) return secret;
-    say(styleText('red', fitTerminal(`> ${found}`)));
+    log(styleText('red', fitTerminal(`> ${found}`)));
   }
 }
 

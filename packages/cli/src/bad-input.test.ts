@@ -35,11 +35,11 @@ const yearMs = 366 * 86_400_000;
 async function writePairs(): Promise<void> {
   const made = (ago: number) =>
     opensslCertificates({ scratch: dir, now: () => Date.now() - ago * yearMs });
-  const authority = await made(2).authority('a test', 3650);
+  const tlsCa = await made(2).authority('a test', 3650);
   const pairs = {
-    good: await made(0).server(authority, ['rpki.lab'], 90),
-    expired: await made(1).server(authority, ['rpki.lab'], 90),
-    other: await made(0).server(authority, ['other.lab'], 90),
+    good: await made(0).server(tlsCa, ['rpki.lab'], 90),
+    expired: await made(1).server(tlsCa, ['rpki.lab'], 90),
+    other: await made(0).server(tlsCa, ['other.lab'], 90),
   };
   for (const [name, { certificate, key }] of Object.entries(pairs)) {
     await writeFile(join(dir, `${name}.pem`), certificate);
@@ -80,7 +80,7 @@ const failed = (error: unknown, argv: readonly string[]): number =>
 const asIfRoot = (): CommandMachine => ({ ...openCommandMachine(), requireRoot: () => undefined });
 
 /** The exit code and the output for the operator, both ours and commander's. */
-async function said(argv: readonly string[], machine = asIfRoot()): Promise<string> {
+async function output(argv: readonly string[], machine = asIfRoot()): Promise<string> {
   const there = argv.map((word) => word.replace('DIR', dir));
   let written = '';
   const write = (text: string | Uint8Array): boolean => {
@@ -104,7 +104,7 @@ describe('options before the command are as good as behind it', () => {
     [['--dry-run', '--no-input', 'leave']],
     [['--json', '--dry-run', 'leave', '--force', '--no-input']],
   ])('%j', async (argv) => {
-    expect(await said(argv)).toMatchSnapshot();
+    expect(await output(argv)).toMatchSnapshot();
   });
 });
 
@@ -115,7 +115,7 @@ describe('help is there', () => {
     [['help', 'config', 'show'], 'Usage: krillmanager config show [options]'],
     [['help', 'krillc'], 'Usage: krillmanager krillc'],
   ])('%j', async (argv, expected) => {
-    const answer = await said(argv);
+    const answer = await output(argv);
     expect(answer).toContain('exit 0\n');
     expect(answer).toContain(expected);
   });
@@ -129,14 +129,14 @@ test.each(['krillsync', 'open-cluster-ports'])('help %s is that of the command i
 });
 
 test('each command has examples in its help', async () => {
-  const commands = await said(['help']);
+  const commands = await output(['help']);
   const names = [...commands.matchAll(/^ {2}([a-z]+) [[ ]/gm)].map(([, name = '']) => name);
   expect(names).toEqual(expect.arrayContaining(['init', 'status', 'help', 'version']));
-  for (const name of names) expect(await said(['help', name])).toContain('Examples:\n');
+  for (const name of names) expect(await output(['help', name])).toContain('Examples:\n');
 });
 
 test('no command: usage, then the reason', async () => {
-  const answer = await said(['--slave=1', '--json']);
+  const answer = await output(['--slave=1', '--json']);
   expect(answer).toContain('exit 2\nUsage: krillmanager');
   expect(answer).toContain('\n✗ a command is missing\n');
   expect(answer).toContain('"exitCode":2,"message":"a command is missing"');
@@ -203,7 +203,7 @@ describe('bad input changes nothing and says what to do', () => {
     [['--slave=1', 'init', '--slave', '--wait=long']],
     [['--json', 'krillc', 'list']],
   ])('%j', async (argv) => {
-    expect(await said(argv)).toMatchSnapshot();
+    expect(await output(argv)).toMatchSnapshot();
   });
 });
 
@@ -224,19 +224,19 @@ describe('whoever is not root is told so, but first what is wrong with the quest
     [['krillc', 'list']],
   ])('%j', async (argv) => {
     const uid = jest.spyOn(process, 'getuid').mockReturnValue(1000);
-    expect(await said(argv, openCommandMachine())).toMatchSnapshot();
+    expect(await output(argv, openCommandMachine())).toMatchSnapshot();
     uid.mockRestore();
   });
 });
 
 test('the help groups all commands, and lists the options of init at init', async () => {
-  const [all, init] = [await said(['--help']), await said(['help', 'init'])];
+  const [all, init] = [await output(['--help']), await output(['help', 'init'])];
   expect(all).toMatch(/^Commands for backup and recovery:\n {2}backup /m);
   expect(all).not.toContain('Commands:');
   for (const option of ['--slave-ips', '--wizard', '--config']) {
     expect(all).not.toContain(`\n  ${option} `);
     expect(init).toContain(`\n  ${option} `);
   }
-  expect(await said(['--slave=2', 'init'])).toBe(await said(['init', '--slave=2']));
-  expect(await said(['--wizrd', 'init'])).toContain('--wizard');
+  expect(await output(['--slave=2', 'init'])).toBe(await output(['init', '--slave=2']));
+  expect(await output(['--wizrd', 'init'])).toContain('--wizard');
 });

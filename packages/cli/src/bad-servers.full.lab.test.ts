@@ -41,7 +41,7 @@ const traces = `
 const allTraces = () => Promise.all(hosts.map((host) => lab.sh(host, traces)));
 
 /** The exit code and the output for the operator, with values masked that differ between runs. */
-async function said(host: LabHost, ...argv: readonly string[]): Promise<string> {
+async function output(host: LabHost, ...argv: readonly string[]): Promise<string> {
   // The hosts' own names are not public.
   const program = [
     'env',
@@ -54,7 +54,7 @@ async function said(host: LabHost, ...argv: readonly string[]): Promise<string> 
 }
 
 const init = (...options: readonly string[]) =>
-  said('h1', 'init', '--private', `--join-secret-file=${secretFile}`, ...options);
+  output('h1', 'init', '--private', `--join-secret-file=${secretFile}`, ...options);
 const both = `--slave-ips=${slaves.join(',')}`;
 
 /** Runs a command that must be refused, and checks that it changed nothing. */
@@ -118,7 +118,7 @@ describe('what a slave is told', () => {
     [['--slave=1', '--master=here', 'init']],
     [['--slave=1', '--join-secret-file=/etc/hostname', 'init']],
   ])('%j', async (argv) => {
-    expect(await refused(() => said('h2', ...argv))).toMatchSnapshot();
+    expect(await refused(() => output('h2', ...argv))).toMatchSnapshot();
   });
 
   test('to let in one master only: its ports are closed until that proves its secret', async () => {

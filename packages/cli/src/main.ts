@@ -81,8 +81,8 @@ async function krillTrial(): Promise<number> {
 }
 
 /** `restore` and `upgrade` start this process in a container. */
-async function krillRehearsal(argv: readonly string[]): Promise<number> {
-  return (await import('@krillmanager/supervisor/trial/rehearse-krill')).runKrillRehearsal(argv);
+async function krillDryRun(argv: readonly string[]): Promise<number> {
+  return (await import('@krillmanager/supervisor/trial/rehearse-krill')).runKrillDryRun(argv);
 }
 
 /** `upgrade` starts this process of the new release. Earlier releases rely on its output. */
@@ -101,7 +101,7 @@ async function checkBackupRemote(): Promise<number> {
   const { cleartextOf, describeCleartext } = await import(
     '@krillmanager/backup/retention/cleartext-remote'
   );
-  const remote = (await localStore(hostFiles()).recall()).settings?.backup.remote;
+  const remote = (await localStore(hostFiles()).load()).settings?.backup.remote;
   if (remote === undefined) return 0;
   const cleartext = await cleartextOf(remote);
   if (cleartext !== null) output.stdout(`\n! ${describeCleartext(remote, cleartext)}\n`);
@@ -148,7 +148,7 @@ const ownPrograms = new Map([
   ['volume-child', volumeChild],
   ['krill-supervisor', krillSupervisor],
   ['krill-trial', krillTrial],
-  ['krill-rehearsal', krillRehearsal],
+  ['krill-rehearsal', krillDryRun],
   ['try-new-krill', tryKrillOnCopy],
   ['check-backup-remote', () => shown(checkBackupRemote())],
   ['change-release', changeRelease],

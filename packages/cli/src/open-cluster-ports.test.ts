@@ -3,12 +3,12 @@ import { runOpenClusterPorts } from './open-cluster-ports.ts';
 
 describe('open-cluster-ports', () => {
   const run = async (...argv: string[]) => {
-    const said = { stdout: '', stderr: '' };
+    const output = { stdout: '', stderr: '' };
     const code = await runOpenClusterPorts(argv, {
-      stdout: (text) => (said.stdout += text),
-      stderr: (text) => (said.stderr += text),
+      stdout: (text) => (output.stdout += text),
+      stderr: (text) => (output.stderr += text),
     });
-    return { code, ...said };
+    return { code, ...output };
   };
 
   test('explains itself', async () => {
@@ -28,7 +28,7 @@ describe('open-cluster-ports', () => {
     uid.mockRestore();
   });
 
-  const wrong: [argv: string[], said: string][] = [
+  const wrong: [argv: string[], output: string][] = [
     [['--peers', '10.0.0.1,x'], '--peers: "x" is not an IP address'],
     [['--peers', '127.0.0.1'], '--peers: "127.0.0.1" is not the address of a server'],
     [['--peers='], '--peers: "" is not an IP address'],
@@ -36,7 +36,7 @@ describe('open-cluster-ports', () => {
     [['--open'], "Unknown option '--open'"],
     [['--peers', '10.0.0.1,', '10.0.0.2'], 'in one word: --peers 10.0.0.2,10.0.0.3'],
   ];
-  test.each(wrong)('%j is wrong usage', async (argv, said) => {
-    expect(await run(...argv)).toMatchObject({ code: 2, stderr: expect.stringContaining(said) });
+  test.each(wrong)('%j is wrong usage', async (argv, output) => {
+    expect(await run(...argv)).toMatchObject({ code: 2, stderr: expect.stringContaining(output) });
   });
 });

@@ -6,12 +6,12 @@ import {
   isIp,
   isNodeAddress,
   knownNetworks,
+  loadRecord,
   messageOf,
   openSettings,
   type PortRange,
   parseIp,
   paths,
-  recallRecord,
   servedPorts,
   serverPorts,
   settingsSchema,
@@ -103,7 +103,7 @@ async function open(record: FirewallRecord, dryRun: boolean, output: CommandOutp
 
 /** The settings of the cluster if this server is a member, otherwise the defaults. */
 async function servicesHere(files: HostFiles) {
-  const stored = await recallRecord(files, `${paths.local}/settings.json`, settingsSchema);
+  const stored = await loadRecord(files, `${paths.local}/settings.json`, settingsSchema);
   const ownSettings = stored === null ? null : openSettings(stored);
   const settings = ownSettings ?? usualSettings;
   const networks = knownNetworks(settings.access);

@@ -17,8 +17,8 @@ const illnessMaxChars = 300;
 
 function illnessOf(health: ContainerInspectInfo['State']['Health']): string | null {
   if (health?.Status !== 'unhealthy') return null;
-  const said = health.Log.at(-1)?.Output.trim().replace(/\s+/g, ' ') ?? '';
-  return said === '' ? null : said.slice(0, illnessMaxChars);
+  const output = health.Log.at(-1)?.Output.trim().replace(/\s+/g, ' ') ?? '';
+  return output === '' ? null : output.slice(0, illnessMaxChars);
 }
 
 export const containerState = (inspected: ContainerInspectInfo): ContainerState => ({

@@ -118,8 +118,8 @@ export function dockerFailure(what: string, socketPath: string, error: unknown):
       cause: error,
     });
   }
-  const said: unknown = Object(Object(error).json).message;
-  const words = typeof said === 'string' ? said.trim() : messageOf(error);
+  const output: unknown = Object(Object(error).json).message;
+  const words = typeof output === 'string' ? output.trim() : messageOf(error);
   return new UserError(`${what}: Docker answers ${status}: ${words}`, { cause: error });
 }
 

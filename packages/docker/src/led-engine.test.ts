@@ -11,13 +11,13 @@ const leaderless = 'rpc error: The swarm does not have a leader.';
  * all other requests.
  */
 function dockerd(leaderlessFor: number, { manager = true, status = 500 } = {}) {
-  let looks = 0;
+  let polls = 0;
   let asked = 0;
-  const led = () => looks >= leaderlessFor;
+  const led = () => polls >= leaderlessFor;
   const ask = async (what: string): Promise<unknown> => {
     if (what === 'asking Docker for its Swarm') {
       const problem = led() ? '' : leaderless;
-      looks += 1;
+      polls += 1;
       return { Swarm: { LocalNodeState: 'active', ControlAvailable: manager, Error: problem } };
     }
     asked += 1;
@@ -31,8 +31,8 @@ function dockerd(leaderlessFor: number, { manager = true, status = 500 } = {}) {
 const list = (docker: Dockerode) => docker.listNodes();
 
 describe('a question for the leader of the Swarm', () => {
-  test.each([1, 2])('waits for an election and is put again (%i looks)', async (looks) => {
-    const { engine, asked } = dockerd(looks);
+  test.each([1, 2])('waits for an election and is put again (%i looks)', async (polls) => {
+    const { engine, asked } = dockerd(polls);
     expect(await ledEngine(engine, 5000).ask('listing', list)).toEqual(['node']);
     expect(asked()).toBe(2);
   });

@@ -1,8 +1,8 @@
 import {
   type Containers,
   type HostFiles,
+  loadRecord,
   paths,
-  recallRecord,
   rootOnly,
   textsSchema,
 } from '@krillmanager/core';
@@ -22,7 +22,7 @@ const record = `${paths.local}/loading.json`;
 const containerdRoot = '/var/lib/containerd';
 
 const readUnfinished = async ({ local }: ImagePorts): Promise<readonly string[]> =>
-  (await recallRecord(local, record, textsSchema)) ?? [];
+  (await loadRecord(local, record, textsSchema)) ?? [];
 
 /** The images that are missing, or may be incomplete. */
 export async function imagesToLoad(

@@ -64,12 +64,12 @@ const canHandOver = (current: ContainerInspectInfo | null, spec: ContainerSpec):
 /** @throws UserError if it does not become healthy; the old container goes on serving */
 async function takeOver(engine: Engine, next: Container, spec: ContainerSpec) {
   const { name } = spec;
-  const look = () => engine.ask(`looking at the new ${name}`, () => next.inspect());
-  if (!(await look()).State.Running) {
+  const poll = () => engine.ask(`looking at the new ${name}`, () => next.inspect());
+  if (!(await poll()).State.Running) {
     await engine.ask(`starting the new ${name}`, () => next.start());
   }
   const answers = async (): Promise<boolean> =>
-    (await look()).State.Running && (await passes(engine, next, spec));
+    (await poll()).State.Running && (await passes(engine, next, spec));
   if (await until(handoverTimeoutMs, answers)) return;
   throw new UserError(`the new ${name} does not answer; the old one goes on serving`, {
     hint: `see "docker logs ${successorName(name)}"`,

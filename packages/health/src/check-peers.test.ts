@@ -9,9 +9,9 @@ import { tryTasks } from './testing/try-tasks.ts';
 
 const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp);
 const view = {
-  memory: { cluster: { id: 'old', epoch: 1 }, settings: { nodes } },
+  localState: { cluster: { id: 'old', epoch: 1 }, settings: { nodes } },
   addresses: [nodes[0]],
-} as unknown as Pick<NodeView, 'memory' | 'addresses'>;
+} as unknown as Pick<NodeView, 'localState' | 'addresses'>;
 const version = (serial: number) => ({ session: 's', serial });
 const report = (id: string, serial: number, epoch = 1): PeerReport => ({
   cluster: { id, epoch },
@@ -27,9 +27,9 @@ async function watched(reports: readonly (PeerReport | Unverified<PeerReport> | 
     served: { rrdp: async () => version(5) },
     clock: { now: () => nowMs },
   });
-  await watch.look(view);
+  await watch.poll(view);
   nowMs = 30_000;
-  await watch.look(view);
+  await watch.poll(view);
   return Object.assign(watch, { records });
 }
 

@@ -30,7 +30,7 @@ export function checkPeers(ports: HealthTaskPorts): Task {
     roles: membersOnly,
     everyMs: 5000,
     timeoutMs: 5 * minuteMs,
-    run: async ({ memory: { cluster, settings }, addresses }) => {
+    run: async ({ localState: { cluster, settings }, addresses }) => {
       const nodes = settings?.nodes ?? [];
       const self = ownAddress(nodes, addresses);
       const others = cluster === null || self === null ? [] : nodes.filter((ip) => ip !== self);

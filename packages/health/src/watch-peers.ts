@@ -9,7 +9,7 @@ import { isSeen } from './heartbeats/seen-nodes.ts';
 import type { PeerTable } from './peer-table.ts';
 import { type HealthPorts, watchHealth } from './shut-out/health-watch.ts';
 
-export type WatchPorts = Omit<HealthPorts, 'way' | 'hears' | 'warn'> & { readonly log: Logger };
+export type WatchPorts = Omit<HealthPorts, 'way' | 'hears' | 'warn'> & { readonly logger: Logger };
 
 interface WatchOptions extends Pick<HealthPorts, 'way'> {
   readonly self: Ip;
@@ -35,9 +35,9 @@ export type PeerWatch = ReturnType<typeof watchPeers>;
 
 /** Starts the timers that watch the other nodes: their health, their heartbeats, and calls to their Krill. */
 export function watchPeers(ports: WatchPorts, options: WatchOptions) {
-  const { peerTable, lookSoon, log } = ports;
+  const { peerTable, observeSoon, logger } = ports;
   const { self, settings, nodes, way, onMajority } = options;
-  const warn = (line: string) => log.warn(line);
+  const warn = (line: string) => logger.warn(line);
   const hears = (peer: Ip): boolean => isSeen(peerTable, peer, monotonicMs());
   const health = watchHealth({ ...ports, way, hears, warn }, self, settings);
 
@@ -50,7 +50,7 @@ export function watchPeers(ports: WatchPorts, options: WatchOptions) {
         shutOutAt: health.nodeShutOutAt(),
       });
     } catch (error) {
-      log.warn({ error: String(error) }, 'majority not written');
+      logger.warn({ error: String(error) }, 'majority not written');
     }
   };
 
@@ -62,10 +62,10 @@ export function watchPeers(ports: WatchPorts, options: WatchOptions) {
     majority: (record) => {
       tellSupervisor(record);
       // A failover may wait for the new leader's agent.
-      if (expectsElection(peerTable, monotonicMs())) lookSoon();
+      if (expectsElection(peerTable, monotonicMs())) observeSoon();
       onMajority();
     },
-    say: (line) => log.info(line),
+    log: (line) => logger.info(line),
   });
 
   const isShutOut = (peer: Ip): boolean => {

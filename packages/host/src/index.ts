@@ -54,11 +54,11 @@ export * from './firewall/step-aside-rules.ts';
 export * from './firewall/storage-rules.ts';
 export {
   type FormerCluster,
+  type LocalState,
   type LocalStore,
+  loadMembership,
+  loadSettings,
   localStore,
-  type Memory,
-  recallMembership,
-  recallSettings,
 } from './local-store.ts';
 export * from './lock/lock-file.ts';
 export { askHttp, readAtMost } from './network/http.ts';

@@ -5,7 +5,7 @@ import { localStore } from './local-store.ts';
 test('a file that the disk has damaged is named', async () => {
   const damaged = `${paths.local}/serving.json`;
   const read = async (path: string) => (path === damaged ? '{"hash":' : null);
-  const recalled = localStore({ read } as unknown as HostFiles).recall();
+  const recalled = localStore({ read } as unknown as HostFiles).load();
   await expect(recalled).rejects.toThrow(`${damaged} is damaged`);
 });
 
@@ -24,16 +24,16 @@ test.each([1, 2, 3, 4])(
       },
     } as unknown as HostFiles);
     const nothing = { cluster: null, settings: null, serving: null, loaded: null };
-    await store.remember({ id: 'c1', epoch: 1 }, {} as ClusterSettings);
+    await store.save({ id: 'c1', epoch: 1 }, {} as ClusterSettings);
     await store.loaded('h');
     found.set(`${paths.local}/history.json`, '{}');
     found.set(`${paths.local}/kept-backup.json`, '{}');
     found.set(`${paths.local}/audit-cache`, '');
     found.set(`${paths.local}/docker-root`, '');
     await expect(store.leave('c1')).rejects.toThrow('killed');
-    expect(await store.recall()).toEqual({ ...nothing, left: 'c1' });
+    expect(await store.load()).toEqual({ ...nothing, left: 'c1' });
     await store.forget();
-    expect(await store.recall()).toEqual({ ...nothing, left: null });
+    expect(await store.load()).toEqual({ ...nothing, left: null });
     expect([...found.keys()]).toEqual([]);
   },
 );

@@ -6,12 +6,12 @@ import {
   field,
   type HostFiles,
   type Ip,
+  loadRecord,
   notAMember,
   openSettings,
   paths,
   type RecordOf,
   type RecordSchema,
-  recallRecord,
   recordOf,
   rootOnly,
   servingSchema,
@@ -20,7 +20,7 @@ import {
 } from '@krillmanager/core';
 
 /** What this node keeps on its own disk, for when no other node answers. */
-export interface Memory {
+export interface LocalState {
   readonly cluster: ClusterRecord | null;
   readonly settings: ClusterSettings | null;
   readonly serving: WantedServing | null;
@@ -55,7 +55,7 @@ const loadedSchema = recordOf(() => ({ hash: field.text }));
 
 /** The agent's memory: a few JSON files, each replaced as a whole. */
 export function localStore(files: HostFiles) {
-  const read = <T>(name: string, schema: RecordSchema<T>) => recallRecord(files, at(name), schema);
+  const read = <T>(name: string, schema: RecordSchema<T>) => loadRecord(files, at(name), schema);
   const write = (name: string, value: unknown): Promise<void> =>
     files.write(at(name), JSON.stringify(value), rootOnly);
   const forgetCluster = async (): Promise<void> => {
@@ -68,7 +68,7 @@ export function localStore(files: HostFiles) {
     for (const path of [paths.restartDue, paths.identity]) await files.remove(path);
   };
   return {
-    recall: async (): Promise<Memory> => {
+    load: async (): Promise<LocalState> => {
       const departure = await read('left.json', departureSchema);
       // The other files wait for their removal, or for the node's return.
       if (departure !== null) {
@@ -84,7 +84,7 @@ export function localStore(files: HostFiles) {
         loaded: (await read('loaded.json', loadedSchema))?.hash ?? null,
       };
     },
-    remember: async (cluster: ClusterRecord, settings: ClusterSettings): Promise<void> => {
+    save: async (cluster: ClusterRecord, settings: ClusterSettings): Promise<void> => {
       await write('settings.json', settings);
       await write('cluster.json', cluster);
     },
@@ -117,15 +117,15 @@ export function localStore(files: HostFiles) {
 export type LocalStore = ReturnType<typeof localStore>;
 
 /** What this node knows of its cluster. @throws UserError if it has none */
-export async function recallMembership(files: HostFiles) {
-  const { cluster, settings } = await localStore(files).recall();
+export async function loadMembership(files: HostFiles) {
+  const { cluster, settings } = await localStore(files).load();
   if (cluster === null || settings === null) throw notAMember();
   return { cluster, settings };
 }
 
 /** The same on a mirror, too. */
-export async function recallSettings(files: HostFiles): Promise<ClusterSettings> {
-  const { settings } = await localStore(files).recall();
+export async function loadSettings(files: HostFiles): Promise<ClusterSettings> {
+  const { settings } = await localStore(files).load();
   if (settings === null) throw notAMember();
   return settings;
 }

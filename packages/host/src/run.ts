@@ -111,8 +111,10 @@ function failure([program]: Argv, result: Finished): UserError {
   }
   const end =
     result.exitCode === undefined ? `was killed by ${result.signal}` : `exit ${result.exitCode}`;
-  const said = result.stderr.trimEnd().split('\n').slice(-quotedLines).join('\n');
-  return new UserError(`${program}: ${end}${said === '' ? '' : `: ${said}`}`, { cause: result });
+  const output = result.stderr.trimEnd().split('\n').slice(-quotedLines).join('\n');
+  return new UserError(`${program}: ${end}${output === '' ? '' : `: ${output}`}`, {
+    cause: result,
+  });
 }
 
 /** The promise's value, or null if it has not settled after this many milliseconds, or at the signal. */

@@ -17,7 +17,7 @@ export {
   type ExportList,
   exportAtQuietMoment,
   exportList,
-  type StandStill,
+  type Freeze,
   writeExport,
 } from './export/write-export.ts';
 export { checkKeys } from './keys/keys-in-use.ts';

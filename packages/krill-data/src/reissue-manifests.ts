@@ -88,10 +88,10 @@ export async function runTasksNow(data: string, kinds: readonly string[], wanted
   const path = (name: string): string => join(data, layout.pendingTasks, name);
   const dueMs = Date.now();
   /** Repeats a check of the pending tasks, while none of these runs, until it succeeds. */
-  const until = async (look: (pending: readonly Task[]) => Promise<boolean>): Promise<void> => {
+  const until = async (poll: (pending: readonly Task[]) => Promise<boolean>): Promise<void> => {
     const attempt = async (): Promise<boolean> => {
       const running = await readRunningTasks(data);
-      return !running.some(isWanted) && look((await readPending(data)).filter(isWanted));
+      return !running.some(isWanted) && poll((await readPending(data)).filter(isWanted));
     };
     while (!(await withStoreLock(data, layout.tasks, wanted, attempt)))
       await pause(500, undefined, { signal: wanted });

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
 const graceMs = 1000;
-const lookMs = 20;
+const pollMs = 20;
 
 /** Whether libuv's threads have file system calls that run or wait. */
 const isInFileSystem = (): boolean =>
@@ -14,7 +14,7 @@ const isInFileSystem = (): boolean =>
  */
 export async function endProcess(code: number): Promise<never> {
   const until = performance.now() + graceMs;
-  while (isInFileSystem() && performance.now() < until) await sleep(lookMs);
+  while (isInFileSystem() && performance.now() < until) await sleep(pollMs);
   if (isInFileSystem()) process.kill(process.pid, 'SIGKILL');
   process.exit(code);
 }

@@ -1,5 +1,5 @@
 /** Where the cause lies: in the command line, at the publication server or on this machine. */
-export type Fault = 'usage' | 'source' | 'local';
+export type ErrorKind = 'usage' | 'source' | 'local';
 
 /** For programs that give their own advice. `--json` prints it. */
 export type Reason = 'certificate-untrusted' | 'certificate-name' | 'notification-invalid';
@@ -12,11 +12,11 @@ interface Details extends ErrorOptions {
 
 /** An error for the operator. Its message says what failed and where. */
 export class KrillsyncError extends Error {
-  readonly fault: Fault;
+  readonly fault: ErrorKind;
   readonly reason: Reason | undefined;
   readonly status: number | undefined;
 
-  constructor(fault: Fault, message: string, options?: Details) {
+  constructor(fault: ErrorKind, message: string, options?: Details) {
     super(message, options);
     this.name = 'KrillsyncError';
     this.fault = fault;
@@ -77,7 +77,7 @@ export function unlessCode<T>(codes: readonly string[], call: () => T): T | unde
 }
 
 /** Other errors come from the local file system, e.g. if it is full, read-only or not permitted. */
-export const faultOf = (error: unknown): Fault =>
+export const kindOf = (error: unknown): ErrorKind =>
   error instanceof KrillsyncError ? error.fault : 'local';
 
 /** If no address of a host answers, Node's error contains one error per address instead. */

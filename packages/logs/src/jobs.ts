@@ -13,7 +13,7 @@ export const uploadLogsJob: Job<
   timeoutMs: 12 * hourMs,
   isBackground: true,
   run: async (_, { machine }) => {
-    const { settings } = await localStore(machine.local).recall();
+    const { settings } = await localStore(machine.local).load();
     const remote = settings?.log.remote;
     if (settings === null || remote === undefined) return undefined;
     const { uploadLogs } = await import('./upload/upload-logs.ts');

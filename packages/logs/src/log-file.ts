@@ -136,7 +136,7 @@ interface Part {
   readonly to: number;
 }
 
-const lookEveryMs = 500;
+const pollIntervalMs = 500;
 /** Lines of several worker processes are slightly out of order. */
 const slackMs = 2000;
 const earlier = (time: string): string => new Date(Date.parse(time) - slackMs).toISOString();
@@ -207,7 +207,7 @@ export function fileLog({ directory, name, clock, gone }: FileLogOptions) {
     follow: async function* (): LogStream {
       while (!gone.aborted) {
         yield* fresh(entries);
-        await clock.sleep(lookEveryMs);
+        await clock.sleep(pollIntervalMs);
       }
     },
   };

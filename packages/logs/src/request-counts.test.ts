@@ -31,9 +31,9 @@ async function scene() {
   const log = (name: 'nginx' | 'rsyncd') => join(directory, `${name}.log`);
   writeFileSync(log('nginx'), https({}));
   writeFileSync(log('rsyncd'), rsync('sent 5 bytes  received 1 bytes  total size 9'));
-  await counts.look();
+  await counts.poll();
   const shown = async (): Promise<readonly string[]> => {
-    await counts.look();
+    await counts.poll();
     const text = await metricsText(counts.metrics());
     return text.split('\n').filter((line) => line.startsWith('krillmanager_'));
   };

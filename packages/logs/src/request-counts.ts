@@ -17,7 +17,7 @@ interface Request extends RequestKind {
 
 export type RequestCounts = ReturnType<typeof requestCounts>;
 
-/** Counts the requests in the access logs from now on. `look` reads what is new. */
+/** Counts the requests in the access logs from now on. `poll` reads what is new. */
 export function requestCounts(clock: Clock, directory: string = paths.accessLogs) {
   const counts = new Map<string, { readonly kind: RequestKind; requests: number; bytes: number }>();
   const note = ({ transport, file, status, client, bytes }: Request): void => {
@@ -39,7 +39,7 @@ export function requestCounts(clock: Clock, directory: string = paths.accessLogs
   };
   return {
     // If a log cannot be read, its rotation reports that.
-    look: sharedAnswer(() => read().catch(() => undefined), clock, 0),
+    poll: sharedAnswer(() => read().catch(() => undefined), clock, 0),
     metrics: (): readonly Metric[] => {
       const all = [...counts.values()];
       const [requests, bytes] = ['Requests of clients.', 'Bytes that clients got.'];

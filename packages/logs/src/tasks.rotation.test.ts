@@ -31,7 +31,7 @@ let rotation: ReturnType<typeof tryTasks>;
 
 const container = (name: string, startedAtMs = 0) =>
   ({ name, startedAtMs, running: true }) as ContainerState;
-const look = () => rotation.look({ memory: { settings: { log } }, containers });
+const poll = () => rotation.poll({ localState: { settings: { log } }, containers });
 const names = () => readdirSync(directory);
 const signalled = () => signals.splice(0);
 const path = (name: string) => join(directory, name);
@@ -51,13 +51,13 @@ beforeEach(async () => {
   rotation = tryTasks(rotateLogs, { rotateLogs: logRotation(ports, directory) });
   await makeAccessLog(ports.local, 'nginx', directory);
   await makeAccessLog(ports.local, 'krillsync', directory);
-  await look();
+  await poll();
   expect(signalled()).toEqual(['nginx SIGUSR1']);
 });
 
 testIfRoot('a log that is small and of today stays', async () => {
   appendFileSync(path('nginx.log'), line);
-  await look();
+  await poll();
   expect(names()).toEqual(['nginx.log']);
   expect(signalled()).toEqual([]);
 });
@@ -65,31 +65,31 @@ testIfRoot('a log that is small and of today stays', async () => {
 testIfRoot('a large log is rotated, and every NGINX opens the new one', async () => {
   appendFileSync(path('nginx.log'), Buffer.alloc(largestBytes + 1));
   containers = [container('nginx', nowMs - 1000), container('nginx.old')];
-  await look();
+  await poll();
   expect(names()).toEqual(['nginx.log', 'nginx.log-20261121T120000000Z']);
   expect(statSync(path('nginx.log'))).toMatchObject({ size: 0, uid: 0, gid: 0 });
   // The signal would end a container that has just started.
   expect(signalled()).toEqual([]);
   nowMs += 5000;
-  await look();
+  await poll();
   expect(signalled()).toEqual(['nginx SIGUSR1', 'nginx.old SIGUSR1']);
 });
 
 testIfRoot('a log that begins on an earlier day is rotated', async () => {
   appendFileSync(path('nginx.log'), line);
   nowMs = Date.parse('2026-11-22T00:00:01Z');
-  await look();
+  await poll();
   expect(readFileSync(path('nginx.log-20261122T000001000Z'), 'utf8')).toBe(line);
 });
 
 testIfRoot('a log that was removed or has another owner is created again', async () => {
   rmSync(path('nginx.log'));
-  await look();
+  await poll();
   expect(names()).toEqual(['nginx.log']);
   rmSync(path('nginx.log'));
   writeFileSync(path('nginx.log'), line);
   chownSync(path('nginx.log'), 33, 0);
-  await look();
+  await poll();
   expect(names()).toHaveLength(2);
   expect(statSync(path('nginx.log'))).toMatchObject({ uid: 0, mode: 0o100640 });
   expect(signalled()).toEqual(['nginx SIGUSR1', 'nginx SIGUSR1']);
@@ -104,17 +104,17 @@ testIfRoot('the oldest logs go when they are too old, or all are too large toget
   rotated('nginx.log-2', { days: 13, MiB: 1 });
   rotated('rsyncd.log-3', { days: 2, MiB: 30 });
   rotated('nginx.log-4', { days: 1, MiB: 32 });
-  await look();
+  await poll();
   expect(names()).toEqual(['nginx.log', 'nginx.log-4', 'rsyncd.log-3']);
 });
 
 testIfRoot('a rotation that fails is a problem until one succeeds', async () => {
   rmSync(directory, { recursive: true });
   writeFileSync(directory, '');
-  await look();
+  await poll();
   expect(problemIn(rotation)).toContain(' are not rotated: ');
   rmSync(directory);
-  await look();
+  await poll();
   expect(problemIn(rotation)).toBeNull();
 });
 
@@ -129,7 +129,7 @@ testIfRoot('old logs are removed also if the disk has no room for a new one', as
   rmSync(path('nginx.log'));
   writeFileSync(path('nginx.log-old'), line);
   utimesSync(path('nginx.log-old'), 1, 1);
-  await look();
+  await poll();
   expect(problemIn(rotation)).toContain('no space left');
   expect(names()).toEqual([]);
 });

@@ -20,19 +20,22 @@ test('logs are copied every 9 minutes, and an hour without a copy is a problem',
   });
   const after = async (minutes: number, remote?: string) => {
     nowMs += minutes * minuteMs;
-    await upload.look({ memory: { settings: { log: { ...usualSettings.log, remote } } } });
+    await upload.poll({ localState: { settings: { log: { ...usualSettings.log, remote } } } });
     return [runs, problemIn(upload)];
   };
   expect(await after(0)).toEqual([0, null]);
   expect(await after(1, 's3:a')).toEqual([1, null]);
   expect(await after(8, 's3:a')).toEqual([1, null]);
   expect(await after(1, 's3:a')).toEqual([2, null]);
-  const todo =
+  const remedy =
     'the store is unreachable or down: check the remote with "rclone lsf s3:a" on this node [logs-not-copied]';
   failure = 'rclone: no route to host';
   expect(await after(50, 's3:a')).toEqual([3, null]);
-  expect(await after(10, 's3:a')).toEqual([4, `logs are not copied to s3:a: ${failure}; ${todo}`]);
-  expect(await after(1, 's3:a')).toEqual([4, `logs are not copied to s3:a: ${failure}; ${todo}`]);
+  expect(await after(10, 's3:a')).toEqual([
+    4,
+    `logs are not copied to s3:a: ${failure}; ${remedy}`,
+  ]);
+  expect(await after(1, 's3:a')).toEqual([4, `logs are not copied to s3:a: ${failure}; ${remedy}`]);
   failure = null;
   expect(await after(8, 's3:a')).toEqual([5, null]);
   failure = 'rclone: no such remote';
@@ -40,7 +43,7 @@ test('logs are copied every 9 minutes, and an hour without a copy is a problem',
   expect(await after(1)).toEqual([6, null]);
 });
 
-const view = { memory: { settings: { log: { ...usualSettings.log, remote: 's3:a' } } } };
+const view = { localState: { settings: { log: { ...usualSettings.log, remote: 's3:a' } } } };
 
 test('the hour outlasts a restart of the agent', async () => {
   const record = JSON.stringify({ uploaded: { remote: 's3:a', atMs: dayMs } });

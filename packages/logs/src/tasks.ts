@@ -5,7 +5,7 @@ import { failsAs } from '@krillmanager/tasks';
 import { uploadLogsJob } from './jobs.ts';
 import type { logRotation } from './log-rotation.ts';
 import type { RequestCounts } from './request-counts.ts';
-import { type LastUpload, recallLastUpload } from './upload/last-upload.ts';
+import { type LastUpload, loadLastUpload } from './upload/last-upload.ts';
 
 export interface LogTaskPorts extends TaskPorts {
   readonly rotateLogs: ReturnType<typeof logRotation>;
@@ -17,7 +17,7 @@ export const rotateLogs = (ports: Pick<LogTaskPorts, 'rotateLogs'>): Task => ({
   roles: allRoles,
   everyMs: 0,
   timeoutMs: 5 * minuteMs,
-  run: async ({ memory: { settings }, containers }) => {
+  run: async ({ localState: { settings }, containers }) => {
     if (settings !== null && containers !== null) await ports.rotateLogs(settings.log, containers);
   },
   explain: failsAs(
@@ -39,7 +39,7 @@ export function copyLogs({
   local,
 }: Pick<LogTaskPorts, 'jobs' | 'clock' | 'local'>): Task {
   let done: LastUpload['uploaded'];
-  const remoteOf = ({ memory }: NodeView): string => memory.settings?.log.remote ?? '';
+  const remoteOf = ({ localState }: NodeView): string => localState.settings?.log.remote ?? '';
   return {
     name: 'log-upload',
     roles: allRoles,
@@ -50,7 +50,7 @@ export function copyLogs({
     retryMs: copyEveryMs,
     run: async (view) => {
       const remote = remoteOf(view);
-      done ??= await recallLastUpload(local);
+      done ??= await loadLastUpload(local);
       const whyHere = (await jobs.run(uploadLogsJob, undefined))?.whyHere;
       done = { remote, atMs: clock.now() };
       return { notes: whyHere ? [`logs in ${remote} are not off site: ${whyHere}`] : [] };
@@ -58,8 +58,8 @@ export function copyLogs({
     explain: (failure, view) => {
       const remote = remoteOf(view);
       if (remote === done?.remote && isFresh(clock.now() - done.atMs, graceMs)) return {};
-      const todo = remoteAdvice(failure.error, remote);
-      return failsAs('logs-not-copied', `logs are not copied to ${remote}: `, todo)(failure);
+      const remedy = remoteAdvice(failure.error, remote);
+      return failsAs('logs-not-copied', `logs are not copied to ${remote}: `, remedy)(failure);
     },
   };
 }
@@ -70,5 +70,5 @@ export const countRequests = ({ requests }: Pick<LogTaskPorts, 'requests'>): Tas
   roles: allRoles,
   everyMs: 0,
   timeoutMs: hourMs,
-  run: async () => void (await requests.look()),
+  run: async () => void (await requests.poll()),
 });

@@ -5,9 +5,9 @@ import {
   clusterSchema,
   factsSchema,
   type Ip,
+  loadRecord,
   parseOrNull,
   paths,
-  recallRecord,
   statusSchema,
 } from '@krillmanager/core';
 import { askHttp, hostFiles } from '@krillmanager/host';
@@ -18,7 +18,7 @@ export const clusterHeader = 'krillmanager-cluster';
 /** By this header, agents recognise a server whose address is in no list, e.g. a removed one. */
 async function clusterHeaders(): Promise<Readonly<Record<string, string>>> {
   const path = `${paths.local}/cluster.json`;
-  const cluster = await recallRecord(hostFiles(), path, clusterSchema).catch(() => null);
+  const cluster = await loadRecord(hostFiles(), path, clusterSchema).catch(() => null);
   return cluster === null ? {} : { [clusterHeader]: cluster.id };
 }
 

@@ -65,10 +65,10 @@ function explain(error: unknown): Pick<AddressResult, 'problems' | 'notes'> {
   if (error instanceof CommandTimeoutError) {
     return { problems: ['no complete answer in time'], notes: [] };
   }
-  const [said = ''] = String(Object(error).cause?.stderr ?? '')
+  const [output = ''] = String(Object(error).cause?.stderr ?? '')
     .trim()
     .split('\n');
-  const why = sanitiseText(said === '' ? messageOf(error) : said);
+  const why = sanitiseText(output === '' ? messageOf(error) : output);
   return noRoute.test(why)
     ? { problems: [], notes: [`this machine has no route to it: ${why}`] }
     : { problems: [why], notes: [] };

@@ -35,16 +35,16 @@ const hourAgo = Date.now() / 1000 - 3600;
 
 const root = temporaryDirectory();
 
-let authority: KeyPair;
+let tlsCa: KeyPair;
 let certificates: Record<'good' | 'expired' | 'ofOther', KeyPair>;
 beforeAll(async () => {
   const made = (agoDays = 0) =>
     opensslCertificates({ scratch: root, now: () => Date.now() - agoDays * 86_400_000 });
-  authority = await made(200).authority('Try', 3650);
+  tlsCa = await made(200).authority('Try', 3650);
   const [good, expired, ofOther] = await Promise.all([
-    made().server(authority, [name], 90),
-    made(100).server(authority, [name], 90),
-    made().server(authority, ['www.example.net'], 90),
+    made().server(tlsCa, [name], 90),
+    made(100).server(tlsCa, [name], 90),
+    made().server(tlsCa, ['www.example.net'], 90),
   ]);
   certificates = { good, expired, ofOther };
 });
@@ -111,7 +111,7 @@ const run = async (target = {}, found = addresses, ofRsync = [first]) =>
   probe(
     {
       uri: repository.notificationUri,
-      trust: await knownAuthorities(authority.certificate),
+      trust: await knownAuthorities(tlsCa.certificate),
       ...target,
     },
     reader,

@@ -70,7 +70,7 @@ export function describeKrillConf(conf: KrillConf | null): readonly string[] {
 /** A cluster keeps its own settings, so the logins, signers and access lists of another one do not apply. */
 export function describeLeftBehind(
   former: ClusterSettings,
-  present: ClusterSettings,
+  current: ClusterSettings,
 ): readonly string[] {
   const guardsOf = ({ access, krill }: ClusterSettings) =>
     new Map([
@@ -81,7 +81,7 @@ export function describeLeftBehind(
         .filter(([key]) => /^auth_|signers?$/.test(key))
         .map(([key, value]) => [`krill.settings.${key}`, canonicalJson(value)] as const),
     ]);
-  const applied = guardsOf(present);
+  const applied = guardsOf(current);
   const keys = [...guardsOf(former)]
     .filter(([key, value]) => applied.get(key) !== value)
     .map(([key]) => key);
@@ -116,13 +116,13 @@ async function refuseOtherSecrets(conf: KrillConf, { krill }: ClusterSettings, f
 export async function checkKrillConf(
   conf: KrillConf,
   settings: ClusterSettings,
-  present: ClusterSettings | null,
+  current: ClusterSettings | null,
   { files, tryKrillOffline }: Pick<RestorePorts, 'files' | 'tryKrillOffline'>,
 ): Promise<void> {
-  if (present !== null) await refuseOtherSecrets(conf, present, files);
+  if (current !== null) await refuseOtherSecrets(conf, current, files);
   if (Object.keys(conf.settings).length === 0) return;
   const secrets = conf.secrets ?? (await appliedSecrets(settings, files)) ?? '';
-  await refuseNewRisks({ settings, krillSecrets: new Secret(secrets) }, present, files);
+  await refuseNewRisks({ settings, krillSecrets: new Secret(secrets) }, current, files);
   const refusal = await tryKrillOffline(settings, secrets);
   if (refusal === null) return;
   throw usageError(

@@ -19,8 +19,8 @@ const cluster = () => openKrillData(join(root, 'volume'), undefined as never);
 
 test('the change lists the objects that come back and those that disappear', async () => {
   await put('old');
-  const present = { 'pubd_objects/0/snapshot.json': repository({ b: '', c: '', d: '' }) };
-  await put('volume/krill/data', present);
+  const current = { 'pubd_objects/0/snapshot.json': repository({ b: '', c: '', d: '' }) };
+  await put('volume/krill/data', current);
   const compared = await compareData(opened(), settings, cluster());
   expect(compared).toMatchObject({ objects: 2, added: 1, removed: 2 });
   expect(compared).toMatchObject({ addedObjects: ['a'], removedObjects: ['c', 'd'] });

@@ -46,9 +46,9 @@ export async function compareData(
   // is a reason for a restore, so it must not prevent one.
   const found = await publishedObjects().catch(publishedObjects).catch(messageOf);
   const isUnreadable = typeof found === 'string';
-  const present = isUnreadable ? new Set<string>() : found;
+  const current = isUnreadable ? new Set<string>() : found;
   const objects = restored?.objects ?? new Set<string>();
-  const [addedObjects, removedObjects] = [missing(objects, present), missing(present, objects)];
+  const [addedObjects, removedObjects] = [missing(objects, current), missing(current, objects)];
   return {
     madeAt: new Date(madeAtMs).toISOString(),
     objects: objects.size,

@@ -19,7 +19,7 @@ import {
   startLocalKrill,
   useRealKrill,
 } from '@krillmanager/supervisor/testing/local-krill';
-import { rehearseKrill } from '@krillmanager/supervisor/trial/rehearse-krill';
+import { dryRunKrill } from '@krillmanager/supervisor/trial/rehearse-krill';
 import { eventually } from '@krillmanager/testkit/until';
 import { completeKeys } from './complete-keys.ts';
 import { rejoinParents } from './rejoin-parents.ts';
@@ -127,21 +127,21 @@ test('data without its keys, or with half a file, is refused by name', async () 
 });
 
 test('a rehearsal gives the trust anchor, and refuses what Krill cannot load', async () => {
-  const rehearse = async (change: (data: string) => void) => {
+  const dryRun = async (change: (data: string) => void) => {
     const data = await copyOf(registry);
     change(data);
     const places = { data, trustAnchor: join(data, '../ta'), work: join(data, '..') };
     mkdirSync(places.trustAnchor);
     const domains = { ...ofRegistry.domains, krill: new URL(address).host };
-    const found = await rehearseKrill({ ...ofRegistry, domains }, places);
+    const found = await dryRunKrill({ ...ofRegistry, domains }, places);
     return { ...found, anchor: readdirSync(places.trustAnchor) };
   };
-  expect(await rehearse(() => undefined)).toEqual({
+  expect(await dryRun(() => undefined)).toEqual({
     refusal: null,
     warnings: [],
     anchor: ['ta.cer.b64', 'ta.tal'],
   });
-  const damaged = await rehearse((data) => {
+  const damaged = await dryRun((data) => {
     for (const name of readdirSync(join(data, 'cas/testbed')))
       writeFileSync(join(data, 'cas/testbed', name), '{}');
   });
@@ -149,13 +149,13 @@ test('a rehearsal gives the trust anchor, and refuses what Krill cannot load', a
 });
 
 test('a CA from before a key roll gets a certificate again; a current one keeps its key', async () => {
-  const said: string[] = [];
+  const output: string[] = [];
   const rejoin = () =>
     rejoinParents(['child'], krillApi(overSocket(child.socket, 300_000)), (line) =>
-      said.push(line),
+      output.push(line),
     );
   await rejoin();
-  expect(said).toEqual([]);
+  expect(output).toEqual([]);
 
   const older = await copyOf(child);
   run(child, 'keyroll init --ca child');
@@ -168,7 +168,7 @@ test('a CA from before a key roll gets a certificate again; a current one keeps 
   child = await startLocalKrill(ofChild, join(root, 'child'));
 
   await rejoin();
-  expect(said).toEqual(['CA child leaves its parent registry, and joins it again']);
+  expect(output).toEqual(['CA child leaves its parent registry, and joins it again']);
   const key = (await phase('active'))?.active_key.key_id;
   const published = async () => readdirSync(join(registry.data, 'repo/rsync/current/testbed/0'));
   expect(await eventually(published, (names) => names.includes(`${key}.cer`), minuteMs)).toContain(
@@ -196,9 +196,7 @@ test('a rehearsal takes data whose only CA cannot publish, as a plain Krill does
     const status = async () => run(krill, '--format json repo status --ca lone');
     await eventually(status, (text) => text.includes('Failure'), minuteMs);
     const data = await copyOf(krill);
-    expect(
-      await rehearseKrill(settings, { data, trustAnchor: '', work: join(data, '..') }),
-    ).toEqual({
+    expect(await dryRunKrill(settings, { data, trustAnchor: '', work: join(data, '..') })).toEqual({
       refusal: null,
       warnings: [expect.stringContaining('CA lone does not publish')],
     });

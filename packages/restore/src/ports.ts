@@ -16,7 +16,7 @@ export interface RestorePorts {
   };
   readonly local: HostFiles;
   /** The data directory that the restore replaces. */
-  readonly presentData: () => Promise<string>;
+  readonly currentData: () => Promise<string>;
   /** Returns why a real Krill refuses these settings, or null. */
   readonly tryKrillOffline: (settings: ClusterSettings, secrets: string) => Promise<string | null>;
 }

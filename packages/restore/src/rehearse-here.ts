@@ -31,7 +31,7 @@ import {
   findOtherParties,
   moveService,
 } from '@krillmanager/krill-data';
-import { type Rehearsal, rehearsalPlaces } from '@krillmanager/supervisor/trial/rehearse-krill';
+import { type DryRun, dryRunPaths } from '@krillmanager/supervisor/trial/rehearse-krill';
 import { tryKrillOffline } from '@krillmanager/trial/try-krill-offline';
 import { completeKeys } from './complete-keys.ts';
 import type { RestorePorts } from './ports.ts';
@@ -57,8 +57,8 @@ export const tryKrillHere = (ports: Ports) => async (settings: ClusterSettings, 
  * @param work gets a copy for a while
  * @throws UserError that names the file, the key or the CA
  */
-export const rehearseHere =
-  (ports: Ports & Pick<RestorePorts, 'presentData' | 'keys'>) =>
+export const dryRunHere =
+  (ports: Ports & Pick<RestorePorts, 'currentData' | 'keys'>) =>
   async (backup: OpenedBackup, work: string, settings: ClusterSettings) => {
     const release = await loadedRelease(ports);
     const { containers } = ports;
@@ -74,7 +74,7 @@ export const rehearseHere =
     const formerAddress = await moveService(data, domains, uris.rsyncModule);
     const copy = join(work, 'rehearsal');
     await copyForTrial(data, copy);
-    const { refusal, warnings } = await runRehearsal(
+    const { refusal, warnings } = await runDryRun(
       { ...backup, data: copy },
       settings,
       release,
@@ -92,22 +92,22 @@ export const rehearseHere =
       formerAddress,
       warnings: [...keyWarnings, ...warnings.map(printable)],
       others,
-      gone: await findGone(data, others, await ports.presentData()),
+      gone: await findGone(data, others, await ports.currentData()),
     };
   };
 
 /** @param how `exercise` also changes the data, and keeps Krill's rsync tree */
-export async function runRehearsal(
+export async function runDryRun(
   { data, trustAnchor }: OpenedBackup,
   settings: ClusterSettings,
   release: InstalledRelease,
   containers: Containers,
   how: 'start' | 'exercise',
-): Promise<Rehearsal> {
+): Promise<DryRun> {
   await mkdir(trustAnchor, { recursive: true });
   // An unpatched Krill writes its rsync tree in any case, and at every serial.
   const treeBytes = settings.limits.krillRsyncTreeMiB * mebibyte;
-  const rsyncTree = tmpfs(`${rehearsalPlaces.data}/repo/rsync`, treeBytes);
+  const rsyncTree = tmpfs(`${dryRunPaths.data}/repo/rsync`, treeBytes);
   const krill = krillSpec(release, '', settings);
   const spec = {
     ...krill,
@@ -120,10 +120,10 @@ export async function runRehearsal(
     // The unpacked files belong to root.
     user: '0:0',
     mounts: [
-      writable(data, rehearsalPlaces.data),
-      writable(trustAnchor, rehearsalPlaces.trustAnchor),
+      writable(data, dryRunPaths.data),
+      writable(trustAnchor, dryRunPaths.trustAnchor),
       readable(release.directory, releaseDir(release)),
-      tmpfs(rehearsalPlaces.work),
+      tmpfs(dryRunPaths.work),
       ...(how === 'start' ? [rsyncTree] : []),
     ],
     isOffline: true,

@@ -10,15 +10,15 @@ import type { CaInfo, KrillApi } from '@krillmanager/krill-api';
 export async function rejoinParents(
   cas: readonly string[],
   api: KrillApi,
-  say: (line: string) => void,
+  log: (line: string) => void,
   clock: Clock = systemClock,
 ): Promise<void> {
   for (const ca of cas) {
     for (const { handle: parent } of (await api.ca(ca)).parents) {
       const isLost = await isKeyLost(ca, parent, api);
-      if (isLost === null) say(`the parent ${parent} of CA ${ca} does not answer`);
+      if (isLost === null) log(`the parent ${parent} of CA ${ca} does not answer`);
       if (isLost !== true) continue;
-      say(`CA ${ca} leaves its parent ${parent}, and joins it again`);
+      log(`CA ${ca} leaves its parent ${parent}, and joins it again`);
       await rejoin(ca, parent, api, clock);
     }
   }
@@ -44,13 +44,13 @@ async function isKeyLost(ca: string, parent: string, api: KrillApi): Promise<boo
  * undefined if the parent has not listed any resources yet.
  */
 async function issuedBy(parent: string, ca: string, api: KrillApi) {
-  const look = async () => (await api.parentStatuses(ca))[parent];
-  const before = (await look())?.last_exchange?.timestamp ?? 0;
+  const poll = async () => (await api.parentStatuses(ca))[parent];
+  const before = (await poll())?.last_exchange?.timestamp ?? 0;
   // Krill counts whole seconds.
   await pause(Math.min(1000, Math.max(0, (before + 1) * 1000 - Date.now())));
   await api.sync(ca, 'parents');
   for (const untilMs = Date.now() + 2 * minuteMs; Date.now() < untilMs; await pause(300)) {
-    const { last_exchange: last, classes = [] } = (await look()) ?? {};
+    const { last_exchange: last, classes = [] } = (await poll()) ?? {};
     if (!last || last.timestamp === before) continue;
     if (last.result !== 'Success') return null;
     if (classes.length === 0) return undefined;

@@ -13,17 +13,17 @@ import type { RestorePorts } from './ports.ts';
  * @param restored Krill's data directory in the backup
  */
 export async function saveRoas(
-  machine: Pick<RestorePorts, 'clock' | 'local' | 'presentData'>,
+  machine: Pick<RestorePorts, 'clock' | 'local' | 'currentData'>,
   restored: string,
-  say: (line: string) => void,
+  log: (line: string) => void,
 ): Promise<void> {
   try {
-    const data = await machine.presentData();
+    const data = await machine.currentData();
     const returning = new Set(await listCas(restored));
     const found = new Map<string, readonly Roa[]>();
     for (const ca of await listCas(data)) {
       const roas = await readRoas({ data }, ca).catch((error: unknown) =>
-        say(`! ${messageOf(error)}; they are not saved`),
+        log(`! ${messageOf(error)}; they are not saved`),
       );
       if (roas?.length) found.set(ca, roas);
     }
@@ -31,13 +31,13 @@ export async function saveRoas(
     // A repeated restore must not replace the file of the first one.
     const file = join(paths.backups, `roas-${timeInName(new Date(machine.clock.now()))}.csv`);
     await machine.local.write(file, formatCsv([...found.values()].flat()), rootOnly);
-    say(`The present ROAs are saved. To bring them back: krillmanager roas apply ${file}`);
+    log(`The present ROAs are saved. To bring them back: krillmanager roas apply ${file}`);
     const gone = [...found.keys()].filter((ca) => !returning.has(ca));
     if (gone.length > 0)
-      say(
+      log(
         `! Before that, create the CAs that the backup lacks, or delete their rows: ${gone.join(', ')}`,
       );
   } catch (error) {
-    say(`! the present ROAs are not saved: ${messageOf(error)}`);
+    log(`! the present ROAs are not saved: ${messageOf(error)}`);
   }
 }

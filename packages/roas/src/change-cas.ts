@@ -56,13 +56,16 @@ export async function observeCas<Payload>(
   const silent = rethrowAs('cannot ask Krill for its CAs', remedies.silentKrill);
   const cas = named.intersection(new Set(await api.cas().catch(silent)));
   const found = await mapCas(cas, async (ca) => {
-    const [info, present] = await Promise.all([api.ca(ca).catch(silent), read(ca)]);
-    return { ca, info, present };
+    const [info, current] = await Promise.all([api.ca(ca).catch(silent), read(ca)]);
+    return { ca, info, present: current };
   });
   return {
     infos: new Map(found.map(({ ca, info }) => [ca, info])),
     observed: new Map(
-      found.map(({ ca, info, present }) => [ca, { present, holds: holdsOf(info) }]),
+      found.map(({ ca, info, present: current }) => [
+        ca,
+        { present: current, holds: holdsOf(info) },
+      ]),
     ),
   };
 }

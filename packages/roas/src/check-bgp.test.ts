@@ -16,8 +16,12 @@ const route = (asn: number, state: string) => ({
   state: `announcement_${state}`,
 });
 const krill = () => jest.fn<KrillApi['analyseRoas']>().mockResolvedValue([]);
-const remove = (removed: Roa[], present: Roa[], analyseRoas: KrillApi['analyseRoas']) =>
-  checkBgp({ ca: 'a', added: [], removed }, { present, holds: () => true }, { analyseRoas });
+const remove = (removed: Roa[], current: Roa[], analyseRoas: KrillApi['analyseRoas']) =>
+  checkBgp(
+    { ca: 'a', added: [], removed },
+    { present: current, holds: () => true },
+    { analyseRoas },
+  );
 const gone = roa('10.0.1.0/24');
 
 test('only routes that become invalid are listed', async () => {

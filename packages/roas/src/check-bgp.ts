@@ -24,51 +24,51 @@ type Api = Pick<KrillApi, 'analyseRoas'>;
 /** The routes that are not invalid with the present ROAs, and would be with the planned ones. */
 export async function checkBgp(
   { ca, added, removed }: Pick<RoaStep, 'ca' | 'added' | 'removed'>,
-  { present, holds }: ObservedCa,
+  { present: current, holds }: ObservedCa,
   api: Api,
 ): Promise<BgpCheck> {
-  if (present.length + added.length > maxRoas) return tooLarge;
-  const before = overlapping(present, [...added, ...removed]).filter(({ prefix }) => holds(prefix));
-  if (copiedPrefixes(present, before) > maxCopiedPrefixes) return tooLarge;
+  if (current.length + added.length > maxRoas) return tooLarge;
+  const before = overlapping(current, [...added, ...removed]).filter(({ prefix }) => holds(prefix));
+  if (copiedPrefixes(current, before) > maxCopiedPrefixes) return tooLarge;
   const gone = new Set(removed.map(roaText));
   const after = [...before.filter((roa) => !gone.has(roaText(roa))), ...added];
-  const now = await analyse(ca, present, before, api);
+  const now = await analyse(ca, current, before, api);
   if (now.notChecked !== null) return now;
-  const then = await analyse(ca, present, after, api);
+  const then = await analyse(ca, current, after, api);
   const known = new Set(now.invalid.map(routeText));
   return { ...then, invalid: then.invalid.filter((route) => !known.has(routeText(route))) };
 }
 
 /** The routes that are invalid with the present ROAs, whatever their origin. */
-export async function checkPresentRoutes(
+export async function checkCurrentRoutes(
   ca: string,
-  { present, holds }: ObservedCa,
+  { present: current, holds }: ObservedCa,
   api: Api,
 ): Promise<BgpCheck> {
-  if (present.length > maxRoas) return tooLarge;
-  const held = present.filter(({ prefix }) => holds(prefix));
+  if (current.length > maxRoas) return tooLarge;
+  const held = current.filter(({ prefix }) => holds(prefix));
   if (held.length === 0) return { invalid: [], notChecked: null };
-  if (copiedPrefixes(present, held) > maxCopiedPrefixes) return tooLarge;
-  return analyse(ca, present, held, api);
+  if (copiedPrefixes(current, held) > maxCopiedPrefixes) return tooLarge;
+  return analyse(ca, current, held, api);
 }
 
 export function copiedPrefixes(
-  present: readonly Pick<Roa, 'asn'>[],
-  asked: typeof present,
+  current: readonly Pick<Roa, 'asn'>[],
+  asked: typeof current,
 ): number {
-  const byAsn = Map.groupBy(present, ({ asn }) => asn);
+  const byAsn = Map.groupBy(current, ({ asn }) => asn);
   return asked.reduce((sum, { asn }) => sum + (byAsn.get(asn)?.length ?? 0), 0);
 }
 
 /** The routes that are invalid if `roas` replace the present ones. */
 async function analyse(
   ca: string,
-  present: readonly Roa[],
+  current: readonly Roa[],
   roas: readonly Roa[],
   api: Api,
 ): Promise<BgpCheck> {
   // Asked for the bare difference, Krill would overlook less specific ROAs that stay.
-  const update = { removed: present.map(payloadOf), added: roas.map(payloadOf) };
+  const update = { removed: current.map(payloadOf), added: roas.map(payloadOf) };
   try {
     const entries = await api.analyseRoas(ca, update);
     return entries.some(({ state }) => state === 'roa_no_announcement_info')
@@ -80,10 +80,10 @@ async function analyse(
 }
 
 /** Only these ROAs matter for the routes that the change touches. */
-function overlapping(present: readonly Roa[], changed: readonly Roa[]): readonly Roa[] {
-  const [presentAbove, changedAbove] = [coveringPrefixes(present), coveringPrefixes(changed)];
-  const above = new Set(changed.flatMap(({ prefix }) => presentAbove(prefix)));
-  return present.filter(({ prefix }) => above.has(prefix) || changedAbove(prefix).length > 0);
+function overlapping(current: readonly Roa[], changed: readonly Roa[]): readonly Roa[] {
+  const [currentAbove, changedAbove] = [coveringPrefixes(current), coveringPrefixes(changed)];
+  const above = new Set(changed.flatMap(({ prefix }) => currentAbove(prefix)));
+  return current.filter(({ prefix }) => above.has(prefix) || changedAbove(prefix).length > 0);
 }
 
 /** "Disallowed" is invalid by a ROA for AS0. */

@@ -7,7 +7,7 @@
  */
 import { coveringPrefixes, messageOf, prefixBits, withinResources } from '@krillmanager/core';
 import type { KrillApi } from '@krillmanager/krill-api';
-import { checkPresentRoutes } from './check-bgp.ts';
+import { checkCurrentRoutes } from './check-bgp.ts';
 import { holdsOf, type ObservedCa } from './plan-roas.ts';
 import { readRoas } from './read-roas.ts';
 import type { Route, RoutesCheck } from './routes-record.ts';
@@ -37,7 +37,7 @@ export async function findInvalidRoutes(api: KrillApi, data: string): Promise<Ro
 
 /** @throws Error with the reason if they cannot be checked */
 export async function invalidRoutesOf(ca: string, own: ObservedCa, api: KrillApi) {
-  const { invalid, notChecked } = await checkPresentRoutes(ca, own, api);
+  const { invalid, notChecked } = await checkCurrentRoutes(ca, own, api);
   if (notChecked !== null) throw new Error(notChecked);
   if (invalid.length === 0) return invalid;
   const { children, resources: certified } = await api.ca(ca);

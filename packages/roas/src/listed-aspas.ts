@@ -30,13 +30,13 @@ export async function warnOfAspas(
   if (aspas.length === 0) return [];
   const warnings: string[] = [];
   for (const [ca, { holds }] of observed) {
-    const present = new Map(
+    const current = new Map(
       (await source.aspas(ca)).map(({ customer, providers }) => [customer, new Set(providers)]),
     );
     for (const { customer, providers } of aspas.filter((each) => holds(`AS${each.customer}`))) {
       // An AS without providers has only AS0.
       const wanted = new Set(providers.length > 0 ? providers : [0]);
-      if (present.get(customer)?.symmetricDifference(wanted).size === 0) continue;
+      if (current.get(customer)?.symmetricDifference(wanted).size === 0) continue;
       const aspa = `AS${customer} => ${asnsText([...wanted])}`;
       warnings.push(
         `the file's ASPA for AS${customer} is not applied. To publish it, run: krillc aspas add --ca ${ca} --aspa "${aspa}"`,

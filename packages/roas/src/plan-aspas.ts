@@ -33,11 +33,11 @@ export function planAspas(
       wrong.push({ line: firstLine, why: `Krill has no CA ${printable(ca)}: ${unknownCaHint}` });
       continue;
     }
-    const present = new Map(found.present.map((aspa) => [aspa.customer, sortAsns(aspa.providers)]));
+    const current = new Map(found.present.map((aspa) => [aspa.customer, sortAsns(aspa.providers)]));
     const wanted = new Map(wantedByCa.get(ca)?.map((aspa) => [aspa.customer, aspa]));
-    const changes = sortAsns(new Set([...present.keys(), ...wanted.keys()])).flatMap((customer) => {
+    const changes = sortAsns(new Set([...current.keys(), ...wanted.keys()])).flatMap((customer) => {
       const row = wanted.get(customer);
-      const [before, after] = [present.get(customer) ?? null, row?.providers ?? null];
+      const [before, after] = [current.get(customer) ?? null, row?.providers ?? null];
       if (before?.join() === after?.join()) return [];
       if (row && !found.holds(`AS${customer}`))
         wrong.push({

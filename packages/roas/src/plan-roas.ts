@@ -53,10 +53,10 @@ export function planRoas(
     const left = new Map(found.present.map((roa) => [roaText(roa), roa]));
     const [added, commented]: [Roa[], Roa[]] = [[], []];
     for (const { line, ...roa } of rows) {
-      const present = left.get(roaText(roa));
+      const current = left.get(roaText(roa));
       left.delete(roaText(roa));
-      if (present && (!file.hasComments || present.comment === roa.comment)) continue;
-      if (found.holds(roa.prefix)) (present ? commented : added).push(roa);
+      if (current && (!file.hasComments || current.comment === roa.comment)) continue;
+      if (found.holds(roa.prefix)) (current ? commented : added).push(roa);
       else
         wrong.push({
           line,

@@ -37,7 +37,7 @@ export function decodeList(bytes: Uint8Array): string {
   return new TextDecoder(isLegacy ? 'windows-1252' : encoding).decode(bytes);
 }
 
-type Form = readonly [sign: RegExp, name: string, todo?: string];
+type Form = readonly [sign: RegExp, name: string, remedy?: string];
 
 const ofValidator = 'ask the validator for CSV or JSON';
 
@@ -70,9 +70,9 @@ const textForms: readonly Form[] = [
 ];
 
 function refuseForms(forms: readonly Form[], beginning: string): void {
-  const [, name, todo] = forms.find(([sign]) => sign.test(beginning)) ?? [];
+  const [, name, remedy] = forms.find(([sign]) => sign.test(beginning)) ?? [];
   if (name === undefined) return;
-  throw usageError(`the file is ${name}`, todo ? `nothing was changed; ${todo}` : formHint);
+  throw usageError(`the file is ${name}`, remedy ? `nothing was changed; ${remedy}` : formHint);
 }
 
 export function parseJson(text: string): { value: unknown } | { error: string } {

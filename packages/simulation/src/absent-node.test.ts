@@ -40,7 +40,7 @@ const installed = ({ nodes: all }: FakeWorld) =>
 const assignment = (world: FakeWorld, ip: Ip) => world.at(h1).files.read(onVolume.wanted(ip));
 
 const servingHashes = (world: FakeWorld) =>
-  Promise.all(nodes.map(async (ip) => (await world.at(ip).agent.recall()).serving?.hash));
+  Promise.all(nodes.map(async (ip) => (await world.at(ip).agent.load()).serving?.hash));
 
 const labelledNodes = async (world: FakeWorld) =>
   (await world.at(h1).machine.swarm.nodes())
@@ -364,15 +364,15 @@ describe('beside a node that is shut out', () => {
 
   test('an interrupted upgrade that leaves it out still rolls back', async () => {
     const world = await prepare();
-    const present = '1.5.0';
-    world.releases.set(present, { ...release, release: present });
-    await krillmanager(world, h1, `upgrade ${present}`);
+    const current = '1.5.0';
+    world.releases.set(current, { ...release, release: current });
+    await krillmanager(world, h1, `upgrade ${current}`);
     await shutOut(world);
     await breakNextServices(world, h2);
     const line = `upgrade next --without ${h3}`;
     await interruptUpgrade(world, line);
     await expect(krillmanager(world, h1, line)).rejects.toThrow('does not work here');
-    expect(installed(world)).toEqual([present, present, present]);
+    expect(installed(world)).toEqual([current, current, current]);
   });
 
   test('a rollback to a release that would wait for it is refused', async () => {

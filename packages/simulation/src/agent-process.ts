@@ -21,7 +21,7 @@ import {
   tick,
 } from '@krillmanager/agent/logic';
 import { type Ip, type NodeStatus, type PeerReport, paths } from '@krillmanager/core';
-import type { Memory } from '@krillmanager/host';
+import type { LocalState } from '@krillmanager/host';
 import { localStore } from '@krillmanager/host';
 import type { SimulatedNode, Surroundings } from './simulated-node.ts';
 import { simulatedTaskPorts } from './simulated-tasks.ts';
@@ -93,7 +93,7 @@ export class AgentProcess {
       local: this.#node.local,
       clock: host.clock,
       isDiskStalled: () => false,
-      say: (line) => void this.#node.log.push(line),
+      log: (line) => void this.#node.log.push(line),
     });
     const { actions } = this;
     // Its calls are synchronous, and stay inside the agent.
@@ -109,7 +109,7 @@ export class AgentProcess {
       this.#tick = done;
       this.#failures = isFailure(done) ? this.#failures + 1 : 0;
       this.#restsUntilMs = host.clock.now() + pauseAfter(done, this.#failures);
-      await this.#tasks.look(done.view);
+      await this.#tasks.poll(done.view);
     } catch {
       // The agent died during its look. systemd restarts it.
       this.end();
@@ -157,7 +157,7 @@ export class AgentProcess {
   /** What it tells the others with its heartbeats. */
   get peerReport(): PeerReport & Pick<NodeStatus, 'cluster'> {
     return {
-      cluster: this.#tick?.view.memory.cluster ?? null,
+      cluster: this.#tick?.view.localState.cluster ?? null,
       serves: this.#node.serving.published,
       pause: this.actions?.pause() ?? null,
       ...reportSighting(this.#readings.krillSighting(), this.#node.machine.host.clock.now()),
@@ -187,7 +187,7 @@ export class AgentProcess {
       ...tasks.sources(),
       brick: await this.#node.brick.report(),
       copies: mounted && answering ? await this.#node.mount.copies() : undefined,
-      content: this.#node.serving.content(containers ?? [], this.#tick?.view.memory ?? {}),
+      content: this.#node.serving.content(containers ?? [], this.#tick?.view.localState ?? {}),
       krillAnswers: (containers ?? []).some(({ name }) => name === 'krill'),
       krillRefusal: null,
       held: this.#node.serving.held,
@@ -203,10 +203,10 @@ export class AgentProcess {
   }
 
   /** With a damaged record, the agent keeps what it has last read. */
-  async recall(): Promise<Partial<Memory>> {
+  async load(): Promise<Partial<LocalState>> {
     return localStore(this.#node.local)
-      .recall()
-      .catch(() => this.#tick?.view.memory ?? {});
+      .load()
+      .catch(() => this.#tick?.view.localState ?? {});
   }
 
   /** Only the files of the agent remain. */

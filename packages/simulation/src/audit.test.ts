@@ -4,7 +4,7 @@ import {
   type CaAudit,
   type Fault,
   type Ip,
-  isWell,
+  isHealthy,
   minuteMs,
   type NodeStatus,
   onVolume,
@@ -51,7 +51,7 @@ test('status is not green after six hours without a check, and the node stays re
   expect(await faultsAfter(25)).toEqual([1, 'roas-unchecked']);
   // A load balancer and an upgrade go by these.
   const status = (await world.portsAt(ip).agents.status(ip)) as NodeStatus;
-  expect([status.serving.ready, isWell(status)]).toEqual([true, true]);
+  expect([status.serving.ready, isHealthy(status)]).toEqual([true, true]);
   world.krill.audited = [auditedCa('ca', { configured: 1, valid: 1 })];
   expect(await faultsAfter(10)).toEqual([0]);
 });
@@ -96,7 +96,7 @@ test('the regular audit takes answers of ten minutes, except to confirm a new pr
       ages.push(Math.round((clock.now() - cachedSinceMs) / minuteMs));
       return result(...cas);
     };
-    await runAudit({ machine: { ...machine, clock, auditCas }, say: () => undefined }, isRegular);
+    await runAudit({ machine: { ...machine, clock, auditCas }, log: () => undefined }, isRegular);
     return ages;
   };
   const leftover = lackingCa('a', 'leftover', 'x');

@@ -117,10 +117,10 @@ describe('after a purge of GlusterFS', () => {
   test('status and init send a single server to recover, which keeps its data', async () => {
     const world = await purged(1);
     const { faults } = await statusOf(world);
-    const todo = expect.stringContaining('krillmanager recover');
-    expect(faults[0]).toMatchObject({ code: 'volume-records-lost', todo });
+    const remedy = expect.stringContaining('krillmanager recover');
+    expect(faults[0]).toMatchObject({ code: 'volume-records-lost', todo: remedy });
     expect(JSON.stringify(faults)).not.toContain('cleartext');
-    expect(await outputOf(world, 'init')).toEqual(todo);
+    expect(await outputOf(world, 'init')).toEqual(remedy);
     await krillmanager(world, h1, 'recover --yes');
     await expectRecovered(world);
   });

@@ -237,7 +237,7 @@ test("at rest, the checks start no container, and rarely ask for Docker's setup"
     jest.spyOn(node, 'tryImage'),
     jest.spyOn(node.machine.containers, 'info'),
   ];
-  for (let look = 0; look < 60; look += 1) await world.pass(10_000);
+  for (let poll = 0; poll < 60; poll += 1) await world.pass(10_000);
   expect(tried).not.toHaveBeenCalled();
   expect(asked.mock.calls.length).toBeLessThanOrEqual(3);
 });

@@ -40,14 +40,14 @@ const initOrStop = (
   });
 
 /** @returns the nodes afterwards. `lost` gets the nodes that stay off. */
-async function undergo(world: FakeWorld, present: readonly Ip[], lost: Set<Ip>, lot: Change) {
-  const { managers } = await seenFrom(world, present[0] ?? all[0]);
+async function undergo(world: FakeWorld, current: readonly Ip[], lost: Set<Ip>, lot: Change) {
+  const { managers } = await seenFrom(world, current[0] ?? all[0]);
   const self = managers[lot.runner % managers.length] as Ip;
   const others = lot.others.filter((ip) => ip !== self && !lost.has(ip));
-  if (others.length < 2) return present;
+  if (others.length < 2) return current;
   const list = [self, ...others] as const;
-  for (const ip of others) if (!present.includes(ip)) world.at(ip).awaitMaster();
-  const dead = lot.dies !== self && present.includes(lot.dies ?? self) ? lot.dies : null;
+  for (const ip of others) if (!current.includes(ip)) world.at(ip).awaitMaster();
+  const dead = lot.dies !== self && current.includes(lot.dies ?? self) ? lot.dies : null;
   if (dead !== null) world.at(dead).machine.host.powerOff();
   if (lot.interruptedAfter !== null) await initOrStop(world, list, lot.interruptedAfter);
   await initOrStop(world, list);
@@ -78,11 +78,11 @@ test('lists of nodes that change again and again, while servers die and runs are
   const lots = fc.array(change, { minLength: 1, maxLength: 4 });
   const undergoAll = async (changes: readonly Change[]) => {
     const world = freshWorld({ nodes: all.length });
-    let present: readonly Ip[] = all.slice(0, 3);
-    await initWith(world, present as [Ip, ...Ip[]]);
+    let current: readonly Ip[] = all.slice(0, 3);
+    await initWith(world, current as [Ip, ...Ip[]]);
     await world.settle();
     const lost = new Set<Ip>();
-    for (const each of changes) present = await undergo(world, present, lost, each);
+    for (const each of changes) current = await undergo(world, current, lost, each);
   };
   await fc.assert(fc.property(lots, undergoAll), { seed: -107_104_532, numRuns: 15 });
 });

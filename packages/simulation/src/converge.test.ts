@@ -24,9 +24,9 @@ const modes: readonly KrillSettings[] = [
 ];
 
 /** The result of a run without faults. */
-async function undisturbed(wish: Pick<Crash, 'nodes' | 'krill'>): Promise<string> {
-  const world = freshWorld(wish);
-  await initOnce(world, wish);
+async function undisturbed(request: Pick<Crash, 'nodes' | 'krill'>): Promise<string> {
+  const world = freshWorld(request);
+  await initOnce(world, request);
   await world.settle();
   return snapshot(world, master);
 }
@@ -35,13 +35,13 @@ const containerIds = async (world: FakeWorld) =>
   Promise.all(world.nodes.map(async (node) => (await node.containers()).map(({ id }) => id)));
 
 /** Runs `init` once more and returns what it and the agents did. */
-async function initAgain(world: FakeWorld, wish: Pick<Crash, 'nodes' | 'krill'>) {
+async function initAgain(world: FakeWorld, request: Pick<Crash, 'nodes' | 'krill'>) {
   const changed: string[] = [];
   const crossing: Crossing = (call, through) => {
     if (changes(call)) changed.push(call);
     return through();
   };
-  const done = await initOnce(world, wish, { crossing });
+  const done = await initOnce(world, request, { crossing });
   await world.pass(1000);
   const busy = world.nodes.map(({ agent }) => agent.action?.do).filter((doing) => doing !== 'rest');
   return { done, changed, busy };
@@ -64,13 +64,13 @@ const serialOf = (world: FakeWorld, path: string) => read(world, path)?.content 
 
 /** Files that must match must come from the same run. */
 function requireWhole(world: FakeWorld): void {
-  const authority = serialOf(world, onVolume.authority);
+  const tlsCa = serialOf(world, onVolume.authority);
   const pairs = [
     [onVolume.certificate, onVolume.certificateKey],
     [onVolume.krillCertificate, onVolume.krillKey],
   ] as const;
   for (const [certificate, key] of pairs) {
-    expect(fits(serialOf(world, certificate), serialOf(world, key), authority)).toBe(true);
+    expect(fits(serialOf(world, certificate), serialOf(world, key), tlsCa)).toBe(true);
   }
   expect(read(world, onVolume.joinMaterial)).toBeUndefined();
   expect(read(world, onVolume.krillPermit)).toBeUndefined();
@@ -78,10 +78,10 @@ function requireWhole(world: FakeWorld): void {
 }
 
 describe('init on a formed cluster', () => {
-  const wish = { nodes: 3, krill: own };
+  const request = { nodes: 3, krill: own };
   const formed = async () => {
-    const world = freshWorld(wish);
-    await initOnce(world, wish);
+    const world = freshWorld(request);
+    await initOnce(world, request);
     await world.settle();
     const tree = world.at(master).mount.tree;
     if (tree === null) throw new Error('the volume is not mounted');
@@ -92,18 +92,18 @@ describe('init on a formed cluster', () => {
     const { world, tree } = await formed();
     const before = serialOf(world, onVolume.krillToken);
     tree.remove(onVolume.krillToken);
-    await initAgain(world, wish);
+    await initAgain(world, request);
     expect(serialOf(world, onVolume.krillToken)).toHaveLength(before.length);
-    expect(await initAgain(world, wish)).toEqual(atRest);
+    expect(await initAgain(world, request)).toEqual(atRest);
   });
 
   test('gives Krill its settings again when they are lost', async () => {
     const { world, tree } = await formed();
     const before = tree.json(onVolume.krillSettings);
     tree.remove(onVolume.krillSettings);
-    await initAgain(world, wish);
+    await initAgain(world, request);
     expect(tree.json(onVolume.krillSettings)).toEqual(before);
-    expect(await initAgain(world, wish)).toEqual(atRest);
+    expect(await initAgain(world, request)).toEqual(atRest);
   });
 
   test.each([
@@ -113,10 +113,10 @@ describe('init on a formed cluster', () => {
     const { world, tree } = await formed();
     tree.put(onVolume.krillCertificate, foreignCertificate, rootOnly);
     for (const path of removed) tree.remove(path);
-    await initAgain(world, wish);
+    await initAgain(world, request);
     expect(tree.json(onVolume.krillSentinel)).toEqual(tree.json(onVolume.cluster));
     requireWhole(world);
-    expect(await initAgain(world, wish)).toEqual(atRest);
+    expect(await initAgain(world, request)).toEqual(atRest);
   });
 });
 
@@ -145,9 +145,9 @@ const fate: fc.Arbitrary<Crash> = fc.record({
 
 const ends = new Map<string, Promise<string>>();
 
-function undisturbedEnd(wish: Pick<Crash, 'nodes' | 'krill'>): Promise<string> {
-  const key = `${wish.nodes} ${wish.krill.mode}`;
-  const found = ends.get(key) ?? undisturbed(wish);
+function undisturbedEnd(request: Pick<Crash, 'nodes' | 'krill'>): Promise<string> {
+  const key = `${request.nodes} ${request.krill.mode}`;
+  const found = ends.get(key) ?? undisturbed(request);
   ends.set(key, found);
   return found;
 }
@@ -167,7 +167,7 @@ async function requireSameEnd(lot: Crash): Promise<void> {
 }
 
 describe('init that dies comes to the same end when it is run again, and then changes nothing', () => {
-  const wish = { nodes: 3, krill: own };
+  const request = { nodes: 3, krill: own };
 
   test('after any single change', async () => {
     const calls: string[] = [];
@@ -175,12 +175,12 @@ describe('init that dies comes to the same end when it is run again, and then ch
       if (changes(call)) calls.push(call);
       return through();
     };
-    await initOnce(freshWorld(wish), wish, { crossing });
+    await initOnce(freshWorld(request), request, { crossing });
     expect(calls.length).toBeGreaterThan(40);
     for (const change of crashPoints(1, calls.length)) {
       const end = { dies: 'after', change } as const;
       const troubles = [{ end, restMs: 0, reboots: null }];
-      await requireSameEnd({ ...wish, troubles, agentsActEvery: 1000, agentDeaths: [] });
+      await requireSameEnd({ ...request, troubles, agentsActEvery: 1000, agentDeaths: [] });
     }
   });
 
@@ -202,15 +202,15 @@ test('a worker that joins while init looks is not taken for another Swarm’s', 
 });
 
 test('a permit that Krill uses while init looks is not given again', async () => {
-  const wish = { nodes: 3, krill: own };
+  const request = { nodes: 3, krill: own };
   for (let at = 1; at <= 20; at += 1) {
-    const world = freshWorld(wish);
+    const world = freshWorld(request);
     // Interrupted after the step that creates Krill's service. So Krill is still starting when the
     // next run looks at the volume.
     const troubles = [{ end: { interruptedAfter: 26 }, restMs: 0, reboots: null }];
-    await runUntilCrash(world, { ...wish, troubles, agentsActEvery: 1000, agentDeaths: [] });
+    await runUntilCrash(world, { ...request, troubles, agentsActEvery: 1000, agentDeaths: [] });
     let reads = 0;
-    await initOnce(world, wish, {
+    await initOnce(world, request, {
       crossing: async (call, through) => {
         const answer = await through();
         if (call === 'files.read') reads += 1;

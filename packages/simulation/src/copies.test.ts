@@ -35,7 +35,7 @@ test('status says which copies are good, and never takes an empty one for comple
     { copy: 'good' },
   ]);
   world.at(h2).machine.host.powerOn();
-  for (let look = 0; look < 20; look += 1) {
+  for (let poll = 0; poll < 20; poll += 1) {
     await world.pass(1000);
     expect((await krillmanager(world, h3, 'status --json')).json.copiesWhole).toBe(false);
   }

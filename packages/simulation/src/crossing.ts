@@ -24,7 +24,7 @@ const acrossOne = (name: string, port: object, crossing: Crossing): object =>
   });
 
 /** Calls that only read, by the last part of their name. All others may change something. */
-const looks =
+const polls =
   /\.(membership|nodes|services|joinToken|hasAutolock|version|peers|volume|onlineBricks|healPending|state|read|list|named|isActive|facts|status|plainFacts|plainStatus|inspect|isSignedBy|sleep|info|singletons|history|missingImages|copies|family|uuid|isPooled|volumes|trust)$/;
 
-export const changes = (call: string): boolean => !looks.test(call);
+export const changes = (call: string): boolean => !polls.test(call);

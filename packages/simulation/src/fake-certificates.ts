@@ -20,9 +20,9 @@ export function fakeCertificates(clock: Clock): Certificates {
   };
   return {
     authority: async (commonName, days) => issue([commonName], days, null),
-    server: async (authority, names, days) => {
-      const { serial: issuer } = parse(authority.certificate);
-      if (authority.key.reveal() !== `key ${issuer}`) throw new Error('key values mismatch');
+    server: async (tlsCa, names, days) => {
+      const { serial: issuer } = parse(tlsCa.certificate);
+      if (tlsCa.key.reveal() !== `key ${issuer}`) throw new Error('key values mismatch');
       return issue(names, days, issuer);
     },
     inspect: async (certificate) => {
@@ -33,17 +33,16 @@ export function fakeCertificates(clock: Clock): Certificates {
       serial += 1;
       return { key: new Secret(`key ${serial}`), thumbprint: `thumbprint${serial}` };
     },
-    isSignedBy: async (authority, certificate) =>
-      parse(certificate).issuer === parse(authority).serial,
+    isSignedBy: async (tlsCa, certificate) => parse(certificate).issuer === parse(tlsCa).serial,
   };
 }
 
 const parse = (certificate: string): Content => JSON.parse(certificate) as Content;
 
 /** Whether this authority issued the certificate, and the key belongs to it. */
-export function fits(certificate: string, key: string, authority: string): boolean {
+export function fits(certificate: string, key: string, tlsCa: string): boolean {
   const { serial, issuer } = parse(certificate);
-  return issuer === parse(authority).serial && key === `key ${serial}`;
+  return issuer === parse(tlsCa).serial && key === `key ${serial}`;
 }
 
 export const isFakePair = (certificate: string, key: string): boolean =>

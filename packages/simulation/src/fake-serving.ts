@@ -6,7 +6,7 @@ import {
   type RepositoryVersion,
   sessionAndSerial,
 } from '@krillmanager/core';
-import type { Memory, ServedFiles } from '@krillmanager/host';
+import type { LocalState, ServedFiles } from '@krillmanager/host';
 import type { SimulatedNode, Surroundings } from './simulated-node.ts';
 
 const nothing = { session: null, serial: null, certificateProblem: null } as const;
@@ -35,8 +35,8 @@ export class FakeServing {
   }
 
   /** What a client on this machine would get from the serving stack. */
-  content(containers: readonly ContainerState[], memory: Partial<Memory>): ServedContent {
-    const { settings, serving } = memory;
+  content(containers: readonly ContainerState[], localState: Partial<LocalState>): ServedContent {
+    const { settings, serving } = localState;
     if (!settings || !serving) {
       return { ...nothing, httpProblem: 'nothing is served yet', rsyncProblem: null };
     }

@@ -93,7 +93,7 @@ export class FakeWorld {
    * Lets the agents finish their work. They delay some of it for a minute, e.g. a second restart.
    */
   async settle(): Promise<void> {
-    for (let looks = 0; looks < 10; looks += 1) await this.pass(longestRestMs);
+    for (let polls = 0; polls < 10; polls += 1) await this.pass(longestRestMs);
   }
 
   /** The node on which Krill's container runs. */

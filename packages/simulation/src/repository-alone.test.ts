@@ -49,7 +49,7 @@ test('restore says what the publishers have to do', async () => {
   );
   const others = { withParents: [], children: [], publishers: ['customer'] };
   const replace = () => ({
-    rehearseData: async () => ({ formerAddress: null, warnings: [], others, gone: [] }),
+    dryRunData: async () => ({ formerAddress: null, warnings: [], others, gone: [] }),
   });
   expect(await krillmanager(world, h1, `restore --yes ${file}`, { replace })).toMatchObject({
     stdout: expect.stringContaining('Restored.\nKrill has no CA'),

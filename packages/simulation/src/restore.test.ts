@@ -268,7 +268,7 @@ test('it names those outside, and lets its CAs join their parents again', async 
   const gone = ['newcomer'];
   const asked: (readonly string[])[] = [];
   const replace = () => ({
-    rehearseData: async () => ({ formerAddress: null, warnings: [], others, gone }),
+    dryRunData: async () => ({ formerAddress: null, warnings: [], others, gone }),
     rejoinParents: async (cas: readonly string[]) => void asked.push(cas),
   });
   await expect(krillmanager(world, h1, `restore ${file}`, { replace })).rejects.toThrow(
@@ -282,7 +282,7 @@ test('a real restore names those that it sets back, and all that it removes', as
   const others = { withParents: [], children: ['branch'], publishers: ['customer'] };
   const gone = Array.from({ length: 20 }, (_, at) => `late-${at}`);
   const replace = () => ({
-    rehearseData: async () => ({ formerAddress: null, warnings: [], others, gone }),
+    dryRunData: async () => ({ formerAddress: null, warnings: [], others, gone }),
   });
   const world = await changedWorld();
   const { stderr, json } = await krillmanager(world, h1, `restore --yes --json ${file}`, {
@@ -312,7 +312,7 @@ test('a spare server without a cluster tries a backup, and changes nothing', asy
   const { code, json } = await krillmanager(world, h1, `restore --dry-run --json ${file}`);
   expect({ code, json }).toMatchObject({ code: 0, json: { ok: true, objects: 1, missing: [] } });
   expect(localFiles()).toEqual(before);
-  const replace = () => ({ rehearseData: () => Promise.reject(new Error('CA ca does not load')) });
+  const replace = () => ({ dryRunData: () => Promise.reject(new Error('CA ca does not load')) });
   await expect(krillmanager(world, h1, `restore --dry-run ${file}`, { replace })).rejects.toThrow(
     'does not load',
   );

@@ -36,7 +36,7 @@ async function restore(option: string, { isFull = false } = {}) {
     mkdirSync(dirname(join(data, path)), { recursive: true });
     writeFileSync(join(data, path), JSON.stringify(content));
   }
-  const replace = (): Partial<CommandMachine> => ({ presentData: async () => data });
+  const replace = (): Partial<CommandMachine> => ({ currentData: async () => data });
   const { file } = (await krillmanager(world, ip, `backup --json ${temporaryDirectory()}`)).json;
   const { local } = world.at(ip);
   const write = local.write.bind(local);

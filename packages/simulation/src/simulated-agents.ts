@@ -15,8 +15,8 @@ export function simulatedAgents(self: Ip, nodeAt: (ip: Ip) => SimulatedNode): Ag
   const plain = (ip: Ip) => running(ip) ?? nodeAt(isOwn(ip) ? self : ip).impostor;
 
   const accessTo = async (ip: Ip): Promise<'member' | 'former' | 'refused' | 'closed'> => {
-    const { cluster, settings } = (await running(ip)?.agent.recall()) ?? {};
-    const own = await nodeAt(self).agent.recall();
+    const { cluster, settings } = (await running(ip)?.agent.load()) ?? {};
+    const own = await nodeAt(self).agent.load();
     const ownCluster = own.cluster ?? own.former?.cluster;
     if (!cluster || !ownCluster) return 'closed';
     if (cluster.id !== ownCluster.id || nodeAt(ip).tlsCa !== nodeAt(self).tlsCa) return 'refused';

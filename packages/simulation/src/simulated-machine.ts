@@ -193,7 +193,7 @@ export function simulatedMachine(
     otherParties: async () => ({ withParents: [], children: [], publishers: [] }),
     manifests: async () => new Map(),
     checkData: async () => ({ missingKeys: [], hsmKeys: [] }),
-    rehearseData: async ({ data }) => {
+    dryRunData: async ({ data }) => {
       await checkManifests(data);
       return {
         formerAddress: null,
@@ -248,7 +248,7 @@ const notSimulated = {
   memoryOf: refuse,
   jobs: { run: refuse },
   roaSources: refuse,
-  presentData: refuse,
+  currentData: refuse,
   findBackupsOn: refuse,
   nodeCertificates: new Proxy({} as CommandMachine['nodeCertificates'], { get: () => refuse }),
 };

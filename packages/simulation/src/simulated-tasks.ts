@@ -82,7 +82,7 @@ export function simulatedTaskPorts({
     readTimeSync: async () => ({ hasService: true, isSynchronised: true }),
     dockerUnit: { hasFailed: async () => false, stop: refuse, start: refuse },
     raftState: {
-      rememberRoot: async () => undefined,
+      saveRoot: async () => undefined,
       hasCrashed: async () => false,
       restart: refuse,
     },
@@ -105,7 +105,7 @@ export function simulatedTaskPorts({
     krillCan: async () => capabilitiesOf(dataPatches),
     krillOnBrick: { identity: async () => null, isSet: refuse, set: refuse, clear: refuse },
     rotateLogs: async () => undefined,
-    requests: { look: async () => undefined, metrics: () => [] },
+    requests: { poll: async () => undefined, metrics: () => [] },
     readFirewalls: async () => ({ chains: [], server: { addresses: [], interfaces: [] } }),
     firewall: { apply: async () => undefined, isLoaded: async () => true },
     accountsOf: async () => systemAccounts.map(({ name, id }) => `${name}:x:${id}`).join('\n'),
@@ -119,7 +119,7 @@ export function simulatedTaskPorts({
     monotonicMs: () => clock.now(),
     isDegraded: () => false,
     hasShutOut: () => false,
-    say: (line) => void log.push(line),
+    log: (line) => void log.push(line),
     warn: (line) => void log.push(`! ${line}`),
     // Heartbeats need sockets.
     link: {

@@ -14,7 +14,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { type ClusterSettings, minuteMs, onVolume, rootOnly } from '@krillmanager/core';
 import { ownAddresses } from '@krillmanager/host';
-import { placesBelow } from '@krillmanager/supervisor/paths';
+import { krillPathsBelow } from '@krillmanager/supervisor/paths';
 import {
   type Killable,
   programs,
@@ -33,7 +33,7 @@ jest.setTimeout(5 * minuteMs);
 const [h1] = addresses(1);
 const world = freshWorld({ nodes: 1 });
 const root = temporaryDirectory();
-const places = placesBelow(root);
+const places = krillPathsBelow(root);
 const testbed = { mode: 'testbed', cas: 2, roas: 1, bgp: false } as const;
 const password = 'the first password';
 let supervisor: Killable | undefined;

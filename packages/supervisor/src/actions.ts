@@ -14,11 +14,11 @@ import {
   pauseSchema,
   type SupervisorAction,
 } from '@krillmanager/core';
-import type { Places } from './paths.ts';
+import type { KrillPaths } from './paths.ts';
 import type { Supervision } from './supervision.ts';
 
-export interface Actor extends Pick<Supervision, 'say'> {
-  readonly places: Pick<Places, 'actions' | 'pause'>;
+export interface Actor extends Pick<Supervision, 'log'> {
+  readonly paths: Pick<KrillPaths, 'actions' | 'pause'>;
 }
 
 /** Of each action, more than a minute brings. By then the agent has read them. */
@@ -32,18 +32,18 @@ function readJson(path: string): unknown {
   }
 }
 
-export const lastActions = ({ places }: Actor): readonly SupervisorAction[] =>
-  parseSupervisorActions(readJson(places.actions))?.actions ?? [];
+export const lastActions = ({ paths }: Actor): readonly SupervisorAction[] =>
+  parseSupervisorActions(readJson(paths.actions))?.actions ?? [];
 
 export const actionsOf = (actor: Actor): Actions => ({
   permits: (name) => {
-    const pause = readJson(actor.places.pause);
+    const pause = readJson(actor.paths.pause);
     if (pauseSchema(pause) && isPaused(name, pause, Date.now())) return false;
     return !isOverBudget(name, lastActions(actor), Date.now());
   },
   record: (code, text) => {
-    const { places, say } = actor;
-    say(text);
+    const { paths, log } = actor;
+    log(text);
     const former = lastActions(actor);
     const number = (former.at(-1)?.number ?? 0) + 1;
     const all = [
@@ -54,10 +54,10 @@ export const actionsOf = (actor: Actor): Actions => ({
     const dropped = all.filter((each) => each.code === code).slice(0, -maxCount);
     const actions = all.filter((each) => !dropped.includes(each));
     try {
-      writeFileSync(`${places.actions}.new`, JSON.stringify({ actions }), { mode: 0o644 });
-      renameSync(`${places.actions}.new`, places.actions);
+      writeFileSync(`${paths.actions}.new`, JSON.stringify({ actions }), { mode: 0o644 });
+      renameSync(`${paths.actions}.new`, paths.actions);
     } catch (error) {
-      say(`that event is not recorded: ${messageOf(error)}`);
+      log(`that event is not recorded: ${messageOf(error)}`);
     }
   },
 });

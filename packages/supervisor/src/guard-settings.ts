@@ -15,7 +15,7 @@ import {
 } from '@krillmanager/core';
 import { orWhenMissing, readText } from '@krillmanager/host';
 import { type KrillKeys, parseKrillSecrets } from './krill/krill-secrets.ts';
-import type { Places } from './paths.ts';
+import type { KrillPaths } from './paths.ts';
 import { readGuarded } from './records.ts';
 import { Refusal } from './refusal.ts';
 
@@ -27,8 +27,8 @@ export const settingsSchema = recordOf(() => ({
 }));
 
 /** The stored settings, with defaults added. */
-export async function readSettings(places: Places): Promise<ClusterSettings> {
-  const settings = await readGuarded(places.settings, settingsSchema);
+export async function readSettings(paths: KrillPaths): Promise<ClusterSettings> {
+  const settings = await readGuarded(paths.settings, settingsSchema);
   if (settings === null) {
     throw new Refusal('krill-unprepared', 'the volume has no settings for it', {
       todo: 'run "krillmanager init"',
@@ -38,8 +38,8 @@ export async function readSettings(places: Places): Promise<ClusterSettings> {
 }
 
 /** The token of Krill's administrator. */
-export async function readToken(places: Places): Promise<string> {
-  const token = (await orWhenMissing('', readText(places.token))).trim();
+export async function readToken(paths: KrillPaths): Promise<string> {
+  const token = (await orWhenMissing('', readText(paths.token))).trim();
   if (token !== '') return token;
   throw new Refusal('krill-no-token', "the token of Krill's administrator is missing", {
     todo: 'run "krillmanager init": it makes another one',
@@ -47,13 +47,16 @@ export async function readToken(places: Places): Promise<string> {
 }
 
 /** What `users add` and `users remove` have decided. */
-export const readUsers = async (places: Places): Promise<StoredUsers> =>
-  (await readGuarded(places.users, storedUsersSchema))?.users ?? {};
+export const readUsers = async (paths: KrillPaths): Promise<StoredUsers> =>
+  (await readGuarded(paths.users, storedUsersSchema))?.users ?? {};
 
 /** The keys of `krill.secretsFile`. */
-export async function readSecrets(places: Places, { krill }: ClusterSettings): Promise<KrillKeys> {
+export async function readSecrets(
+  paths: KrillPaths,
+  { krill }: ClusterSettings,
+): Promise<KrillKeys> {
   if (krill.secretsFile === undefined) return {};
-  const text = await orWhenMissing(null, readText(places.secrets));
+  const text = await orWhenMissing(null, readText(paths.secrets));
   if (text !== null) return parseKrillSecrets(text);
   throw new Refusal('krill-settings-fail', 'the volume lacks the copy of krill.secretsFile', {
     todo: `run "krillmanager init" on the server that has ${krill.secretsFile}`,

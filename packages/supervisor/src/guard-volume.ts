@@ -10,7 +10,7 @@ import { readdir, rm, stat, statfs, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { field, onVolume, paths, recordOf } from '@krillmanager/core';
 import { errorCode, orWhenMissing } from '@krillmanager/host';
-import type { Places } from './paths.ts';
+import type { KrillPaths } from './paths.ts';
 import { readGuarded } from './records.ts';
 import { Refusal } from './refusal.ts';
 import type { Supervision } from './supervision.ts';
@@ -30,16 +30,16 @@ const sentinelSchema = recordOf(() => ({ id: field.text }));
 
 /** @throws Refusal unless this cluster prepared the directory for Krill on its volume. */
 export async function assertOwnVolume({
-  places,
+  paths: krillPaths,
   clusterId,
   isVolume,
-}: Pick<Supervision, 'places' | 'clusterId' | 'isVolume'>): Promise<void> {
-  if (!(await isVolume(places.krill))) {
+}: Pick<Supervision, 'paths' | 'clusterId' | 'isVolume'>): Promise<void> {
+  if (!(await isVolume(krillPaths.krill))) {
     throw new Refusal('krill-off-volume', 'its directory is not on the replicated volume', {
       todo: 'see why the volume is not mounted on this node: "krillmanager logs agent"; the files in its place are kept',
     });
   }
-  const sentinel = await readGuarded(places.sentinel, sentinelSchema);
+  const sentinel = await readGuarded(krillPaths.sentinel, sentinelSchema);
   if (sentinel === null) {
     throw new Refusal(
       'krill-unprepared',
@@ -66,7 +66,7 @@ export async function assertOwnVolume({
  * it. Krill would then load the old data.
  * @throws Error in that case. This container's mounts are stale, too, so a new one must start
  */
-export async function assertDataNotStale({ krill, data }: Places): Promise<void> {
+export async function assertDataNotStale({ krill, data }: KrillPaths): Promise<void> {
   const inodeOf = async (path: string) =>
     (await orWhenMissing(null, stat(path, { bigint: true })))?.ino;
   const dataInode = await inodeOf(data);
@@ -82,7 +82,7 @@ export async function assertDataNotStale({ krill, data }: Places): Promise<void>
  * Tries a write. The volume reports the free space of its fullest brick, but the other bricks may
  * still be enough for a quorum.
  */
-export async function hasFreeSpace({ state }: Places): Promise<boolean> {
+export async function hasFreeSpace({ state }: KrillPaths): Promise<boolean> {
   const guardDirectory = dirname(state);
   try {
     await writeFile(join(guardDirectory, `${probePrefix}${randomUUID()}`), 'room', { flush: true });

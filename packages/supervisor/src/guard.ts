@@ -13,7 +13,7 @@ import { orWhenMissing } from '@krillmanager/host';
 import { hasDeletedAllCas, hasRepository, listCas } from '@krillmanager/krill-data';
 import { settingsSchema } from './guard-settings.ts';
 import { hostPath } from './guard-volume.ts';
-import type { Places } from './paths.ts';
+import type { KrillPaths } from './paths.ts';
 import { readGuarded } from './records.ts';
 import { Refusal } from './refusal.ts';
 import type { Permission } from './supervision.ts';
@@ -21,20 +21,20 @@ import type { Permission } from './supervision.ts';
 const permitSchema = recordOf(() => ({}));
 
 /** @throws Refusal if the agent, the state on the volume or the data do not allow a start. */
-export async function checkStartPermission(places: Places): Promise<Permission> {
+export async function checkStartPermission(paths: KrillPaths): Promise<Permission> {
   // The agent creates this file while it suspects that the cluster has removed this node.
-  if ((await orWhenMissing(null, stat(places.blocked))) !== null) {
+  if ((await orWhenMissing(null, stat(paths.blocked))) !== null) {
     throw new Refusal('node-doubted', 'the cluster may have gone on without this server', {
       todo: 'see "krillmanager status" here, and on the other servers',
     });
   }
   // Each read returns null for a missing file, and throws a Refusal for a damaged one.
-  const record = await readGuarded(places.state, krillStateSchema);
-  const settings = await readGuarded(places.settings, settingsSchema);
-  const hasPermit = (await readGuarded(places.permit, permitSchema)) !== null;
+  const record = await readGuarded(paths.state, krillStateSchema);
+  const settings = await readGuarded(paths.settings, settingsSchema);
+  const hasPermit = (await readGuarded(paths.permit, permitSchema)) !== null;
   const state = record === null ? 'absent' : record.state;
   const configuredMode = (settings && openSettings(settings))?.krill.mode;
-  const hasContent = await hasData(places.data, { state, configuredMode });
+  const hasContent = await hasData(paths.data, { state, configuredMode });
   return decideStart({ state, hasContent, hasPermit, recordedMode: record?.mode, configuredMode });
 }
 

@@ -11,7 +11,7 @@ import { OutsidePublisher } from '@krillmanager/testkit/outside-publisher';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { testIfFull } from '@krillmanager/testkit/test-if-full';
 import { checkStartPermission } from './guard.ts';
-import { placesBelow } from './paths.ts';
+import { krillPathsBelow } from './paths.ts';
 import {
   type Killable,
   killAt,
@@ -21,11 +21,11 @@ import {
   type Write,
 } from './testing/killable.ts';
 import { settingsWith, useRealKrill } from './testing/local-krill.ts';
-import { rehearseKrill } from './trial/rehearse-krill.ts';
+import { dryRunKrill } from './trial/rehearse-krill.ts';
 
 const program = fileURLToPath(new URL('./testing/real-supervisor.ts', import.meta.url));
 const root = temporaryDirectory();
-const places = placesBelow(root);
+const paths = krillPathsBelow(root);
 let supervisor: Killable | undefined;
 
 jest.setTimeout(isFull ? hourMs : 5 * minuteMs);
@@ -33,7 +33,7 @@ jest.setTimeout(isFull ? hourMs : 5 * minuteMs);
 // Krill would listen on port 3000 of this machine's addresses.
 beforeAll(async () => {
   const script = `#!/bin/sh
-    sed -i 's/^port = .*/port = 0/; s/^ip = .*/ip = "127.0.0.1"/' ${places.configuration}
+    sed -i 's/^port = .*/port = 0/; s/^ip = .*/ip = "127.0.0.1"/' ${paths.configuration}
     exec ${programs}/krill "$@"`;
   await mkdir(join(root, 'bin'));
   await writeFile(join(root, 'bin/krill'), script, { mode: 0o755 });
@@ -46,16 +46,16 @@ afterAll(async () => {
 /** Prepares Krill's directories as `init` does for a mode. They need not be on a volume. */
 async function prepare(krill: object = { mode: 'own', ca: 'main' }): Promise<void> {
   await supervisor?.kill();
-  await rm(places.krill, { recursive: true, force: true });
-  for (const each of [places.data, ...[places.state, places.ends, places.socket].map(dirname)]) {
+  await rm(paths.krill, { recursive: true, force: true });
+  for (const each of [paths.data, ...[paths.state, paths.ends, paths.socket].map(dirname)]) {
     await mkdir(each, { recursive: true });
   }
   const domains = { krill: 'krill.lab', rrdp: 'rrdp.lab', rsync: 'rsync.lab' };
   const settings = { nodes: ownAddresses(), domains, krill: { ...krill, bgp: false } };
-  await writeFile(places.sentinel, JSON.stringify({ id: 'cluster-1', epoch: 1 }));
-  await writeFile(places.settings, JSON.stringify(settings));
-  await writeFile(places.permit, '{"id":"1"}');
-  await writeFile(places.token, 'a "quoted" \\ token\n');
+  await writeFile(paths.sentinel, JSON.stringify({ id: 'cluster-1', epoch: 1 }));
+  await writeFile(paths.settings, JSON.stringify(settings));
+  await writeFile(paths.permit, '{"id":"1"}');
+  await writeFile(paths.token, 'a "quoted" \\ token\n');
 }
 
 /** Kills the supervisor, and starts another. @returns whether Krill got ready before the write */
@@ -80,11 +80,11 @@ async function expectWorkingCa(): Promise<void> {
   expect(await krillc('list')).toMatch(/^main$/m);
   expect(await krillc('pubserver publishers list')).toContain('Publishers: main');
   expect(await krillc('repo status --ca main')).toContain('Status: success');
-  expect(await readFile(places.state, 'utf8')).toBe('{"state":"initialised"}');
+  expect(await readFile(paths.state, 'utf8')).toBe('{"state":"initialised"}');
   // Krill is healthy even if it cannot sign. A new CA needs a signature.
   await krillc('add --ca signs');
   await krillc('delete --ca signs');
-  const notification = join(places.data, 'repo/rrdp/notification.xml');
+  const notification = join(paths.data, 'repo/rrdp/notification.xml');
   await supervisor?.reaches(() => existsSync(notification));
   expect((await stat(notification)).size).toBeGreaterThan(0);
 }
@@ -96,7 +96,7 @@ test('a real Krill gets a CA that publishes in a repository of its own', async (
 });
 
 test('it signs after a kill has left the empty directory of a second signer', async () => {
-  await mkdir(join(places.data, 'signers/00000000-0000-4000-8000-000000000000'));
+  await mkdir(join(paths.data, 'signers/00000000-0000-4000-8000-000000000000'));
   await expectWorkingCa();
 });
 
@@ -111,8 +111,8 @@ test('an initialisation that is killed again and again goes on where it died', a
   for (const store of ['properties', 'signers', 'pubd', 'pubd_objects', 'cas']) {
     expect(await start([1, `/${store}/`])).toBe(false);
     // The entity's directory, and no file in it.
-    expect(await readdir(join(places.data, store), { recursive: true })).toHaveLength(1);
-    expect(await readFile(places.state, 'utf8')).toBe('{"state":"initialising","mode":"own"}');
+    expect(await readdir(join(paths.data, store), { recursive: true })).toHaveLength(1);
+    expect(await readFile(paths.state, 'utf8')).toBe('{"state":"initialising","mode":"own"}');
   }
   await expectWorkingCa();
 });
@@ -140,18 +140,17 @@ test('Krill gets only a CA where another repository is used', async () => {
 describe('a repository alone', () => {
   const reportsPublishers = (count: number) =>
     supervisor?.reaches(
-      () =>
-        existsSync(places.ca) && JSON.parse(readFileSync(places.ca, 'utf8')).publishers === count,
+      () => existsSync(paths.ca) && JSON.parse(readFileSync(paths.ca, 'utf8')).publishers === count,
     );
-  const writtenVersion = async () => sessionAndSerial((await readNotification(places.data)) ?? '');
+  const writtenVersion = async () => sessionAndSerial((await readNotification(paths.data)) ?? '');
   const writesSerial = (serial: number) =>
     supervisor?.reaches(async () => (await writtenVersion()).serial === serial);
   let publisher: OutsidePublisher;
 
   async function copyWithout(...stores: readonly string[]) {
     const work = temporaryDirectory();
-    const copy = placesBelow(work);
-    await cp(places.krill, copy.krill, { recursive: true });
+    const copy = krillPathsBelow(work);
+    await cp(paths.krill, copy.krill, { recursive: true });
     for (const store of stores) await rm(join(copy.data, store), { recursive: true });
     return { ...copy, work };
   }
@@ -162,9 +161,9 @@ describe('a repository alone', () => {
       expect(await start([1, `/${store}/`])).toBe(false);
     expect(await start()).toBe(true);
     expect(JSON.parse(await krillc('--format json list'))).toEqual({ cas: [] });
-    await supervisor?.reaches(async () => (await readNotification(places.data)) !== null);
+    await supervisor?.reaches(async () => (await readNotification(paths.data)) !== null);
     expect(await reportsPublishers(0)).toBe(true);
-    publisher = await OutsidePublisher.add(places.socket, 'customer');
+    publisher = await OutsidePublisher.add(paths.socket, 'customer');
     expect(await reportsPublishers(1)).toBe(true);
   });
 
@@ -196,7 +195,7 @@ describe('a repository alone', () => {
   });
 
   test('needs its key for a backup or a restore', async () => {
-    expect((await checkData(places.data, false)).missingKeys).toEqual([]);
+    expect((await checkData(paths.data, false)).missingKeys).toEqual([]);
     const { data } = await copyWithout('keys');
     const { missingKeys } = await checkData(data, false);
     expect(missingKeys.map(({ owner }) => owner)).toEqual(['signer', 'repository']);
@@ -205,25 +204,25 @@ describe('a repository alone', () => {
   test('passes the trial of an upgrade or a restore, unless its publishers are lost', async () => {
     useRealKrill();
     const settings = settingsWith({ mode: 'repository' });
-    expect(await rehearseKrill(settings, await copyWithout('repo'), true)).toEqual({
+    expect(await dryRunKrill(settings, await copyWithout('repo'), true)).toEqual({
       refusal: null,
       warnings: [],
       withRoa: null,
     });
-    const { refusal } = await rehearseKrill(settings, await copyWithout('repo', 'pubd'));
+    const { refusal } = await dryRunKrill(settings, await copyWithout('repo', 'pubd'));
     expect(refusal).toContain('its repository does not load');
   });
 
   test('passes the trial with an object that waits for the next serial', async () => {
     await prepare({ mode: 'repository', settings: { rrdp_delta_interval_min_seconds: 30 } });
     await start();
-    await supervisor?.reaches(async () => (await readNotification(places.data)) !== null);
-    await (await OutsidePublisher.add(places.socket, 'customer')).publish({ 'a.roa': 2000 });
+    await supervisor?.reaches(async () => (await readNotification(paths.data)) !== null);
+    await (await OutsidePublisher.add(paths.socket, 'customer')).publish({ 'a.roa': 2000 });
     await supervisor?.reaches(async () =>
-      (await readPendingPublishing(places.data)).some(({ dueMs }) => dueMs > Date.now()),
+      (await readPendingPublishing(paths.data)).some(({ dueMs }) => dueMs > Date.now()),
     );
     await supervisor?.kill();
     const settings = settingsWith({ mode: 'repository' });
-    expect((await rehearseKrill(settings, await copyWithout('repo'), true)).refusal).toBeNull();
+    expect((await dryRunKrill(settings, await copyWithout('repo'), true)).refusal).toBeNull();
   });
 });

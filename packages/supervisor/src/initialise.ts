@@ -5,23 +5,23 @@ import { writeDurably } from '@krillmanager/host';
 import type { KrillApi } from '@krillmanager/krill-api';
 import { ifAnswered } from '@krillmanager/krill-api';
 import { krillc } from './krill/krill-process.ts';
-import type { Places } from './paths.ts';
+import type { KrillPaths } from './paths.ts';
 
 const askEveryMs = 100;
 
 /** Uses the one-shot permit. If Krill dies from here on, "initialising" and the mode remain. */
 export async function beginInitialisation(
-  places: Places,
+  paths: KrillPaths,
   { krill: { mode } }: ClusterSettings,
   wanted: AbortSignal,
 ): Promise<void> {
   const state = JSON.stringify({ state: 'initialising', mode });
-  await writeDurably(places.state, state, { mode: 0o600, wanted });
-  await rm(places.permit, { force: true });
+  await writeDurably(paths.state, state, { mode: 0o600, wanted });
+  await rm(paths.permit, { force: true });
 }
 
 interface Initialisation {
-  readonly places: Places;
+  readonly paths: KrillPaths;
   readonly settings: ClusterSettings;
   readonly api: KrillApi;
   /** An earlier initialisation died, and some of its commands may be done. */
@@ -32,12 +32,12 @@ interface Initialisation {
 
 /** Creates what the mode needs in the running Krill, then records the state on the volume. */
 export async function completeInitialisation(initialisation: Initialisation): Promise<void> {
-  const { places, settings, wanted } = initialisation;
+  const { paths, settings, wanted } = initialisation;
   const { krill } = settings;
   if (krill.mode === 'testbed') await keepTrustAnchor(initialisation);
   else await makeRepositoryAndCa(krill, initialisation);
   const state = JSON.stringify({ state: 'initialised' });
-  await writeDurably(places.state, state, { mode: 0o600, wanted });
+  await writeDurably(paths.state, state, { mode: 0o600, wanted });
 }
 
 /** Krill listens once its data is ready. With a test bed, all its CAs and ROAs exist then. */
@@ -51,24 +51,24 @@ export async function awaitAnswer<T>(ask: () => Promise<T>, wanted: AbortSignal)
 }
 
 export async function keepTrustAnchor({
-  places,
+  paths,
   api,
   wanted,
 }: Pick<Initialisation, 'api' | 'wanted'> & {
-  readonly places: Pick<Places, 'trustAnchor'>;
+  readonly paths: Pick<KrillPaths, 'trustAnchor'>;
 }): Promise<void> {
   const locator = await awaitAnswer(() => api.trustAnchor('ta.tal'), wanted);
   const certificate = await awaitAnswer(() => api.trustAnchor('ta.cer'), wanted);
   const published = { mode: 0o644, wanted };
   const encoded = certificate.toString('base64');
-  await writeDurably(`${places.trustAnchor}/ta.cer.b64`, encoded, published);
-  await writeDurably(`${places.trustAnchor}/ta.tal`, locator.toString('utf8'), published);
+  await writeDurably(`${paths.trustAnchor}/ta.cer.b64`, encoded, published);
+  await writeDurably(`${paths.trustAnchor}/ta.tal`, locator.toString('utf8'), published);
 }
 
 /** Makes those that the mode has. Skips each command that an earlier, interrupted run completed. */
 async function makeRepositoryAndCa(
   krill: Exclude<KrillSettings, { mode: 'testbed' }>,
-  { places, settings, resumed, wanted }: Initialisation,
+  { paths, settings, resumed, wanted }: Initialisation,
 ): Promise<void> {
   const ask = (argv: readonly string[]) => krillc(argv, wanted);
   const succeeds = async (argv: readonly string[]) => resumed && (await ask(argv).then(...yesOrNo));
@@ -91,7 +91,7 @@ async function makeRepositoryAndCa(
   if (mode === 'third-party') return;
   if (await succeeds(['repo', 'show', '--ca', ca])) return;
   // Passed as a file, because krillc opens its input by name, and a pipe of Node has none.
-  const { exchange } = places;
+  const { exchange } = paths;
   const publish = async (): Promise<string> => {
     if (await lists([...publishers, 'list'])) {
       return ask([...publishers, 'response', '--publisher', ca]);

@@ -8,7 +8,7 @@ import {
 } from '@krillmanager/core';
 
 /** The paths inside Krill's container. Tests put another root before them. */
-export function placesBelow(root: string) {
+export function krillPathsBelow(root: string) {
   const krill = join(root, 'var/krill');
   const guard = join(krill, 'guard');
   return {
@@ -76,4 +76,4 @@ export function placesBelow(root: string) {
   };
 }
 
-export type Places = ReturnType<typeof placesBelow>;
+export type KrillPaths = ReturnType<typeof krillPathsBelow>;

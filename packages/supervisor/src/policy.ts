@@ -57,7 +57,7 @@ export const refusalMs = 30_000;
 export const refusalEveryMs = 1000;
 
 /** How often a running Krill is checked. */
-export const lookEveryMs = 20_000;
+export const pollIntervalMs = 20_000;
 /**
  * A fault counts as lasting after this many checks in a row (12 minutes). Krill repeats a failed
  * exchange after 5 minutes, and never needs this long to write its repository.

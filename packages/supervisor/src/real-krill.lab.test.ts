@@ -15,10 +15,10 @@ import { isFull } from '@krillmanager/testkit/counts';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { unpacked } from '@krillmanager/testkit/unpacked';
 import { eventually } from '@krillmanager/testkit/until';
-import { placesBelow } from './paths.ts';
+import { krillPathsBelow } from './paths.ts';
 import { hangCheckEveryMs } from './policy.ts';
 import { settingsWith, startLocalKrill, useRealKrill } from './testing/local-krill.ts';
-import { rehearseKrill } from './trial/rehearse-krill.ts';
+import { dryRunKrill } from './trial/rehearse-krill.ts';
 import { tryKrill } from './trial/try-krill.ts';
 import { dumpWatch } from './watch/watch-dump.ts';
 import { watchHang } from './watch/watch-hang.ts';
@@ -65,11 +65,11 @@ describe('a trial', () => {
   });
 
   test('quotes no secret', async () => {
-    const said = await trial(
+    const output = await trial(
       {},
       '[auth_users.joe]\npassword_hash = 73914\nsalt = "00"\nrole = "admin"',
     );
-    expect(said).toContain('invalid type: integer `[secret]`');
+    expect(output).toContain('invalid type: integer `[secret]`');
   });
 
   test('logs in to an HSM, makes one key for all trials, and notices another token', async () => {
@@ -98,12 +98,12 @@ describe('a trial', () => {
     expect(await trial(await hsm('second'), pin('73914'), false)).toContain(
       'does not have the keys',
     );
-    const said = [
+    const output = [
       await trial(first, pin('00000')),
       await trial(await hsm('third', { lib_path: '/none.so' }), pin('73914')),
       await trial(await hsm('fourth', { slot: 'none' }), pin('73914')),
     ];
-    expect(said).toEqual([
+    expect(output).toEqual([
       expect.stringMatching(/"HSM" is not ready: .*PIN/),
       expect.stringContaining('/none.so'),
       expect.stringContaining("with label 'none'"),
@@ -122,22 +122,22 @@ describe('a Krill that does not answer', () => {
     // With one worker, one large call is sure to keep Krill from answering any other.
     const settings = settingsWith({ environment: { ...environment, TOKIO_WORKER_THREADS: '1' } });
     const krill = await start(settings);
-    const places = placesBelow(dir);
-    for (const file of [places.waiting, places.silence])
+    const paths = krillPathsBelow(dir);
+    for (const file of [paths.waiting, paths.silence])
       await mkdir(dirname(file), { recursive: true });
-    const over = new AbortController();
-    void krill.process.ended.then(() => over.abort());
-    const supervision = { places, api: krill.api, say: () => undefined };
-    const hung = watchHang(supervision, { settings }, krill.process, over.signal);
+    const signal = new AbortController();
+    void krill.process.ended.then(() => signal.abort());
+    const supervision = { paths, api: krill.api, log: () => undefined };
+    const hung = watchHang(supervision, { settings }, krill.process, signal.signal);
     const tells = (words: RegExp) =>
       eventually(
-        () => readFile(places.silence, 'utf8'),
+        () => readFile(paths.silence, 'utf8'),
         (text) => words.test(text),
         2 * minuteMs,
       );
     // The watch must have had an answer, too.
     await pause(hangCheckEveryMs);
-    return { krill, places, hung, tells };
+    return { krill, paths, hung, tells };
   }
 
   type Started = Awaited<ReturnType<typeof start>>;
@@ -156,12 +156,12 @@ describe('a Krill that does not answer', () => {
     ['is stopped', async ({ process }: Started) => process.freeze()],
     ['waits for a lock for ever', deadlock],
   ])('is killed if it %s', async (_how, hang) => {
-    const { krill, places, hung, tells } = await watched();
+    const { krill, paths, hung, tells } = await watched();
     await hang(krill);
     await tells(/and does nothing/);
-    expect(existsSync(places.waiting)).toBe(false);
+    expect(existsSync(paths.waiting)).toBe(false);
     expect(await hung).toBe(true);
-    expect(await readFile(places.replaced, 'utf8')).toContain('it did nothing for 20 s');
+    expect(await readFile(paths.replaced, 'utf8')).toContain('it did nothing for 20 s');
   });
 
   test(
@@ -169,7 +169,7 @@ describe('a Krill that does not answer', () => {
     async () => {
       // The test bed is made with quick keys. Real ones then make the call long on any machine.
       await (await start(settingsWith({}))).stop();
-      const { krill, places, hung, tells } = await watched(isFull ? {} : { LD_PRELOAD: '' });
+      const { krill, paths, hung, tells } = await watched(isFull ? {} : { LD_PRELOAD: '' });
       // Each AS gets an object, and each object a key.
       const added = Array.from({ length: 10_000 }, (_, at) => ({
         asn: 100_000 + at,
@@ -180,7 +180,7 @@ describe('a Krill that does not answer', () => {
       const call = ifAnswered(api.updateRoas('benchmark-0', { added, removed: [] }));
       await tells(/for (2[4-9]|[3-9]\d) s, because it is busy/);
       // Docker's health check passes meanwhile.
-      expect(existsSync(places.waiting)).toBe(true);
+      expect(existsSync(paths.waiting)).toBe(true);
       if (isFull) {
         await call;
         expect((await api.roas('benchmark-0')).length).toBeGreaterThan(10_000);
@@ -306,10 +306,10 @@ test('the trial of another version reissues a manifest and publishes a ROA in a 
   const [data, trustAnchor] = [join(dir, 'copy'), join(dir, 'ta')];
   await copyForTrial(krill.data, data);
   await mkdir(trustAnchor);
-  const places = { data, trustAnchor, work: dir };
+  const paths = { data, trustAnchor, work: dir };
   const unknown = settingsWith({ settings: { removed_in_this_version: 1 } });
-  expect((await rehearseKrill(unknown, places, true)).refusal).toMatch(/^it exits/);
-  const found = await rehearseKrill(settings, places, true);
+  expect((await dryRunKrill(unknown, paths, true)).refusal).toMatch(/^it exits/);
+  const found = await dryRunKrill(settings, paths, true);
   expect(found).toEqual({ refusal: null, warnings: [], withRoa: expect.any(String) });
   const published = await readdir(join(krillsRsyncTree(data)), { recursive: true });
   expect(published.filter((name) => name.endsWith('.roa'))).toHaveLength(2);

@@ -13,7 +13,7 @@ import {
   type RecordSchema,
 } from '@krillmanager/core';
 import { orWhenMissing, readText } from '@krillmanager/host';
-import type { Places } from './paths.ts';
+import type { KrillPaths } from './paths.ts';
 import { Refusal } from './refusal.ts';
 
 /**
@@ -37,14 +37,14 @@ export async function replaceRecord(path: string, record: object): Promise<void>
 }
 
 /** A report for this node's agent. It is not durable, because it is true only for a moment. */
-export const report = ({ refusal }: Places, content: KrillRefusal): Promise<void> =>
+export const report = ({ refusal }: KrillPaths, content: KrillRefusal): Promise<void> =>
   replaceRecord(refusal, content);
 
 /**
  * Tells the agent that Krill was killed. If the volume's client hangs, the agent ends it, and with
  * it all calls that wait for it. Synchronous, because the supervisor is about to end.
  */
-export function reportKilled({ killed }: Places, because: string): void {
+export function reportKilled({ killed }: KrillPaths, because: string): void {
   writeFileSync(`${killed}.new`, because, { mode: 0o644 });
   renameSync(`${killed}.new`, killed);
 }
@@ -63,7 +63,7 @@ const maxTroubles = 5;
  * @param empty the files of its data that are empty
  */
 export async function reportTroubles(
-  { troubles }: Places,
+  { troubles }: KrillPaths,
   faults: readonly Fault[],
   empty: readonly string[],
   notes: readonly string[] = [],
@@ -87,15 +87,15 @@ interface Ends {
 const forgottenMs = hourMs;
 
 /** Counts another end. @returns whether Krill has exited before */
-export async function countEnd(places: Places, how: string): Promise<boolean> {
-  const { times } = await read(places);
-  await replaceRecord(places.ends, { times: times + 1, how, atMs: Date.now() });
+export async function countEnd(paths: KrillPaths, how: string): Promise<boolean> {
+  const { times } = await read(paths);
+  await replaceRecord(paths.ends, { times: times + 1, how, atMs: Date.now() });
   return times > 0;
 }
 
 /** A fault from the second end on, because a single one may happen. */
-export async function repeatedEnds(places: Places): Promise<readonly Fault[]> {
-  const { times, how } = await read(places);
+export async function repeatedEnds(paths: KrillPaths): Promise<readonly Fault[]> {
+  const { times, how } = await read(paths);
   if (times < 2) return [];
   const what = `Krill keeps crashing, ${times} times so far (${how})`;
   // Krill's log says nothing if the kernel kills it.
@@ -103,7 +103,7 @@ export async function repeatedEnds(places: Places): Promise<readonly Fault[]> {
   return [fault('krill-ends', what, `see "krillmanager logs krill"${memory}`)];
 }
 
-async function read({ ends }: Places): Promise<Ends> {
+async function read({ ends }: KrillPaths): Promise<Ends> {
   const text = await readFile(ends, 'utf8').catch(() => '{"atMs":0}');
   const found = JSON.parse(text) as Ends;
   return Date.now() - found.atMs < forgottenMs ? found : { times: 0, how: '', atMs: 0 };

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { canonicalJson, type KrillRefusal } from '@krillmanager/core';
 import { readSettings } from './guard-settings.ts';
-import type { Places } from './paths.ts';
+import type { KrillPaths } from './paths.ts';
 import { refusalEveryMs, refusalMs } from './policy.ts';
 import { report } from './records.ts';
 import { Refusal, RefusalAfterStart } from './refusal.ts';
@@ -15,24 +15,22 @@ import type { Supervision } from './supervision.ts';
  * @returns the container's exit code
  */
 export async function refuse(
-  { places, say, signal }: Pick<Supervision, 'places' | 'say' | 'signal'>,
+  { paths, log, signal }: Pick<Supervision, 'paths' | 'log' | 'signal'>,
   refusal: Refusal,
-  lookAgain: () => Promise<unknown>,
+  checkAgain: () => Promise<unknown>,
 ): Promise<number> {
-  say(`Krill is not started: ${refusal.message}; ${refusal.todo}`);
-  await writeFile(places.waiting, refusal.message);
+  log(`Krill is not started: ${refusal.message}; ${refusal.todo}`);
+  await writeFile(paths.waiting, refusal.message);
   const until = performance.now() + refusalMs;
   let atMs = Date.now();
   do {
-    await report(places, { ...worded(refusal), atMs }).catch((error: unknown) =>
-      say(String(error)),
-    );
+    await report(paths, { ...worded(refusal), atMs }).catch((error: unknown) => log(String(error)));
     await pause(refusalEveryMs, undefined, { signal }).catch(() => undefined);
     atMs = Date.now();
   } while (
     !signal.aborted &&
     performance.now() < until &&
-    (await stands(refusal, places, lookAgain))
+    (await stands(refusal, paths, checkAgain))
   );
   return signal.aborted ? 0 : 1;
 }
@@ -46,16 +44,15 @@ const worded = ({ faultCode, message, todo, startOver }: Refusal): Omit<KrillRef
 
 async function stands(
   refusal: Refusal,
-  places: Places,
-  lookAgain: () => Promise<unknown>,
+  paths: KrillPaths,
+  checkAgain: () => Promise<unknown>,
 ): Promise<boolean> {
   if (refusal.settings !== undefined) {
     return (
-      canonicalJson(await readSettings(places).catch(() => null)) ===
-      canonicalJson(refusal.settings)
+      canonicalJson(await readSettings(paths).catch(() => null)) === canonicalJson(refusal.settings)
     );
   }
   if (refusal instanceof RefusalAfterStart) return true;
-  const found = await lookAgain().catch((error: unknown) => error);
+  const found = await checkAgain().catch((error: unknown) => error);
   return found instanceof Refusal && found.message === refusal.message;
 }

@@ -19,7 +19,7 @@ describe('the first start', () => {
     const supervisor = stage.start();
     await supervisor.says('Krill is initialised');
     expect(await stage.state()).toEqual({ state: 'initialised' });
-    const { exchange, permit } = stage.places;
+    const { exchange, permit } = stage.paths;
     expect(existsSync(permit)).toBe(false);
     expect((await stage.log()).filter((line) => line.startsWith('krillc'))).toEqual([
       'krillc pubserver server init --rrdp https://r.test/rrdp/ --rsync rsync://s.test/repo/ <>',
@@ -34,14 +34,14 @@ describe('the first start', () => {
   });
 
   test('of a test bed keeps what its trust anchor published', async () => {
-    const { settings, trustAnchor } = stage.places;
+    const { settings, trustAnchor } = stage.paths;
     const text = JSON.parse(await readFile(settings, 'utf8'));
     await stage.write(settings, { ...text, krill: { mode: 'testbed', cas: 1, roas: 1 } });
     const supervisor = stage.start();
     await supervisor.says('initialising Krill');
     await pause(500);
     expect(await stage.state()).toEqual({ state: 'initialising', mode: 'testbed' });
-    expect(existsSync(stage.places.waiting)).toBe(true);
+    expect(existsSync(stage.paths.waiting)).toBe(true);
     await stage.answers('ta/ta.cer', 'certificate');
     await stage.answers('ta/ta.tal', 'locator');
     await supervisor.says('Krill is initialised');
@@ -49,10 +49,10 @@ describe('the first start', () => {
     const encoded = await readFile(join(trustAnchor, 'ta.cer.b64'), 'utf8');
     expect(Buffer.from(encoded, 'base64').toString()).toBe('certificate');
     expect((await stat(join(trustAnchor, 'ta.tal'))).mode & 0o777).toBe(0o644);
-    await waitUntil(() => !existsSync(stage.places.waiting), 'the end of waiting');
+    await waitUntil(() => !existsSync(stage.paths.waiting), 'the end of waiting');
   });
 
-  const begun = (mode: string) => stage.write(stage.places.state, { state: 'initialising', mode });
+  const begun = (mode: string) => stage.write(stage.paths.state, { state: 'initialising', mode });
   const commands = ['pubserver server', 'add', 'repo request', 'repo configure'];
 
   test.each([
@@ -63,15 +63,15 @@ describe('the first start', () => {
     [['server', 'ca', 'publisher', 'repo'], []],
   ])('that died when %j was done goes on from there', async (done, expected) => {
     await begun('own');
-    await rm(stage.places.permit);
+    await rm(stage.paths.permit);
     await stage.did(...done);
     const supervisor = stage.start();
     await supervisor.says("resuming Krill's initialisation");
     await supervisor.says('Krill is initialised');
     expect(await stage.state()).toEqual({ state: 'initialised' });
-    const said = (await stage.log()).filter((line) => line.startsWith('krillc'));
+    const output = (await stage.log()).filter((line) => line.startsWith('krillc'));
     for (const command of commands) {
-      const found = said.filter((line) => line.startsWith(`krillc ${command} `));
+      const found = output.filter((line) => line.startsWith(`krillc ${command} `));
       expect([command, found.length]).toEqual([command, expected.includes(command) ? 1 : 0]);
     }
   });
@@ -103,12 +103,12 @@ describe('the first start', () => {
   });
 
   test('that cannot begin keeps the permit', async () => {
-    const { settings } = stage.places;
+    const { settings } = stage.paths;
     await stage.write(settings, { ...JSON.parse(await readFile(settings, 'utf8')), nodes: [] });
     const supervisor = stage.start();
     expect(await supervisor.ended).not.toBe(0);
     expect(supervisor.said).toContain('no address of this server');
-    expect(existsSync(stage.places.permit)).toBe(true);
+    expect(existsSync(stage.paths.permit)).toBe(true);
     expect(await stage.state()).toBe(null);
     expect(await stage.krills()).toEqual([]);
   });

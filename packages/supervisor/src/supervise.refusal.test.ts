@@ -24,33 +24,33 @@ describe('Krill is not started', () => {
     ],
     [
       "on another cluster's volume",
-      () => stage.write(stage.places.sentinel, { id: 'x' }),
+      () => stage.write(stage.paths.sentinel, { id: 'x' }),
       'belongs to cluster x',
       'krill-foreign-volume',
     ],
     [
       'while the agent doubts that this server is a member',
-      () => mkdir(stage.places.blocked, { recursive: true }),
+      () => mkdir(stage.paths.blocked, { recursive: true }),
       'may have gone on without this server',
       'node-doubted',
     ],
-    ['without a sentinel', () => rm(stage.places.sentinel), 'no sentinel', 'krill-unprepared'],
+    ['without a sentinel', () => rm(stage.paths.sentinel), 'no sentinel', 'krill-unprepared'],
     [
       'without a permit',
-      () => rm(stage.places.permit),
+      () => rm(stage.paths.permit),
       'no initialisation was permitted',
       'krill-no-permit',
     ],
-    ['without settings', () => rm(stage.places.settings), 'no settings', 'krill-unprepared'],
+    ['without settings', () => rm(stage.paths.settings), 'no settings', 'krill-unprepared'],
     [
       'without a token',
-      () => rm(stage.places.token),
+      () => rm(stage.paths.token),
       "token of Krill's administrator is missing",
       'krill-no-token',
     ],
     [
       'on a damaged state',
-      () => writeFile(stage.places.state, '{"st'),
+      () => writeFile(stage.paths.state, '{"st'),
       'is damaged',
       'krill-record-damaged',
     ],
@@ -58,7 +58,7 @@ describe('Krill is not started', () => {
       'where its data is gone',
       async () => {
         await stage.initialised();
-        await rm(join(stage.places.data, 'cas'), { recursive: true });
+        await rm(join(stage.paths.data, 'cas'), { recursive: true });
       },
       'its data directory is empty',
       'data-empty',
@@ -67,7 +67,7 @@ describe('Krill is not started', () => {
 
   test.each(asked)('%s', async (_where, spoil, because, faultCode) => {
     await spoil();
-    const before = await readdir(stage.places.data);
+    const before = await readdir(stage.paths.data);
     const supervisor = stage.start();
     await supervisor.says('Krill is not started: ');
     expect(supervisor.said).toContain(because);
@@ -76,30 +76,30 @@ describe('Krill is not started', () => {
     expect(code).toBe(faultCode);
     const saidAnew = async () => (await stage.refusal()).atMs > atMs;
     await waitUntil(saidAnew, 'the same said again');
-    const waiting = () => readFile(stage.places.waiting, 'utf8').catch(() => '');
+    const waiting = () => readFile(stage.paths.waiting, 'utf8').catch(() => '');
     await waitUntil(async () => (await waiting()).includes(because), 'the sign for health');
     supervisor.kill('SIGTERM');
     expect(await supervisor.ended).toBe(0);
     expect(await stage.krills()).toEqual([]);
-    expect(await readdir(stage.places.data)).toEqual(before);
+    expect(await readdir(stage.paths.data)).toEqual(before);
   });
 });
 
 test('a refusal ends as soon as its reason is gone, and Krill starts', async () => {
   await stage.initialised();
-  await stage.write(stage.places.sentinel, { id: 'x' });
+  await stage.write(stage.paths.sentinel, { id: 'x' });
   const refused = stage.start();
   await refused.says('belongs to cluster x');
-  await stage.write(stage.places.sentinel, { id: 'cluster-1' });
+  await stage.write(stage.paths.sentinel, { id: 'cluster-1' });
   expect(await refused.ended).toBe(1);
   const supervisor = stage.start();
   await supervisor.says('starting Krill');
-  expect(existsSync(stage.places.refusal)).toBe(false);
+  expect(existsSync(stage.paths.refusal)).toBe(false);
 });
 
 test('data that is restored beside its place is not touched before it takes it', async () => {
   await stage.initialised();
-  const { data, krill } = stage.places;
+  const { data, krill } = stage.paths;
   await rm(data, { recursive: true });
   const refused = stage.start();
   await refused.says('copy nothing into /var/lib/krillmanager/volume/krill/data yourself');
@@ -114,10 +114,10 @@ test('data that is restored beside its place is not touched before it takes it',
 
 test('Krill does not load data that another node has moved aside', async () => {
   await stage.initialised();
-  const aside = `${stage.places.data}-20261225T085827Z`;
-  await rename(stage.places.data, aside);
+  const aside = `${stage.paths.data}-20261225T085827Z`;
+  await rename(stage.paths.data, aside);
   // As with the cache of a volume's client, both names lead to one directory.
-  await symlink(aside, stage.places.data);
+  await symlink(aside, stage.paths.data);
   const supervisor = stage.start();
   await supervisor.says('still takes data-20261225T085827Z');
   expect(supervisor.said).not.toContain('starting Krill');
@@ -125,11 +125,11 @@ test('Krill does not load data that another node has moved aside', async () => {
 
 test('a Krill that ends with new settings is refused until there are others', async () => {
   await stage.initialised();
-  await stage.write(stage.places.former, {});
+  await stage.write(stage.paths.former, {});
   await stage.program('krill', '#!/bin/sh\nexit 1\n');
   const supervisor = stage.start();
   expect(await stage.refusal()).toMatchObject({ code: 'krill-settings-fail' });
-  const settings = JSON.parse(await readFile(stage.places.settings, 'utf8'));
-  await stage.write(stage.places.settings, { ...settings, restarts: { krill: 1 } });
+  const settings = JSON.parse(await readFile(stage.paths.settings, 'utf8'));
+  await stage.write(stage.paths.settings, { ...settings, restarts: { krill: 1 } });
   expect(await Promise.race([supervisor.ended, pause(15_000)])).toBe(1);
 });

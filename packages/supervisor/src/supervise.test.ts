@@ -22,12 +22,12 @@ afterEach(() => stage.end());
 
 test('names a lost lock as the reason why it stops waiting for the witnesses', async () => {
   await stage.initialised();
-  await mkdir(dirname(stage.places.clock), { recursive: true });
-  await writeFile(stage.places.clock, JSON.stringify({ state: 'synchronised', offsetMs: 0 }));
+  await mkdir(dirname(stage.paths.clock), { recursive: true });
+  await writeFile(stage.paths.clock, JSON.stringify({ state: 'synchronised', offsetMs: 0 }));
   const supervisor = stage.start();
   await waitUntil(() => supervisor.said.includes('asked the other nodes'));
   while (!/aborted|has exited/.test(supervisor.said)) {
-    await killHolderOf(stage.places.locks[0]);
+    await killHolderOf(stage.paths.locks[0]);
     await pause(300);
   }
   expect(supervisor.said).toContain('a process that holds a lock has exited');
@@ -37,7 +37,7 @@ test('names a lost lock as the reason why it stops waiting for the witnesses', a
 describe('a running Krill', () => {
   test('has its configuration for itself, and its token nowhere else', async () => {
     const { supervisor, krill } = await stage.running();
-    const { configuration } = stage.places;
+    const { configuration } = stage.paths;
     expect(await readFile(configuration, 'utf8')).toContain(adminToken);
     expect((await stat(configuration)).mode & 0o777).toBe(0o600);
     for (const pid of [krill, supervisor.process.pid]) {
@@ -67,7 +67,7 @@ describe('a running Krill', () => {
     const { supervisor, krill } = await stage.running();
     // A holder that is killed in the moment of its renewal is no loss.
     while (!supervisor.said.includes('Krill is killed')) {
-      await killHolderOf(stage.places.locks[index]);
+      await killHolderOf(stage.paths.locks[index]);
       await pause(300);
     }
     expect(supervisor.said).toContain('Krill is killed: a process that holds a lock has exited');
@@ -79,14 +79,14 @@ describe('a running Krill', () => {
   test('is killed when a lock cannot be had for too long', async () => {
     const { supervisor, krill } = await stage.running();
     // It waits in the kernel's queue. Attempts would miss the short gap of a renewal.
-    const foreign = spawn('flock', [stage.places.locks[0], 'sh', '-c', 'echo held; exec cat']);
+    const foreign = spawn('flock', [stage.paths.locks[0], 'sh', '-c', 'echo held; exec cat']);
     await once(foreign.stdout, 'data');
     expect(await supervisor.ended).not.toBe(0);
     const [, seconds] = /no lock could be renewed for ([\d.]+) s/.exec(supervisor.said) ?? [];
     expect(Number(seconds) * 1000).toBeGreaterThanOrEqual(renewalOverdueMs);
     expect(await stage.log()).not.toContain('term');
     expect(isProcessRunning(krill)).toBe(false);
-    expect(await readFile(stage.places.killed, 'utf8')).toContain('no lock could be renewed');
+    expect(await readFile(stage.paths.killed, 'utf8')).toContain('no lock could be renewed');
     foreign.stdin.end();
   });
 
@@ -116,7 +116,7 @@ describe('a second supervisor', () => {
     const { supervisor } = await stage.running();
     const second = stage.start();
     await second.says('another Krill holds the locks');
-    expect(existsSync(stage.places.waiting)).toBe(true);
+    expect(existsSync(stage.paths.waiting)).toBe(true);
     expect(await stage.krills()).toHaveLength(1);
     supervisor.kill('SIGKILL');
     const before = performance.now();
@@ -152,7 +152,7 @@ test.each([
   [{}, false],
   [{ suspend_child_after_inactive_hours: 48 }, true],
 ])('with many CAs and the settings %j, last contacts are kept: %s', async (keys, areKept) => {
-  const { settings, data } = stage.places;
+  const { settings, data } = stage.paths;
   const stored = JSON.parse(await readFile(settings, 'utf8'));
   await stage.write(settings, { ...stored, krill: { ...stored.krill, settings: keys } });
   await mkdir(`${data}/.tmp`);
@@ -163,16 +163,16 @@ test.each([
 
 test('after a boot, Krill waits for the time service, but starts without it in the end', async () => {
   await stage.initialised();
-  await mkdir(dirname(stage.places.clock), { recursive: true });
-  await stage.write(stage.places.clock, { state: 'awaited', offsetMs: 0 });
-  await stage.write(stage.places.witnesses, { askedAtMs: 0, doubt: allNodesWereDown });
+  await mkdir(dirname(stage.paths.clock), { recursive: true });
+  await stage.write(stage.paths.clock, { state: 'awaited', offsetMs: 0 });
+  await stage.write(stage.paths.witnesses, { askedAtMs: 0, doubt: allNodesWereDown });
   const supervisor = stage.start();
   await supervisor.says('the clock is not synchronised yet');
   expect(await stage.refusal()).toMatchObject({ code: 'clock-awaited' });
   expect(await stage.krills()).toEqual([]);
-  await stage.write(stage.places.clock, { state: 'unsynchronised', offsetMs: 0 });
+  await stage.write(stage.paths.clock, { state: 'unsynchronised', offsetMs: 0 });
   await supervisor.says('starting Krill');
-  expect(await readReissue(stage.places)).toMatchObject({ because: 'boot' });
+  expect(await readReissue(stage.paths)).toMatchObject({ because: 'boot' });
 });
 
 test.each([
@@ -180,12 +180,12 @@ test.each([
   { doubt: 'of b', record: { because: 'boot', needsSession: true, doubt: 'of b' } },
 ])('after a boot, the other nodes decide about a session: $doubt', async ({ doubt, record }) => {
   await stage.initialised();
-  await mkdir(dirname(stage.places.clock), { recursive: true });
-  await stage.write(stage.places.clock, { state: 'unsynchronised', offsetMs: 0 });
+  await mkdir(dirname(stage.paths.clock), { recursive: true });
+  await stage.write(stage.paths.clock, { state: 'unsynchronised', offsetMs: 0 });
   const supervisor = stage.start();
   await supervisor.says('waiting until the agent has asked the other nodes');
   expect(await stage.krills()).toEqual([]);
-  await stage.write(stage.places.witnesses, { askedAtMs: monotonicMs(), doubt });
+  await stage.write(stage.paths.witnesses, { askedAtMs: monotonicMs(), doubt });
   await supervisor.says('starting Krill');
-  expect(await readReissue(stage.places)).toMatchObject(record);
+  expect(await readReissue(stage.paths)).toMatchObject(record);
 });

@@ -2,7 +2,7 @@
  * The supervisor is the main process of Krill's container. It checks the shared volume, acquires
  * the two locks on it, checks that Krill may start, repairs what a crash has left, and runs Krill.
  *
- * `places` has the paths that it uses. A `Refusal` is a reason not to start Krill, which is
+ * `paths` has the paths that it uses. A `Refusal` is a reason not to start Krill, which is
  * reported to the operator and rechecked for a while before the container exits.
  *
  * Invariant: Krill runs, and its data is changed, only while this process holds the locks.
@@ -35,9 +35,9 @@ import { runKrill } from './krill/run-krill.ts';
 import { acquireLocks } from './locks/acquire-locks.ts';
 import { awaitShutOutKrill } from './locks/await-shut-out.ts';
 import { keepLocks, majorityReader } from './locks/lock-keeper.ts';
-import { placesBelow } from './paths.ts';
+import { krillPathsBelow } from './paths.ts';
 import {
-  lookEveryMs,
+  pollIntervalMs,
   preparationMs,
   refusalEveryMs,
   releaseTimeoutMs,
@@ -56,7 +56,7 @@ export const volumeTroubleCode = 75;
 
 /** @returns the container's exit code. Swarm starts a new container after any code. */
 export async function supervise(supervision: Supervision): Promise<number> {
-  const { say, signal } = supervision;
+  const { log, signal } = supervision;
   try {
     await awaitClock(supervision);
     // On a full disk dockerd can neither end a container nor make one, and Swarm does not recover
@@ -75,20 +75,20 @@ export async function supervise(supervision: Supervision): Promise<number> {
     if (error instanceof Refusal)
       return await refuse(supervision, error, () => recheckStartConditions(supervision));
     // An aborted pause has the reason only as its cause.
-    say(messageOf(error instanceof Error && error.name === 'AbortError' ? error.cause : error));
+    log(messageOf(error instanceof Error && error.name === 'AbortError' ? error.cause : error));
     return volumeTroubleCode;
   } finally {
     if (signal.aborted)
-      say(signal.reason instanceof MountsDetached ? signal.reason.message : 'ended as asked');
+      log(signal.reason instanceof MountsDetached ? signal.reason.message : 'ended as asked');
   }
 }
 
 /** Reports a full volume, and waits as long as it lasts. */
 async function awaitFreeSpace(supervision: Supervision): Promise<void> {
-  const { places, signal } = supervision;
+  const { paths, signal } = supervision;
   const assertFreeSpace = async (): Promise<void> => {
     await unlessAborted(withVolumeTimeout(signal), assertOwnVolume(supervision));
-    if (!(await unlessAborted(withVolumeTimeout(signal), hasFreeSpace(places)))) throw volumeIsFull;
+    if (!(await unlessAborted(withVolumeTimeout(signal), hasFreeSpace(paths)))) throw volumeIsFull;
   };
   for (;;) {
     const failure = await assertFreeSpace().catch((error: unknown) => error);
@@ -134,7 +134,7 @@ async function superviseUnderLocks(supervision: Supervision): Promise<number> {
 }
 
 function repairData(
-  { places, say }: Supervision,
+  { paths, log }: Supervision,
   { settings, as }: Pick<Task, 'settings' | 'as'>,
   signal: AbortSignal,
 ) {
@@ -142,34 +142,34 @@ function repairData(
   const publishes = as === 'run' && mode !== 'third-party';
   const suspends = Object.keys(keys).some((key) => key.startsWith('suspend_child_after_inactive'));
   const onRepair = (what: string): void =>
-    actionsOf({ places, say }).record(
+    actionsOf({ paths, log }).record(
       'krill-repair',
       `repaired what an interrupted Krill has left: ${what}`,
     );
-  return prepareData(places.data, { publishes, suspends, onRepair }, signal);
+  return prepareData(paths.data, { publishes, suspends, onRepair }, signal);
 }
 
 /** Writing a large record may take longer than the deadline for an answer of the volume. */
 async function adoptMovedRepository(
-  { places, say }: Supervision,
+  { paths, log }: Supervision,
   signal: AbortSignal,
 ): Promise<void> {
   const formerPath = await unlessAborted(
     signal,
-    adoptRepository(places.data, signal, `${places.data}/repo`),
+    adoptRepository(paths.data, signal, `${paths.data}/repo`),
   );
-  if (formerPath !== null) say(`Krill's data was moved: its repository was in ${formerPath}`);
+  if (formerPath !== null) log(`Krill's data was moved: its repository was in ${formerPath}`);
 }
 
 /** Repeats the start checks that need no locks. @throws Refusal if one still fails */
 async function recheckStartConditions(supervision: Supervision): Promise<void> {
-  const { places, signal } = supervision;
+  const { paths, signal } = supervision;
   const runChecks = async () => {
     await assertOwnVolume(supervision);
-    await checkStartPermission(places);
-    await readSecrets(places, await readSettings(places));
-    await readToken(places);
-    await readUsers(places);
+    await checkStartPermission(paths);
+    await readSecrets(paths, await readSettings(paths));
+    await readToken(paths);
+    await readUsers(paths);
   };
   await unlessAborted(withVolumeTimeout(signal), runChecks());
 }
@@ -184,38 +184,38 @@ const withVolumeTimeout = (...signals: readonly AbortSignal[]): AbortSignal =>
  * Every check comes before `beginInitialisation`, which uses up the one-time permit to initialise.
  */
 async function prepare(supervision: Supervision, doubt: string | null, signal: AbortSignal) {
-  const { places } = supervision;
-  await assertDataNotStale(places);
-  const as = await checkStartPermission(places);
-  const settings = await readSettings(places);
-  const defaultSeconds = await secondsBetweenSerials(places, settings.krill, as);
+  const { paths } = supervision;
+  await assertDataNotStale(paths);
+  const as = await checkStartPermission(paths);
+  const settings = await readSettings(paths);
+  const defaultSeconds = await secondsBetweenSerials(paths, settings.krill, as);
   const seconds = krillNumber(settings, 'rrdp_delta_interval_min_seconds', defaultSeconds);
-  const hasNewSettings = (await orWhenMissing(null, stat(places.former))) !== null;
+  const hasNewSettings = (await orWhenMissing(null, stat(paths.former))) !== null;
   await writeKrillConfiguration(supervision, settings, seconds, signal);
-  if (as !== 'run') await beginInitialisation(places, settings, signal);
-  else if (doubt !== null) await recordColdStart(places, doubt, signal);
-  await rm(places.refusal, { force: true });
+  if (as !== 'run') await beginInitialisation(paths, settings, signal);
+  else if (doubt !== null) await recordColdStart(paths, doubt, signal);
+  await rm(paths.refusal, { force: true });
   return { settings, as, delayMs: seconds * 1000, hasNewSettings };
 }
 
 async function writeKrillConfiguration(
-  { places, say }: Supervision,
+  { paths, log }: Supervision,
   settings: ClusterSettings,
   secondsBetweenSerials: number,
   signal: AbortSignal,
 ): Promise<void> {
-  const [adminToken, secrets] = [await readToken(places), await readSecrets(places, settings)];
-  const users = await readUsers(places);
-  const keys = krillKeys(settings, { places, adminToken, secrets, users, secondsBetweenSerials });
-  if (await endOutdatedLogins(places.data, keys, signal))
-    say('users have to log in again, because one may have been removed or changed');
+  const [adminToken, secrets] = [await readToken(paths), await readSecrets(paths, settings)];
+  const users = await readUsers(paths);
+  const keys = krillKeys(settings, { paths, adminToken, secrets, users, secondsBetweenSerials });
+  if (await endOutdatedLogins(paths.data, keys, signal))
+    log('users have to log in again, because one may have been removed or changed');
   const text = stringify({ ...keys, ip: krillAddresses(settings, ownAddresses()) });
-  await writeDurably(places.configuration, text, { mode: 0o600, wanted: signal });
+  await writeDurably(paths.configuration, text, { mode: 0o600, wanted: signal });
 }
 
 /** The main function of Krill's container: `krill-supervisor CLUSTER-ID`. */
 export async function runKrillSupervisor(argv: readonly string[]): Promise<number> {
-  const places = placesBelow('/');
+  const paths = krillPathsBelow('/');
   const [clusterId = ''] = argv;
   const stop = new AbortController();
   for (const name of ['SIGTERM', 'SIGINT'] as const) process.once(name, () => stop.abort());
@@ -225,14 +225,14 @@ export async function runKrillSupervisor(argv: readonly string[]): Promise<numbe
   // krillsync runs as another user, and must be able to read the files that Krill publishes.
   process.umask(0o022);
   const code = await supervise({
-    places,
+    paths,
     clusterId,
-    say: (line) => process.stderr.write(`supervisor: ${line}\n`),
+    log: (line) => process.stderr.write(`supervisor: ${line}\n`),
     signal: stop.signal,
     isVolume: isOnFuse,
-    api: krillApi(overSocket(places.socket)),
-    majoritySeen: majorityReader(places.majority),
-    lookEveryMs,
+    api: krillApi(overSocket(paths.socket)),
+    majoritySeen: majorityReader(paths.majority),
+    pollIntervalMs,
   });
   stop.abort();
   // A normal exit waits for all threads, and one of them may wait for the volume for ever.

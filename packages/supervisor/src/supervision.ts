@@ -1,17 +1,17 @@
 import type { ClusterSettings } from '@krillmanager/core';
 import type { KrillApi } from '@krillmanager/krill-api';
 import type { MajoritySeen } from './locks/lock-keeper.ts';
-import type { Places } from './paths.ts';
+import type { KrillPaths } from './paths.ts';
 
 /**
  * The environment of the supervisor, the process that starts and watches Krill in its container.
  */
 export interface Supervision {
   /** The paths of its files. */
-  readonly places: Places;
+  readonly paths: KrillPaths;
   readonly clusterId: string;
   /** Writes one line to the container's log. Never a secret. */
-  readonly say: (line: string) => void;
+  readonly log: (line: string) => void;
   /** Aborted by SIGTERM, or if the container has to be replaced. */
   readonly signal: AbortSignal;
   /** Whether a directory is on the replicated volume. */
@@ -20,7 +20,7 @@ export interface Supervision {
   /** When this node last had heartbeats from a majority of the nodes. */
   readonly majoritySeen: MajoritySeen;
   /** How often a running Krill is checked. */
-  readonly lookEveryMs: number;
+  readonly pollIntervalMs: number;
 }
 
 /** How and with which settings Krill starts. */

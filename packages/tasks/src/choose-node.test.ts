@@ -25,7 +25,7 @@ function chosen(
     nowMs = upMs;
     const view = {
       addresses: [self],
-      memory: { settings: { nodes } },
+      localState: { settings: { nodes } },
       volume: at === 0 && first !== up ? null : {},
       swarm: { leader: at === 2 },
     };

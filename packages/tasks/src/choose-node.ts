@@ -25,7 +25,7 @@ export function nodeChooser(
   const hasLowestAddress = (view: NodeView): boolean => {
     const [self, others] = [selfOf(view), Object.entries(link.seen().nodes)];
     // The heartbeats have not begun.
-    if (others.length === 0 && view.memory.settings?.nodes.length !== 1) return leads(view);
+    if (others.length === 0 && view.localState.settings?.nodes.length !== 1) return leads(view);
     if (self === null || view.volume === null) return false;
     return !others.some(
       ([ip, node]) => ip < self && node?.volume && node.seenMs <= heartbeatTimeoutMs,
@@ -43,7 +43,7 @@ export function nodeChooser(
   };
 
   const isAmongFirstTwo = (view: NodeView): boolean => {
-    const [self, nodes] = [selfOf(view), view.memory.settings?.nodes ?? []];
+    const [self, nodes] = [selfOf(view), view.localState.settings?.nodes ?? []];
     if (self === null || !isOnVolume(self)) return false;
     return nodes.slice(0, nodes.indexOf(self)).filter(isUp).filter(isOnVolume).length < 2;
   };

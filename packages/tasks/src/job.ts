@@ -26,7 +26,7 @@ export interface Job<Input, Output, Context = never> {
 export interface JobContext<Machine> {
   readonly machine: Machine;
   /** Progress, for a person who has started the work by a command. */
-  readonly say: (line: string) => void;
+  readonly log: (line: string) => void;
 }
 
 export interface Jobs {

@@ -8,11 +8,11 @@ import type {
   SwarmMembership,
 } from '@krillmanager/core';
 import { ownAddress } from '@krillmanager/core';
-import type { Memory } from '@krillmanager/host';
+import type { LocalState } from '@krillmanager/host';
 
 /** What the agent has last seen of its node. Null means that a part did not answer. */
 export interface NodeView {
-  readonly memory: Memory;
+  readonly localState: LocalState;
   /** On a mirror, `volume` is a local directory. */
   readonly role: Role;
   readonly addresses: readonly Ip[];
@@ -30,8 +30,11 @@ export interface VolumeRecords {
 }
 
 /** `krillmanager drain` was given for this node. It holds without the volume, too. */
-export const isDrained = ({ memory, addresses }: Pick<NodeView, 'memory' | 'addresses'>): boolean =>
-  memory.settings?.drained?.some((ip) => addresses.includes(ip)) === true;
+export const isDrained = ({
+  localState,
+  addresses,
+}: Pick<NodeView, 'localState' | 'addresses'>): boolean =>
+  localState.settings?.drained?.some((ip) => addresses.includes(ip)) === true;
 
 /** The settings on the volume; null unless the server is a member with its record, or a mirror. */
 export const publishedSettings = ({ volume, role }: NodeView): ClusterSettings | null =>
@@ -42,18 +45,23 @@ export const leads = ({ swarm, role }: Pick<NodeView, 'swarm' | 'role'>): boolea
   role === 'mirror' || swarm?.leader === true;
 
 /** It has its services, and `krillmanager stop` has not stopped them. */
-export const isRunning = ({ memory }: Pick<NodeView, 'memory'>): boolean =>
-  memory.serving !== null && memory.settings?.stopped !== true;
+export const isRunning = ({ localState }: Pick<NodeView, 'localState'>): boolean =>
+  localState.serving !== null && localState.settings?.stopped !== true;
 
 /** For a task that is needed only in a cluster. @throws Error if the node has no settings */
-export function settingsOf({ memory: { settings } }: Pick<NodeView, 'memory'>): ClusterSettings {
+export function settingsOf({
+  localState: { settings },
+}: Pick<NodeView, 'localState'>): ClusterSettings {
   if (settings === null) throw new Error('this server has no settings');
   return settings;
 }
 
-export const hasSettings = ({ memory }: Pick<NodeView, 'memory'>): boolean =>
-  memory.settings !== null;
+export const hasSettings = ({ localState }: Pick<NodeView, 'localState'>): boolean =>
+  localState.settings !== null;
 
 /** Its address in the list of nodes that it remembers; null if it has none there. */
-export const selfOf = ({ memory, addresses }: Pick<NodeView, 'memory' | 'addresses'>): Ip | null =>
-  ownAddress(memory.settings?.nodes ?? [], addresses);
+export const selfOf = ({
+  localState,
+  addresses,
+}: Pick<NodeView, 'localState' | 'addresses'>): Ip | null =>
+  ownAddress(localState.settings?.nodes ?? [], addresses);

@@ -22,7 +22,7 @@ function scheduled(change: Partial<Task> = {}) {
   const tried = tryTasks(() => task, { clock, monotonicMs: () => ms });
   const pass = async (seconds: number, view: object = {}) => {
     for (const end = ms + seconds * 1000; ms < end; ms += 10_000) {
-      void tried.look(view);
+      void tried.poll(view);
       await new Promise(setImmediate);
     }
     return ranAt;
@@ -76,7 +76,7 @@ test.each(['run', 'isNeeded', 'dependsOn', 'everyMs'])(
 
 test('an error in the explanation of an error does not end the agent', async () => {
   const { tried } = scheduled({ run: fail, explain: fail });
-  await tried.look();
+  await tried.poll();
   expect(tried.log).toHaveLength(2);
 });
 

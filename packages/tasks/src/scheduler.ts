@@ -27,8 +27,8 @@ export function scheduler<View extends NodeView>(
     /** For tasks that use these findings themselves, and so cannot exist before the scheduler. */
     add: (task: Task<View>): void => void all.push(schedule(task, ports)),
     /** Starts the due tasks, each by itself. Never rejects; resolves when these have ended. */
-    look: async (view: View): Promise<void> => {
-      await Promise.all(all.map((each) => each.look(view)));
+    poll: async (view: View): Promise<void> => {
+      await Promise.all(all.map((each) => each.poll(view)));
     },
     findings: (): Required<Omit<Findings, 'metrics'>> => {
       const found = all.flatMap((each) => each.findings());
@@ -129,7 +129,7 @@ function schedule<View extends NodeView>(
 
   return {
     name,
-    look: async (view: View): Promise<void> => {
+    poll: async (view: View): Promise<void> => {
       if (busySinceMs !== null) return;
       busySinceMs = monotonicMs();
       await runIfDue(view)

@@ -11,6 +11,6 @@ const quietMs = 7 * minuteMs;
  */
 export function staggeredStartMs(work: (typeof heavyWork)[number], view: NodeView): number {
   const self = selfOf(view);
-  const place = self === null ? 0 : (view.memory.settings?.nodes.indexOf(self) ?? 0);
+  const place = self === null ? 0 : (view.localState.settings?.nodes.indexOf(self) ?? 0);
   return quietMs + (place * heavyWork.length + heavyWork.indexOf(work)) * minuteMs;
 }

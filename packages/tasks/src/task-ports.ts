@@ -37,5 +37,5 @@ export interface TaskPorts extends SchedulerPorts, SubjectReadings {
   readonly hasShutOut: () => boolean;
   readonly release: () => string;
   /** Writes a line to the agent's log. */
-  readonly say: (line: string) => void;
+  readonly log: (line: string) => void;
 }

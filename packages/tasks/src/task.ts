@@ -67,9 +67,9 @@ export const backOff =
 
 /** For `explain`: the first failure is a fault with this code, unless the volume is its cause. */
 export const failsAs =
-  (code: FaultCode, prefix: string, todo: string) =>
+  (code: FaultCode, prefix: string, remedy: string) =>
   ({ error }: Failure): Findings => ({
-    faults: [volumeFault(error) ?? fault(code, `${prefix}${messageOf(error)}`, todo)],
+    faults: [volumeFault(error) ?? fault(code, `${prefix}${messageOf(error)}`, remedy)],
   });
 
 /** For `explain`: failures are a fault once they have lasted for this long. */

@@ -55,10 +55,10 @@ export class OutsidePublisher {
    * @param objects by path or by whole URI: the content, a number of bytes, or null to withdraw it
    */
   async publish(objects: Readonly<Record<string, Buffer | number | null>>): Promise<void> {
-    const present = await this.list();
+    const current = await this.list();
     const elements = Object.entries(objects).map(([path, content]) => {
       const uri = path.includes('://') ? path : this.base + path;
-      const replaced = present.has(uri) ? ` hash="${present.get(uri)}"` : '';
+      const replaced = current.has(uri) ? ` hash="${current.get(uri)}"` : '';
       const attributes = `tag="t" uri="${uri.replaceAll('&', '&amp;')}"${replaced}`;
       if (content === null) return `<withdraw ${attributes}/>`;
       const bytes = typeof content === 'number' ? Buffer.alloc(content, path) : content;

@@ -64,8 +64,8 @@ export class RemoteServer {
       MINIO_UPDATE: 'off',
     };
     this.#process = spawn(program as string, argv, { env, stdio: 'ignore' });
-    for (let look = 0; !(await this.#isReady()); look += 1) {
-      if (look === 300) throw new Error(`the server for ${this.#kind} does not start`);
+    for (let poll = 0; !(await this.#isReady()); poll += 1) {
+      if (poll === 300) throw new Error(`the server for ${this.#kind} does not start`);
       await sleep(100);
     }
   }

@@ -17,7 +17,7 @@ const keys = {
   interrupt: '\u0003',
 } as const;
 const defaultTimeoutMs = 60_000;
-const lookMs = 20;
+const pollMs = 20;
 
 /** A program in a real terminal, and the screen that a person would see. */
 export class Terminal {
@@ -63,7 +63,7 @@ export class Terminal {
     const until = Date.now() + timeoutMs;
     while (!stripVTControlCharacters(this.written.slice(this.#read)).includes(text)) {
       if (Date.now() > until) throw new Error(`no "${text}" on the screen:\n${this.text}`);
-      await pause(lookMs);
+      await pause(pollMs);
     }
   }
 

@@ -23,16 +23,16 @@ interface Wanted {
  */
 export async function refuseNewRisks(
   { settings, krillSecrets }: Wanted,
-  present: ServiceSettings | null,
+  current: ServiceSettings | null,
   files: Pick<VolumeFiles, 'read'>,
 ): Promise<readonly string[]> {
   const secrets = krillSecrets?.reveal() ?? (await appliedSecrets(settings, files));
-  const users = present ? await knownUsers(files) : {};
+  const users = current ? await knownUsers(files) : {};
   const risks = settingsRisks(settings, secrets, users);
   if (risks.length === 0) return [];
   // Without the volume, the secrets count as unchanged: `init` may be about to repair its mount.
-  const applied = present
-    ? settingsRisks(present, (await appliedSecrets(present, files)) ?? secrets, users)
+  const applied = current
+    ? settingsRisks(current, (await appliedSecrets(current, files)) ?? secrets, users)
     : [];
   const known = new Set(applied.map(({ what }) => what));
   const refused = risks.filter(({ what, isWarning }) => !isWarning && !known.has(what));

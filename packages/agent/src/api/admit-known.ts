@@ -28,7 +28,7 @@ interface AccessSources {
 }
 
 function accessListReader({ local, clock, addresses, admitted }: AccessSources) {
-  const readMemory = sharedAnswer(() => localStore(local).recall(), clock, cacheMs);
+  const readMemory = sharedAnswer(() => localStore(local).load(), clock, cacheMs);
   return async (): Promise<AccessList> => {
     const { cluster, settings } = await readMemory();
     // Without a list of nodes it cannot tell them from others.

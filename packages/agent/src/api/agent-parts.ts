@@ -49,7 +49,7 @@ export const newAgentState = (): AgentState => ({
   portFaults: () => [],
 });
 
-export function rememberTick(
+export function recordTick(
   state: AgentState,
   result: Tick | FailedObservation,
   doing: string,

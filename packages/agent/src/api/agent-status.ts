@@ -17,7 +17,7 @@ export async function readDrainSafety(
   { pool, agents }: Machine,
   tick: Tick | null,
 ): Promise<DrainSafety | null> {
-  const { settings = null } = tick?.view.memory ?? {};
+  const { settings = null } = tick?.view.localState ?? {};
   const self = ownAddress(settings?.nodes ?? [], tick?.view.addresses ?? []);
   if (settings === null || self === null) return null;
   const { nodes } = settings;

@@ -84,7 +84,7 @@ const nodeRoutes = ({ machine, release, state, readings, wakeUp, link, status }:
     doing: () => state.doing,
     heartbeats: async () => ({
       ...link.seen(),
-      cluster: state.tick?.view?.memory.cluster ?? null,
+      cluster: state.tick?.view?.localState.cluster ?? null,
       serves: await readServedVersion(),
       hostname: hostname(),
       floating: floatingAddresses(),
@@ -133,7 +133,7 @@ const metricsRoutes = ({
 }: AgentParts) =>
   monitoringRoutes({
     status,
-    settings: () => state.tick?.view.memory.settings ?? null,
+    settings: () => state.tick?.view.localState.settings ?? null,
     refreshed: release.refreshed,
     others: () => link.seen().nodes,
     disks: readings.disks,
@@ -146,7 +146,7 @@ const metricsRoutes = ({
   });
 
 function pageRoutes({ machine, release, state, readings }: AgentParts) {
-  const nodes = () => state.tick?.view.memory.settings?.nodes ?? [];
+  const nodes = () => state.tick?.view.localState.settings?.nodes ?? [];
   return statusPage({
     nodes,
     templates: release.templates,

@@ -11,7 +11,7 @@ import { httpServer } from './serve.ts';
 
 test("the control socket is its owner's alone, and takes only a valid, newer order", async () => {
   const [local, clock] = [new FakeHostFiles(), { now: () => 1000 }];
-  const actions = await openAutomation({ local, clock, isDiskStalled: () => false, say() {} });
+  const actions = await openAutomation({ local, clock, isDiskStalled: () => false, log() {} });
   const socket = join(temporaryDirectory(), 'control');
   const readmitted: string[] = [];
   await using server = httpServer(

@@ -16,9 +16,9 @@ const served = (httpProblem: string | null): Serving => ({
   content: { session: 's', serial: 1, httpProblem, certificateProblem: null, rsyncProblem: null },
   krillAnswers: false,
 });
-const looking = (found: Serving) => ({ look: async () => found, last: () => null });
+const looking = (found: Serving) => ({ poll: async () => found, last: () => null });
 const withSettings = (more: object) => () =>
-  ({ ...settled, memory: { settings: { ...settled.memory.settings, ...more } } }) as View;
+  ({ ...settled, localState: { settings: { ...settled.localState.settings, ...more } } }) as View;
 
 const routeWith = (change: Partial<ReadyPorts>, query = '') => {
   const { '/ready': route } = readyRoute({
@@ -52,9 +52,9 @@ test.each<readonly [string, Partial<ReadyPorts>, number, readonly RegExp[]]>([
     503,
     [/^NGINX: TLS error \(no start line\)$/],
   ],
-  ['NGINX is late', { serving: { look: never, last: () => served(null) } }, 200, []],
-  ['NGINX is late again', { serving: { look: never, last: () => refused } }, 503, [/refused/]],
-  ['nothing is known', { status: never, serving: { look: never, last: () => null } }, 503, [/yet/]],
+  ['NGINX is late', { serving: { poll: never, last: () => served(null) } }, 200, []],
+  ['NGINX is late again', { serving: { poll: never, last: () => refused } }, 503, [/refused/]],
+  ['nothing is known', { status: never, serving: { poll: never, last: () => null } }, 503, [/yet/]],
   ['the agent starts', { view: () => null }, 503, [/starting/]],
   ['it is in another cluster', { isForeign: () => true }, 503, []],
   ['it is drained', { view: withSettings({ drained: settled.addresses }) }, 503, [/undrain/]],
@@ -113,7 +113,7 @@ describe('over HTTP', () => {
   });
 
   test('a stranger does not get the text of an error', async () => {
-    const serving = { look: () => Promise.reject(new Error('/secret/path')), last: () => null };
+    const serving = { poll: () => Promise.reject(new Error('/secret/path')), last: () => null };
     expect(await ask({ serving }, '', true)).toEqual([500, { error: 'Error: /secret/path' }]);
     expect(await ask({ serving }, '', false)).toEqual([
       500,
@@ -123,15 +123,15 @@ describe('over HTTP', () => {
 });
 
 test('many requests cause one look at the node', async () => {
-  let looks = 0;
-  const look = async () => {
-    looks += 1;
+  let polls = 0;
+  const poll = async () => {
+    polls += 1;
     return served(null);
   };
   await Promise.all(
-    Array.from({ length: 100 }, routeWith({ serving: { look, last: () => null } })),
+    Array.from({ length: 100 }, routeWith({ serving: { poll, last: () => null } })),
   );
-  expect(looks).toBe(1);
+  expect(polls).toBe(1);
 });
 
 describe('the health check of a service address', () => {

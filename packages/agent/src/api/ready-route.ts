@@ -48,11 +48,11 @@ export interface ReadyPorts {
  */
 export function readyRoute(ports: ReadyPorts): Pick<Routes, '/ready'> {
   const { view, serving, isForeign, faults, doing, clock } = ports;
-  const look = async () => {
+  const poll = async () => {
     const nodeView = view();
-    return nodeView && serving.look(nodeView);
+    return nodeView && serving.poll(nodeView);
   };
-  const recentLook = sharedAnswer(look, clock, sharedForMs);
+  const recentLook = sharedAnswer(poll, clock, sharedForMs);
   const recentStatus = sharedAnswer(ports.status, clock, sharedForMs);
   const olderStatus = sharedAnswer(recentStatus, clock, problemsForMs);
 
@@ -69,7 +69,7 @@ export function readyRoute(ports: ReadyPorts): Pick<Routes, '/ready'> {
     const ready = isReadyNow();
     const problems = status?.problems ?? [...reasons(sample), ...faults().map(describeFault)];
     const drainNotes = isDrained(nodeView) || ports.isDrainedByPeers?.() ? [drainedNote] : [];
-    const messages = nodeView.memory.settings?.stopped
+    const messages = nodeView.localState.settings?.stopped
       ? [stoppedNote]
       : [...drainNotes, ...problems];
     const flags = {

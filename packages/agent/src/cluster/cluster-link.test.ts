@@ -20,29 +20,32 @@ const self = parseIp('192.0.2.1');
 
 test('a node that cannot open its port reports that, because Krill cannot run there', async () => {
   const scratch = temporaryDirectory();
-  const authority = await opensslCertificates({ scratch }).authority('Krill Manager', 3650);
+  const tlsCa = await opensslCertificates({ scratch }).authority('Krill Manager', 3650);
   const certificates = nodeCertificates(scratch);
   const key = await certificates.newKey();
   const request = await certificates.request(key, self);
   const files: Readonly<Record<string, string>> = {
     'key.pem': key.reveal(),
-    'certificate.pem': await certificates.sign(authority, request, self, 90),
-    'authority.pem': authority.certificate,
+    'certificate.pem': await certificates.sign(tlsCa, request, self, 90),
+    'authority.pem': tlsCa.certificate,
   };
   await rm(scratch, { recursive: true });
   const local = { read: async (path: string) => files[basename(path)] ?? null };
   const ports = {
     local,
     clock: { now: Date.now },
-    log: pino({ enabled: false }),
+    logger: pino({ enabled: false }),
   } as unknown as LinkPorts;
   const { follow } = clusterLink(ports);
   const link = tryTasks(keepLink, { link: { follow: (view: View) => follow(view, {}) } });
   expect(problemIn(link)).toBeNull();
   const settings = { nodes: [self] };
   const view = { ...settled, addresses: [self], volume: null } as unknown as View;
-  await link.look({ ...view, memory: { ...view.memory, settings } as unknown as View['memory'] });
+  await link.poll({
+    ...view,
+    localState: { ...view.localState, settings } as unknown as View['localState'],
+  });
   expect(problemIn(link)).toMatch(/^cluster port: .*EADDRNOTAVAIL/);
-  await link.look({ ...view, memory: { ...view.memory, settings: null } });
+  await link.poll({ ...view, localState: { ...view.localState, settings: null } });
   expect(problemIn(link)).toBeNull();
 });

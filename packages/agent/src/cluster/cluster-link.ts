@@ -60,7 +60,7 @@ export function clusterLink(ports: LinkPorts) {
 
   const onMajority = (): void => {
     const portConflicts = withKrillPortTaken().join();
-    if (portConflicts !== lastPortConflicts) ports.lookSoon();
+    if (portConflicts !== lastPortConflicts) ports.observeSoon();
     lastPortConflicts = portConflicts;
   };
 
@@ -78,7 +78,7 @@ export function clusterLink(ports: LinkPorts) {
    * @returns why Krill cannot run on this node
    */
   const follow = async (view: View, routes: Readonly<Record<string, Route>>) => {
-    const { settings, cluster } = view.memory;
+    const { settings, cluster } = view.localState;
     const own = settings === null ? null : ownAddress(settings.nodes, view.addresses);
     if (settings === null || cluster === null || own === null) {
       await close();
@@ -130,8 +130,8 @@ export function clusterLink(ports: LinkPorts) {
 }
 
 const membershipIn = (view: View, nowMs: number): Membership => ({
-  cluster: view.memory.cluster,
-  nodes: view.memory.settings?.nodes ?? [],
+  cluster: view.localState.cluster,
+  nodes: view.localState.settings?.nodes ?? [],
   ...nodeListAge(view, nowMs),
 });
 

@@ -82,7 +82,7 @@ describe('the identity of an agent', () => {
 
   test('of 90 days is replaced by one that outlasts a year without the volume', async () => {
     const { sign } = ports.nodeCertificates;
-    const former: typeof sign = (authority, request) => sign(authority, request, ip, 90);
+    const former: typeof sign = (tlsCa, request) => sign(tlsCa, request, ip, 90);
     await keepIdentity(
       { ...ports, nodeCertificates: { ...ports.nodeCertificates, sign: former } },
       ip,
@@ -118,8 +118,8 @@ describe('the identity of an agent', () => {
     volume.set(path, await ports.nodeCertificates.request(key, ip));
     await sign();
     const certificate = volume.get(onVolume.agentCertificate(ip)) ?? '';
-    const authority = volume.get(onVolume.authority) ?? '';
-    expect(isGood({ key, certificate, authority }, ip, nowMs)).toBe(true);
+    const tlsCa = volume.get(onVolume.authority) ?? '';
+    expect(isGood({ key, certificate, authority: tlsCa }, ip, nowMs)).toBe(true);
     expect(volume.has(path)).toBe(false);
   });
 

@@ -21,10 +21,10 @@ const volume = {
 } as unknown as VolumeFiles;
 
 let done: string[];
-let said: string[];
+let output: string[];
 let failing: boolean;
 beforeEach(() => {
-  [done, said, failing] = [[], [], true];
+  [done, output, failing] = [[], [], true];
 });
 
 const rejoin = {
@@ -34,7 +34,7 @@ const rejoin = {
   },
 };
 const labels = async () => void done.push('labels');
-const warn = (line: string) => void said.push(line);
+const warn = (line: string) => void output.push(line);
 const leader = (keepLabels: () => Promise<void> = labels) => {
   const ports = { volume, nodeCertificates: {} as NodeCertificates };
   const answerRequests = requestAnswers(ports, rejoin, warn);
@@ -48,8 +48,8 @@ test('labels come first, and each request fails by itself', async () => {
 
 test('a request that fails repeatedly is logged once', async () => {
   const lead = leader();
-  for (let look = 0; look < 3; look += 1) await lead(view, h1, seen);
-  expect(said).toEqual([
+  for (let poll = 0; poll < 3; poll += 1) await lead(view, h1, seen);
+  expect(output).toEqual([
     `request ${h2}.certificate not answered: the volume does not answer`,
     `request ${h2}.join not answered: no manager answers`,
   ]);
@@ -66,7 +66,7 @@ test('without a majority no label is looked at', async () => {
 test('a node whose clock differs from the majority signs nothing', async () => {
   await leader()(view, h1, [seenAt(h1), seenAt(h2, 60_000), seenAt(h3, 60_000)]);
   expect(done).toEqual(['labels']);
-  expect(said).toEqual([expect.stringContaining('its clock differs')]);
+  expect(output).toEqual([expect.stringContaining('its clock differs')]);
 });
 
 test('a node that is being removed sets no labels, but answers requests', async () => {
@@ -84,7 +84,7 @@ test('a failure to set labels does not delay the requests', async () => {
   };
   await leader(keep)(view, h1, seen);
   expect(done).toEqual([`readmitted ${h3}`]);
-  expect(said).toContain('keeping the labels: The swarm does not have a leader.');
+  expect(output).toContain('keeping the labels: The swarm does not have a leader.');
 });
 
 test('two of five nodes with a majority of the bricks keep the labels, and answer requests', async () => {

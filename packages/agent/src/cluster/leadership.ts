@@ -30,18 +30,18 @@ const clockDiffers =
 
 export type LeaderPorts = LabelPorts &
   RejoinPorts &
-  SigningPorts & { readonly actions: Actions; readonly log: Logger };
+  SigningPorts & { readonly actions: Actions; readonly logger: Logger };
 
 /** @param onDrained gets the nodes on which the Swarm starts nothing */
 export function leaderDuties(ports: LeaderPorts, onDrained: (nodes: readonly Ip[]) => void) {
-  const say = (line: string) => ports.log.info(line);
-  const warn = (line: string) => ports.log.warn(line);
+  const log = (line: string) => ports.logger.info(line);
+  const warn = (line: string) => ports.logger.warn(line);
   const keepLabels = labelKeeper(
     ports,
-    (line, action) => (action ? ports.actions.record(action, line) : say(line)),
+    (line, action) => (action ? ports.actions.record(action, line) : log(line)),
     onDrained,
   );
-  const answerRequests = requestAnswers(ports, swarmRejoin(ports, say), warn);
+  const answerRequests = requestAnswers(ports, swarmRejoin(ports, log), warn);
   return leadership({ keepLabels, answerRequests, monotonicMs, warn });
 }
 
@@ -124,9 +124,9 @@ export async function signCertificate({ volume, nodeCertificates }: SigningPorts
   const certificate = await volume.read(onVolume.authority);
   const key = await volume.read(onVolume.authorityKey);
   if (request === null || certificate === null || key === null) return;
-  const authority = { certificate, key: new Secret(key) };
+  const tlsCa = { certificate, key: new Secret(key) };
   try {
-    const pem = await nodeCertificates.sign(authority, request, ip, certificateDays.agent);
+    const pem = await nodeCertificates.sign(tlsCa, request, ip, certificateDays.agent);
     await volume.write(onVolume.agentCertificate(ip), pem, readableToAll);
   } finally {
     // If the answer does not help, the node asks again.

@@ -33,7 +33,7 @@ export type SwarmRejoin = ReturnType<typeof swarmRejoin>;
  */
 export function swarmRejoin(
   { swarm, volume, volumeLock }: RejoinPorts,
-  say: (line: string) => void,
+  log: (line: string) => void,
 ) {
   const tokenOfferedAt = new Map<Ip, number>();
 
@@ -45,7 +45,7 @@ export function swarmRejoin(
     }
     await volume.remove(requestPath({ ip, wants: 'join' }));
     tokenOfferedAt.delete(ip);
-    say(`${ip} ${outcome}`);
+    log(`${ip} ${outcome}`);
   };
 
   const offerToken = async (ip: Ip, self: Ip, nodes: readonly Ip[], nowMs: number) => {
@@ -53,7 +53,7 @@ export function swarmRejoin(
     const material: JoinMaterial = { managers: [self], nodes, token };
     await volume.write(onVolume.joinMaterial, JSON.stringify(material), rootOnly);
     tokenOfferedAt.set(ip, nowMs);
-    say(`${ip} asked to join the Swarm again: it has a token`);
+    log(`${ip} asked to join the Swarm again: it has a token`);
   };
 
   const replaceOldEntries = async (ip: Ip, newId: string, entries: readonly SwarmNode[]) => {

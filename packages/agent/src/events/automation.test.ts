@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { dayMs, hourMs, mebibyte, minuteMs, paths, rootOnly } from '@krillmanager/core';
 import { actionsOf } from '@krillmanager/supervisor/actions';
-import { placesBelow } from '@krillmanager/supervisor/paths';
+import { krillPathsBelow } from '@krillmanager/supervisor/paths';
 import { FakeHostFiles } from '@krillmanager/testkit/fakes/fake-host-files';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import * as fc from 'fast-check';
@@ -25,7 +25,7 @@ function newNode() {
   };
   const clock = { now: () => node.nowMs };
   const start = () =>
-    openAutomation({ local, clock, isDiskStalled: () => false, say: () => undefined });
+    openAutomation({ local, clock, isDiskStalled: () => false, log: () => undefined });
   let version = 0;
   const order = (ms: number | null) => ({
     version: ++version,
@@ -119,9 +119,9 @@ test(
 
 test("each of the supervisor's actions is counted once, and it cannot record the agent's", async () => {
   const { local, clock, start } = newNode();
-  const places = placesBelow(temporaryDirectory());
-  mkdirSync(dirname(places.actions), { recursive: true });
-  const supervisor = actionsOf({ places, say: () => undefined });
+  const krillPaths = krillPathsBelow(temporaryDirectory());
+  mkdirSync(dirname(krillPaths.actions), { recursive: true });
+  const supervisor = actionsOf({ paths: krillPaths, log: () => undefined });
   for (const text of ['first', 'second']) {
     supervisor.record('krill-kill', text);
     supervisor.record('swarm-reset', 'not its own');
@@ -131,7 +131,7 @@ test("each of the supervisor's actions is counted once, and it cannot record the
       clock,
       actions,
       warn: () => undefined,
-      readSupervisorActions: () => readSupervisorActions(dirname(places.actions)),
+      readSupervisorActions: () => readSupervisorActions(dirname(krillPaths.actions)),
     });
     await Promise.all([collect(), collect()]);
     await actions.save();
@@ -146,7 +146,7 @@ test(
   "with restarts, boots and pauses, Raft's state is deleted just when pause and budget allow",
   async () => {
     const manager = { manager: true, volume: true, seenMs: 0, skewMs: 0 };
-    const view = { containers: null, memory: { settings: { nodes: ['a', 'b', 'c'] } } };
+    const view = { containers: null, localState: { settings: { nodes: ['a', 'b', 'c'] } } };
     const step = fc.tuple(
       fc.constantFrom('wait', 'restart', 'boot', 'pause', 'resume'),
       fc.integer({ min: 1, max: 25 }),
@@ -156,7 +156,7 @@ test(
       const deletedAtMs: number[] = [];
       const startAgent = async () => {
         const actions = await start();
-        const { look } = tryTasks(repairSwarmState, {
+        const { poll } = tryTasks(repairSwarmState, {
           actions,
           clock,
           raftState: {
@@ -165,8 +165,8 @@ test(
           },
           link: { seen: () => ({ majority: true, nodes: { b: manager, c: manager } }) },
         });
-        await look(view);
-        return { actions, look };
+        await poll(view);
+        return { actions, poll };
       };
       let agent = await startAgent();
       let pause = order(null);
@@ -192,7 +192,7 @@ test(
         const faults = agent.actions.faults();
         expect(agent.actions.permits('swarm-reset', { isDue: false })).toBe(!isPaused && !isSpent);
         expect(agent.actions.faults()).toEqual(faults);
-        await agent.look(view);
+        await agent.poll(view);
         await agent.actions.save();
         expect(deletedAtMs.includes(node.nowMs)).toBe(!isPaused && !isSpent);
         if (!isPaused) expect(agent.actions.faults()).toHaveLength(Number(isSpent));

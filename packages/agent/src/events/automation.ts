@@ -41,7 +41,7 @@ interface AutomationPorts {
   readonly local: HostFiles;
   readonly clock: Pick<Clock, 'now'>;
   readonly isDiskStalled: () => boolean;
-  readonly say: (line: string) => void;
+  readonly log: (line: string) => void;
 }
 
 const stateSchema = recordOf(() => ({
@@ -56,7 +56,12 @@ const stateFile = `${paths.local}/actions.json`;
 export type Automation = Awaited<ReturnType<typeof openAutomation>>;
 
 /** It also opens with damaged files, because the agent must start. */
-export async function openAutomation({ local, clock, isDiskStalled, say }: AutomationPorts) {
+export async function openAutomation({
+  local,
+  clock,
+  isDiskStalled,
+  log: logLine,
+}: AutomationPorts) {
   const log = eventLog(local, clock);
   await log.open().catch(() => undefined);
   let state = parseOrNull(await local.read(stateFile).catch(() => null), stateSchema) ?? {
@@ -116,7 +121,9 @@ export async function openAutomation({ local, clock, isDiskStalled, say }: Autom
   const sharePause = (): Promise<void> =>
     enqueuePauseWrite(() =>
       local.write(paths.pause, JSON.stringify(state.pause), readableToAll),
-    ).catch((error: unknown) => say(`Krill's supervisor does not learn of the pause: ${error}`));
+    ).catch((error: unknown) =>
+      logLine(`Krill's supervisor does not learn of the pause: ${error}`),
+    );
 
   // It is the newer one if the disk took no writes before this agent's start.
   const sharedPause = await readPause(local).catch(() => null);
@@ -135,7 +142,7 @@ export async function openAutomation({ local, clock, isDiskStalled, say }: Autom
       return false;
     },
     record: (code, text) => {
-      say(text);
+      logLine(text);
       add({ atMs: clock.now(), kind: 'action', code, text });
     },
   };
@@ -159,7 +166,7 @@ export async function openAutomation({ local, clock, isDiskStalled, say }: Autom
     offerPause: async (pause: Pause): Promise<void> => {
       if (!isNewerPause(pause, state.pause)) return;
       state = { ...state, pause };
-      say(describePause(pause));
+      logLine(describePause(pause));
       const code = pause.untilMs === null ? 'resume' : 'pause';
       add({ atMs: clock.now(), kind: 'change', code, text: describePause(pause) });
       await sharePause();

@@ -67,7 +67,7 @@ async function unseal(
 
 async function obey({ node, nodes, trust, pool }: Enrolment, ports: EnrolmentPorts): Promise<void> {
   const { local, storageTls, glusterd } = ports;
-  const { cluster, left } = await localStore(local).recall();
+  const { cluster, left } = await localStore(local).load();
   if (cluster !== null || left !== null) return;
   const isPrepared =
     isSameJson(await localStore(local).enrolled(), nodes) &&

@@ -35,14 +35,14 @@ import {
 } from '@krillmanager/tls/certificates/openssl-certificates';
 import { prepareForNodes } from './enrolment.ts';
 import { nodeFacts } from './node-facts.ts';
-import { becomeMirror, openStore, presentRole } from './store.ts';
+import { becomeMirror, currentRole, openStore } from './store.ts';
 
 const dockerSocket = { socketPath: '/run/docker.sock' } as const;
 
 type VolumeTimeout = Pick<VolumeFilesOptions, 'timeoutMs'>;
 
 /** Adapters connect when they are first used. Opening the machine changes nothing. */
-export const openMachine = (role: Role = presentRole(), timeout: VolumeTimeout = {}) => {
+export const openMachine = (role: Role = currentRole(), timeout: VolumeTimeout = {}) => {
   const adapters = openAdapters(role, timeout);
   const { selfSigned } = adapters.nodeCertificates;
   const tls = storageTls({ ...adapters, selfSigned });

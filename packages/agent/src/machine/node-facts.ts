@@ -43,26 +43,26 @@ export async function nodeFacts(sources: FactSources): Promise<NodeFacts> {
   const { containers, swarm, local } = ports;
   // Read first. Otherwise a service that starts a moment later would look like another program.
   const listeningPorts = await sources.listening();
-  const [memory, runningNames, docker, glusterAnswer, membership] = await Promise.all([
-    localStore(local).recall(),
+  const [localState, runningNames, docker, glusterAnswer, membership] = await Promise.all([
+    localStore(local).load(),
     runningParts(containers).catch(() => null),
     dockerSetup(ports),
     askGlusterd(ports),
     swarm.membership().catch(() => null),
   ]);
   const state = membership?.state ?? 'unknown';
-  const isWaiting = memory.cluster === null && memory.left === null;
+  const isWaiting = localState.cluster === null && localState.left === null;
   const { master = null, secret = null } = (isWaiting ? await readTerms(local) : null) ?? {};
   const ownPorts = [
-    ...portsOf(runningNames ?? [], memory.settings ?? usualSettings),
+    ...portsOf(runningNames ?? [], localState.settings ?? usualSettings),
     ...(state === 'inactive' ? [] : swarmPorts),
-    ...(memory.cluster === null ? [] : [clusterPort]),
+    ...(localState.cluster === null ? [] : [clusterPort]),
   ];
   const offlineGluster =
     glusterAnswer.gluster === null
-      ? await offlineGlusterFacts(ports, memory.settings !== null)
+      ? await offlineGlusterFacts(ports, localState.settings !== null)
       : {};
-  const risks = await readRisks(ports, docker, memory.settings, membership?.leader);
+  const risks = await readRisks(ports, docker, localState.settings, membership?.leader);
   const storageTls = await ports.storageTls.facts();
   // Read last, because the caller compares this clock with its own.
   const machine = { ...(await sources.machine()), ...(storageTls && { storageTls }) };
@@ -75,9 +75,9 @@ export async function nodeFacts(sources: FactSources): Promise<NodeFacts> {
     ...risks,
     ...(storageTls === null && { hasOwnGlusterTls: true }),
     swarm: { clusterId: membership?.clusterId ?? null, state },
-    cluster: memory.cluster,
-    ...(memory.left !== null && { leaving: true }),
-    ...(memory.outlived && { outlived: true }),
+    cluster: localState.cluster,
+    ...(localState.left !== null && { leaving: true }),
+    ...(localState.outlived && { outlived: true }),
     ...(secret && { recruit: { master, proof: ports.seal(secret, proofText(machine)) } }),
     // While Docker does not answer, the listening programs may be the product's own.
     takenPorts:

@@ -4,14 +4,15 @@ import type { Logger } from 'pino';
 import type { Machine } from './machine.ts';
 
 /** The directories and the kernel setting that the containers need. */
-export async function prepareHost(machine: Machine, log: Logger): Promise<void> {
+export async function prepareHost(machine: Machine, logger: Logger): Promise<void> {
   const { local } = machine;
   await local.directory(paths.supervisor, accessOf(paths.supervisor));
   await local.directory(paths.heartbeats, accessOf(paths.heartbeats));
   // The agent also has to run on a disk that has become read-only.
   await local
     .directory(paths.messages, accessOf(paths.messages))
-    .catch((error: unknown) => log.warn(String(error)));
+    .catch((error: unknown) => logger.warn(String(error)));
   const migrates = await migrateConnections().catch((error: unknown) => String(error));
-  if (migrates !== true) log.warn({ migrates }, 'a replaced NGINX or rsyncd may reset connections');
+  if (migrates !== true)
+    logger.warn({ migrates }, 'a replaced NGINX or rsyncd may reset connections');
 }

@@ -11,7 +11,7 @@ import {
 import { sealedText } from '@krillmanager/plan';
 
 /** Which master may add this server to a cluster. `init --slave=1` writes these terms. */
-export interface RecruitTerms {
+export interface EnrolmentTerms {
   readonly master: Ip | null;
   /** Null: no master may. */
   readonly secret: Secret | null;
@@ -24,15 +24,15 @@ const file = `${paths.told}/recruit.json`;
 type Files = Pick<HostFiles, 'read' | 'write'>;
 
 /** Null if no master may add this server. */
-export async function readTerms(files: Pick<Files, 'read'>): Promise<RecruitTerms | null> {
+export async function readTerms(files: Pick<Files, 'read'>): Promise<EnrolmentTerms | null> {
   const text = await files.read(file);
   if (text === null) return null;
-  const terms = JSON.parse(text) as Omit<RecruitTerms, 'secret'> & { secret: string | null };
+  const terms = JSON.parse(text) as Omit<EnrolmentTerms, 'secret'> & { secret: string | null };
   return { ...terms, secret: terms.secret === null ? null : new Secret(terms.secret) };
 }
 
 /** Readable to root only, and only on this disk, never on the volume. */
-export const writeTerms = (files: Files, terms: RecruitTerms): Promise<void> =>
+export const writeTerms = (files: Files, terms: EnrolmentTerms): Promise<void> =>
   files.write(file, JSON.stringify({ ...terms, secret: terms.secret?.reveal() ?? null }), rootOnly);
 
 export const forgetTerms = (files: Pick<HostFiles, 'remove'>): Promise<void> => files.remove(file);

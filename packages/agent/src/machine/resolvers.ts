@@ -55,9 +55,9 @@ export async function findStaleHosts(
     const containerText = await local.read(`${dockerRoot}/containers/${id}/hosts`);
     // An empty file is just being written.
     if (!hostText || !containerText) return { service: name, names: [] };
-    const [wanted, present] = [addressesByName(hostText), addressesByName(containerText)];
-    const names = [...new Set([...wanted.keys(), ...present.keys()])];
-    return { service: name, names: names.filter((each) => wanted.get(each) !== present.get(each)) };
+    const [wanted, current] = [addressesByName(hostText), addressesByName(containerText)];
+    const names = [...new Set([...wanted.keys(), ...current.keys()])];
+    return { service: name, names: names.filter((each) => wanted.get(each) !== current.get(each)) };
   });
   return (await Promise.all(services)).filter(({ names }) => names.length > 0);
 }

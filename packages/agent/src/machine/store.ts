@@ -8,7 +8,7 @@ import { volumeFiles } from '@krillmanager/storage/volume/volume-files';
 import { volumeMount } from '@krillmanager/storage/volume/volume-mount';
 
 /** A server keeps its role while a process runs: `init` and `leave` stop the agent to change it. */
-export const presentRole = (): Role => (existsSync(paths.mirror) ? 'mirror' : 'member');
+export const currentRole = (): Role => (existsSync(paths.mirror) ? 'mirror' : 'member');
 
 /** A glusterd without peers joins any pool that probes it. A mirror need not have one. */
 export async function becomeMirror(storageTls: Pick<OwnStorageTls, 'close'>): Promise<void> {
@@ -39,5 +39,5 @@ export const openStore = (role: Role, volume: VolumeFilesOptions): Store =>
     : {
         role,
         files: { ...confinedFiles(paths.mirror), root: paths.mirror },
-        mount: mirrorMount(() => presentRole() === 'mirror'),
+        mount: mirrorMount(() => currentRole() === 'mirror'),
       };

@@ -25,11 +25,11 @@ export function eventOf(action: Action, view: View): readonly [ActionName, strin
   if (action.do === 'restart')
     return [action.isRemount ? 'service-start' : 'service-restart', text];
   if (action.do === 'mount') {
-    const isNewNode = view.memory.serving === null;
+    const isNewNode = view.localState.serving === null;
     return isNewNode ? null : ['volume-mount', `${text}: ${reasonForMount(view)}`];
   }
   if (action.do === 'startContainer') {
-    const krillsyncFallback = view.memory.serving?.spec.follower;
+    const krillsyncFallback = view.localState.serving?.spec.follower;
     if (action.container === krillsyncFallback)
       return ['follow-peers', 'copying from the other nodes, because the volume cannot be read'];
     const hasExited = view.containers?.some(

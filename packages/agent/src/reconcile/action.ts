@@ -194,7 +194,7 @@ const handlers: {
   cacheSettings: {
     describe: () => 'copying the settings to the local disk',
     run: async ({ cluster, settings }, { local }, store) => {
-      await store.remember(cluster, settings);
+      await store.save(cluster, settings);
       await expireGeneratedSecret(local);
     },
   },

@@ -61,10 +61,10 @@ test('a failed observation is logged, and the loop backs off', async () => {
   const doings: string[] = [];
   const slept: number[] = [];
   let moves = 0;
-  const recall = async () => JSON.parse('{"id":');
+  const load = async () => JSON.parse('{"id":');
   await runLoop({
     ports: {} as NodePorts,
-    store: { recall } as unknown as LocalStore,
+    store: { load } as unknown as LocalStore,
     clock: { now: () => 0, sleep: async (ms) => void slept.push(ms) },
     wakeUp: new WakeUp(),
     onProgress: () => {
@@ -74,9 +74,9 @@ test('a failed observation is logged, and the loop backs off', async () => {
     isStopped: () => doings.length === 3,
   });
   expect(moves).toBe(2 * doings.length);
-  const said =
+  const output =
     'null looking at this node failed: reading what is stored on this node: Unexpected end';
-  for (const doing of doings) expect(doing).toContain(said);
+  for (const doing of doings) expect(doing).toContain(output);
   expect(slept.reduce((sum, ms) => sum + ms)).toBeGreaterThan(0.9 * (1000 + 2000 + 4000));
 });
 
@@ -165,9 +165,9 @@ test('a short sleep stays short', async () => {
 test.each([
   [200, 800],
   [9000, 1500],
-])('after a tick of %d ms, requests shorten the pause to %d ms', (lookMs, pauseMs) => {
+])('after a tick of %d ms, requests shorten the pause to %d ms', (pollMs, pauseMs) => {
   const { clock, sleeping } = clockInHand();
-  void new WakeUp().pause(5000, clock, lookMs);
+  void new WakeUp().pause(5000, clock, pollMs);
   expect(sleeping[0]?.ms).toBe(pauseMs);
 });
 

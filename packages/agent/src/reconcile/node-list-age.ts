@@ -7,11 +7,11 @@ import type { View } from './view.ts';
  * if the last observation did not confirm the list.
  */
 export function nodeListAge(
-  { memory, volume }: Pick<View, 'memory' | 'volume'>,
+  { localState, volume }: Pick<View, 'localState' | 'volume'>,
   nowMs: number,
 ): Pick<NodeStatus, 'nodesReadAgoMs'> {
   const nodesOnVolume = volume?.settings?.nodes;
-  const cachedNodes = memory.settings?.nodes;
+  const cachedNodes = localState.settings?.nodes;
   const isConfirmed = nodesOnVolume !== undefined && nodesOnVolume.join() === cachedNodes?.join();
   if (volume === null || !isConfirmed) return {};
   const nodesReadAgoMs = nowMs - volume.readAtMs;

@@ -21,7 +21,7 @@ import { settled } from './testing/settled-node.ts';
 
 const follows = [{ from: 'tls/server.pem', to: 'tls/server.pem', mode: 0o644 }];
 const serving = { hash: 's1', spec: { files: [], follows, containers: [] } };
-const recall = async () => ({ ...settled.memory, serving });
+const load = async () => ({ ...settled.localState, serving });
 
 /** A settled node. One file on its volume cannot be read. */
 const ports = {
@@ -53,7 +53,7 @@ const ports = {
 } as unknown as NodePorts;
 
 test('if the certificate cannot be read from the volume, the old one stays in use, and this is logged', async () => {
-  const view = await observeNode(ports, { recall } as unknown as LocalStore);
+  const view = await observeNode(ports, { load } as unknown as LocalStore);
   expect(view.files).toMatchObject({ changes: [], missing: [] });
   expect(view.volume).not.toBeNull();
   expect(view.volumeProblem).toBe('EIO');
@@ -66,7 +66,7 @@ test.each([
   const read = (path: string) =>
     failing.test(path) ? Promise.reject(new Error('EIO')) : Promise.resolve('');
   const spec = { ...serving.spec, follower: krillsync };
-  const store = { recall: async () => ({ ...settled.memory, serving: { ...serving, spec } }) };
+  const store = { load: async () => ({ ...settled.localState, serving: { ...serving, spec } }) };
   const broken = { ...ports, volume: { ...ports.volume, read } };
   const view = await observeNode(broken, store as unknown as LocalStore);
   expect(view).toMatchObject({ volume: null, lacksRepository: isLost });
@@ -130,10 +130,10 @@ const lag = { own: { session: 's', serial: 1 }, other: { session: 's', serial: 2
 const well = { error: null, at: '2026-01-01T00:00:30Z', sourceSeenAt: '2026-01-01T00:00:29Z' };
 const held = { session: 's', serial: 2, of: 20, removed: 15, points: [] };
 
-async function inDirectory<T>(files: Readonly<Record<string, string>>, look: (dir: string) => T) {
+async function inDirectory<T>(files: Readonly<Record<string, string>>, poll: (dir: string) => T) {
   const dir = temporaryDirectory();
   for (const [name, text] of Object.entries(files)) await writeFile(join(dir, name), text);
-  return Promise.resolve(look(dir)).finally(() => rm(dir, { recursive: true }));
+  return Promise.resolve(poll(dir)).finally(() => rm(dir, { recursive: true }));
 }
 
 const observed = (files: Readonly<Record<string, object>>, running: readonly object[] = []) => {

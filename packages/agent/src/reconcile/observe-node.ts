@@ -1,6 +1,6 @@
 /**
  * Collects the view from which the reconcile loop chooses its next action: the agent's state on the
- * local disk (`memory`), the records on the shared volume, GlusterFS, Docker, and the configuration
+ * local disk (`localState`), the records on the shared volume, GlusterFS, Docker, and the configuration
  * files of NGINX and rsyncd.
  *
  * Invariant: observing changes nothing on the node. If the volume, glusterd or dockerd does not
@@ -20,7 +20,7 @@ import {
   withErrorContext,
 } from '@krillmanager/core';
 import { imagesToLoad } from '@krillmanager/docker';
-import type { LocalStore, Memory } from '@krillmanager/host';
+import type { LocalState, LocalStore } from '@krillmanager/host';
 import { isDrained, selfOf } from '@krillmanager/tasks';
 import { checkSeal, readTerms, type Seal } from '../machine/recruitment.ts';
 import { drainedSpec, withBackupUpstreams, withoutIpv6 } from './adapt-spec.ts';
@@ -37,9 +37,9 @@ type NodeView = Omit<View, 'attempts'>;
 /** @throws Error if local state cannot be read. Its message names the part */
 export async function observeNode(ports: NodePorts, store: LocalStore): Promise<NodeView> {
   const basics = await observeBasics(ports, store);
-  const { memory, addresses, volume } = basics;
+  const { localState, addresses, volume } = basics;
   const seesVolume = volume !== null;
-  const spec = specForThisNode(ports, memory, addresses);
+  const spec = specForThisNode(ports, localState, addresses);
   const krillBlockedBy = await ports.local.read(paths.krillBlocked);
   // Each of these may take long while the node is busy, so none waits for another.
   const { serving, ...details } = await allByName({
@@ -50,14 +50,14 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
     ),
     hostsFileIps: withErrorContext('reading the names of the nodes', ports.names.named()),
     joinSeal:
-      memory.cluster === null
+      localState.cluster === null
         ? withErrorContext("reading this server's join secret", observeJoinSeal(ports, volume))
         : null,
-    standing: ports.membership.check({ memory, addresses, seesVolume, krillBlockedBy }),
+    standing: ports.membership.check({ localState, addresses, seesVolume, krillBlockedBy }),
     family: withErrorContext("reading glusterd's options", ports.glusterd.family()),
     storageTls: withErrorContext(
       "reading GlusterFS's certificates",
-      observeStorageTls(ports, memory),
+      observeStorageTls(ports, localState),
     ),
     pool: isPoolRelevant(basics) ? orNull(observePool(ports)) : null,
     containers: orNull(ports.containers.list()),
@@ -81,11 +81,11 @@ export async function observeNode(ports: NodePorts, store: LocalStore): Promise<
 /** The part of the view that decides what else must be observed. */
 type Basics = Pick<
   View,
-  'memory' | 'mount' | 'swarm' | 'addresses' | 'volume' | 'volumeProblem' | 'recordFault'
+  'localState' | 'mount' | 'swarm' | 'addresses' | 'volume' | 'volumeProblem' | 'recordFault'
 >;
 
 async function observeBasics(ports: NodePorts, store: LocalStore): Promise<Basics> {
-  const memory = await withErrorContext('reading what is stored on this node', store.recall());
+  const localState = await withErrorContext('reading what is stored on this node', store.load());
   const [mount, swarm] = await Promise.all([
     withErrorContext('looking at the mount', ports.mount.state()),
     orNull(ports.swarm.membership()),
@@ -93,19 +93,19 @@ async function observeBasics(ports: NodePorts, store: LocalStore): Promise<Basic
   const addresses = ports.addresses();
   const isOutsideSwarm = swarm?.state === 'inactive' || swarm?.state === 'error';
   const volumeRead = isUsable(mount)
-    ? await readVolumeRecords(ports, memory, isOutsideSwarm).then(volumeSuccess, volumeFailure)
+    ? await readVolumeRecords(ports, localState, isOutsideSwarm).then(volumeSuccess, volumeFailure)
     : volumeSuccess(null);
-  return { memory, mount, swarm, addresses, ...volumeRead };
+  return { localState, mount, swarm, addresses, ...volumeRead };
 }
 
 const isUsable = (mount: View['mount']): boolean => mount.mounted && mount.answering;
 
 /** A question to glusterd starts a process, so a healthy member does not ask about its pool. */
-function isPoolRelevant({ memory, addresses, mount, volume }: Basics): boolean {
+function isPoolRelevant({ localState, addresses, mount, volume }: Basics): boolean {
   // A mount can answer the agent while a killed process hangs in it. `holds` names that process.
   const mayNeedMount = volume === null || mount.holds !== undefined;
-  const isMember = selfOf({ memory, addresses }) !== null;
-  const isLeaving = memory.left !== null;
+  const isMember = selfOf({ localState, addresses }) !== null;
+  const isLeaving = localState.left !== null;
   return mayNeedMount || !isMember || isLeaving;
 }
 
@@ -124,15 +124,15 @@ async function lacksRepository(
 /** The specification of NGINX, rsyncd and krillsync. Null if the node has not got one yet. */
 function specForThisNode(
   ports: NodePorts,
-  memory: Memory,
+  localState: LocalState,
   addresses: readonly Ip[],
 ): ServingSpec | null {
-  if (memory.serving === null) return null;
+  if (localState.serving === null) return null;
   // Another program listens on Krill's port there, so NGINX tries these nodes last.
   const nodesToAvoid = ports.withKrillPortTaken();
-  let spec = withBackupUpstreams(memory.serving.spec, nodesToAvoid);
+  let spec = withBackupUpstreams(localState.serving.spec, nodesToAvoid);
   if (!ports.hasIpv6()) spec = withoutIpv6(spec);
-  if (isDrained({ memory, addresses })) spec = drainedSpec(spec);
+  if (isDrained({ localState, addresses })) spec = drainedSpec(spec);
   return spec;
 }
 
@@ -160,7 +160,10 @@ async function observeJoinSeal(ports: NodePorts, volume: VolumeView | null): Pro
  * change of options can no longer reach its peers' glusterd, so it also asks their agents.
  * @returns null if the operator has given GlusterFS certificates of their own
  */
-async function observeStorageTls(ports: NodePorts, { settings }: Memory): Promise<TlsView | null> {
+async function observeStorageTls(
+  ports: NodePorts,
+  { settings }: LocalState,
+): Promise<TlsView | null> {
   const facts = await ports.storageTls.facts();
   if (facts === null) return null;
   if (facts.isOn || !facts.serial || settings === null) return { ...facts, isDue: false };

@@ -1,5 +1,5 @@
 /**
- * Reads the records on the shared volume that concern this node. `memory` is their cache on the
+ * Reads the records on the shared volume that concern this node. `localState` is their cache on the
  * local disk. Records of a single node are filed under its address (`self`), so they are null until
  * the cluster lists one of this server's addresses.
  */
@@ -19,14 +19,14 @@ import {
   trustSchema,
   type VolumeFiles,
 } from '@krillmanager/core';
-import type { Memory } from '@krillmanager/host';
+import type { LocalState } from '@krillmanager/host';
 import { joinRequestSchema, requestPath } from '@krillmanager/peers/cluster-port/requests';
 import type { NodePorts } from './node-ports.ts';
 import type { VolumeView } from './view.ts';
 
 export async function readVolumeRecords(
   { volume, addresses, clock }: NodePorts,
-  memory: Memory,
+  localState: LocalState,
   isOutsideSwarm: boolean,
 ): Promise<VolumeView> {
   const readAtMs = clock.now();
@@ -36,7 +36,7 @@ export async function readVolumeRecords(
     readRecord(volume, onVolume.storageTrust, trustSchema),
   ]);
   // `join` has the Swarm's join token while nodes are being added.
-  const nodes = settings?.nodes ?? join?.nodes ?? memory.settings?.nodes ?? [];
+  const nodes = settings?.nodes ?? join?.nodes ?? localState.settings?.nodes ?? [];
   const self = ownAddress(nodes, addresses());
   // `wanted` specifies this node's containers. `trust` has the TLS certificates of GlusterFS; while
   // these are renewed, each node makes an `offer` of a new key. `member` has this node's Swarm

@@ -13,10 +13,10 @@ import { compareServingFiles } from './serving-files.ts';
 let [old, renewed, cutOff]: readonly (KeyPair | undefined)[] = [];
 beforeAll(async () => {
   const certificates = opensslCertificates();
-  const authority = await certificates.authority('a test', 10);
-  old = await certificates.server(authority, ['a.lab'], 10);
-  renewed = await certificates.server(authority, ['a.lab'], 10);
-  const chain = authority.certificate.slice(0, 200);
+  const tlsCa = await certificates.authority('a test', 10);
+  old = await certificates.server(tlsCa, ['a.lab'], 10);
+  renewed = await certificates.server(tlsCa, ['a.lab'], 10);
+  const chain = tlsCa.certificate.slice(0, 200);
   cutOff = { ...renewed, certificate: `${renewed.certificate}${chain}` };
 });
 

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, test } from '@jest/globals';
-import { placesBelow } from '@krillmanager/supervisor/paths';
+import { krillPathsBelow } from '@krillmanager/supervisor/paths';
 import { reportKilled } from '@krillmanager/supervisor/records';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { waitUntil } from '@krillmanager/testkit/until';
@@ -17,7 +17,7 @@ test.each([
   ['once more, with the report of the last time still there', true],
 ])('the agent notices that Krill was killed %s', async (_when, before) => {
   const killed = join(directory, 'killed');
-  const places = { ...placesBelow('/'), killed };
+  const paths = { ...krillPathsBelow('/'), killed };
   if (before) await writeFile(killed, 'long ago');
   let heard = 0;
   const end = watchKrillKill(() => {
@@ -26,7 +26,7 @@ test.each([
   try {
     // A new watcher looks once, and compares later changes with that.
     await waitUntil(() => {
-      reportKilled(places, 'the volume does not answer');
+      reportKilled(paths, 'the volume does not answer');
       return heard > 0;
     }, 'a word of its end');
   } finally {

@@ -17,20 +17,20 @@ beforeEach(() => {
 });
 
 const told = () => readKrillStart(Date.now(), directory);
-const places = () => ({ start: join(directory, 'start.json') });
+const paths = () => ({ start: join(directory, 'start.json') });
 
 test('the agent gets the progress of Krill until Krill answers', async () => {
   const over = new AbortController();
-  const stuck = followStart(async () => '3 of 5', places(), over.signal);
+  const stuck = followStart(async () => '3 of 5', paths(), over.signal);
   await waitUntil(async () => (await told()) === '3 of 5', 'the record');
   over.abort();
-  await waitUntil(() => !existsSync(places().start), 'the end of the record');
+  await waitUntil(() => !existsSync(paths().start), 'the end of the record');
   expect(stuck.aborted).toBe(false);
 });
 
 test('a Krill that does nothing for long is killed, and one that makes progress is not', async () => {
   const over = new AbortController();
-  const stuck = followStart(async () => 'the same', places(), over.signal, 1);
+  const stuck = followStart(async () => 'the same', paths(), over.signal, 1);
   let count = 0;
   const busy = followStart(
     async () => String(count++),

@@ -32,9 +32,9 @@ const together: SeenByHeartbeats = {
 
 /** What is known after these looks, a minute apart. */
 function after(
-  ...looks: readonly { status?: Partial<NodeStatus>; heartbeats?: SeenByHeartbeats }[]
+  ...polls: readonly { status?: Partial<NodeStatus>; heartbeats?: SeenByHeartbeats }[]
 ): History {
-  const last = looks.reduce<History | null>(
+  const last = polls.reduce<History | null>(
     (before, { status, heartbeats = together }, at) =>
       recordObservation(before, {
         status: statusOf(first, status),

@@ -9,7 +9,7 @@ import {
   faultsOf,
   field,
   foldFaults,
-  hasPart,
+  hasComponent,
   type Ip,
   isFresh,
   minuteMs,
@@ -162,7 +162,7 @@ function statesOf(
   });
   // While Krill moves, the next one waits for the locks of the last one.
   const lockWaitText = krillRefusal?.waits === true ? refusalFault(krillRefusal).what : null;
-  const krill = hasPart(status, 'krill') && parts.find(({ name }) => name === 'krill');
+  const krill = hasComponent(status, 'krill') && parts.find(({ name }) => name === 'krill');
   const startOfKrill = (at = '') => state('krill', at, Date.parse(at) || nowMs);
   const openPeriods = periods.filter(({ toMs }) => toMs === null);
   const faults = faultsOf(status).filter(({ what }) => what !== lockWaitText);

@@ -21,24 +21,27 @@ import type { StatusSources } from './status-sources.ts';
 /** The faults in the agent's view of its node. A joining node reports its progress in `doing`. */
 export function nodeFaults(sources: StatusSources): readonly Fault[] {
   const { view, storage, krillRefusal, doing, stuck = false } = sources;
-  const { memory, containers, swarm } = view;
-  if (memory.outlived) return [nodeRemovedFault];
+  const { localState, containers, swarm } = view;
+  if (localState.outlived) return [nodeRemovedFault];
   const refusalFaults = krillRefusal === null ? [] : [refusalFault(krillRefusal)];
-  if (memory.serving === null) return refusalFaults;
+  if (localState.serving === null) return refusalFaults;
   const faults = [
     view.standing.is === 'doubted' ? doubtedBy(view.standing.by) : null,
     ...refusalFaults,
-    ...(memory.settings?.stopped === true ? [] : contentFaults(sources)),
+    ...(localState.settings?.stopped === true ? [] : contentFaults(sources)),
     containers === null ? dockerDown : null,
     imagesFault(sources),
     mountFault(sources),
     storage === 'down' ? brickDown : null,
-    memory.settings?.publication ? null : swarmFault(swarm),
+    localState.settings?.publication ? null : swarmFault(swarm),
     swarmDrainedFault(sources),
     ...(containers ?? []).map(healthFault),
-    memory.settings
+    localState.settings
       ? formerDefaultsFault(
-          listFormerDefaults(memory.settings, view.storageTls?.isUnknown ? null : view.storageTls),
+          listFormerDefaults(
+            localState.settings,
+            view.storageTls?.isUnknown ? null : view.storageTls,
+          ),
         )
       : null,
   ].filter((each) => each !== null);
@@ -80,15 +83,15 @@ const seeLogs = (service: string): string => `see "krillmanager logs ${service}"
 function contentFaults({ view, content, held, ageing }: StatusSources): readonly (Fault | null)[] {
   const { behind = null, expired = null } = ageing ?? {};
   const self = selfOf(view);
-  const faultIfAny = (code: FaultCode, what: string | null, todo: string) =>
-    what === null ? null : fault(code, what, todo);
+  const faultIfAny = (code: FaultCode, what: string | null, remedy: string) =>
+    what === null ? null : fault(code, what, remedy);
   return [
     faultIfAny('nginx-fails', content.httpProblem, seeLogs('nginx')),
     faultIfAny('certificate-dates', content.certificateProblem, 'see "krillmanager certs"'),
     faultIfAny('rsyncd-fails', content.rsyncProblem, seeLogs('rsyncd')),
     // If an update is held, krillsync is behind for that reason.
     held === null ? behind : null,
-    held && !awaitsReview(held, view.memory.settings, view.nowMs)
+    held && !awaitsReview(held, view.localState.settings, view.nowMs)
       ? heldFault(held, self ?? 'this node')
       : null,
     expired,
@@ -106,30 +109,30 @@ function imagesFault({ view: { missingImages, attempts }, doing }: StatusSources
 }
 
 function mountFault({
-  view: { mount, volumeProblem, recordFault, pool, memory, role },
+  view: { mount, volumeProblem, recordFault, pool, localState, role },
   doing,
 }: StatusSources): Fault | null {
   if (role === 'member' && pool?.volumeExists === false)
-    return lostVolumeRecordsFault('this server', memory.settings?.nodes.length === 1);
+    return lostVolumeRecordsFault('this server', localState.settings?.nodes.length === 1);
   if (!mount.mounted) {
-    const todo = 'if it stays so, see "journalctl -u var-lib-krillmanager-volume.mount"';
-    return fault('volume-not-mounted', `the volume is not mounted, ${doing}`, todo);
+    const remedy = 'if it stays so, see "journalctl -u var-lib-krillmanager-volume.mount"';
+    return fault('volume-not-mounted', `the volume is not mounted, ${doing}`, remedy);
   }
   if (!mount.answering) {
-    const todo =
+    const remedy =
       'if it stays so, check that a majority of the servers with a brick are up and reach each other';
-    return fault('volume-silent', 'the volume does not answer', todo);
+    return fault('volume-silent', 'the volume does not answer', remedy);
   }
   if (mount.holds !== undefined) {
     const what = `${mount.holds} was killed, but does not exit because the volume blocks it, ${doing}`;
     return fault('volume-holds-process', what, 'if it stays so, restart this server');
   }
   if (volumeProblem === null) return null;
-  const todo = 'if it stays so, see "gluster volume heal krillmanager info"';
+  const remedy = 'if it stays so, see "gluster volume heal krillmanager info"';
   return (
     recordFault ??
     volumeFault(volumeProblem) ??
-    fault('volume-unreadable', `the volume: ${volumeProblem}`, todo)
+    fault('volume-unreadable', `the volume: ${volumeProblem}`, remedy)
   );
 }
 

@@ -25,7 +25,7 @@ const content = {
 /** The status that a member reports. */
 function statusOf(seen: Partial<View>, change: Partial<StatusSources>): NodeStatus {
   const view = {
-    memory: { serving: { hash: 's', spec: { containers: [] } } },
+    localState: { serving: { hash: 's', spec: { containers: [] } } },
     addresses: [],
     containers: [],
     missingImages: [],
@@ -50,8 +50,8 @@ test.each([
   ['Docker does not say what runs', null, false],
 ])('a stopped node is healthy: %s', (_what, containers, healthy) => {
   const settings = { stopped: true, defaultsVersion, nodes: [], krill: { mode: 'own' } };
-  const memory = { settings, serving: { hash: 's', spec: { containers: [] } } };
-  const seen = { memory, containers } as unknown as Partial<View>;
+  const localState = { settings, serving: { hash: 's', spec: { containers: [] } } };
+  const seen = { localState, containers } as unknown as Partial<View>;
   expect(statusOf(seen, {}).serving.healthy).toBe(healthy);
 });
 
@@ -79,7 +79,7 @@ test.each([
   ['the new files', 'f1', true],
   ['the former ones', 'f0', false],
 ])('a node is healthy if NGINX has loaded %s', (_what, loaded, healthy) => {
-  const seen = { ...settled, memory: { ...settled.memory, settings: null, loaded } };
+  const seen = { ...settled, localState: { ...settled.localState, settings: null, loaded } };
   const doing = 'reloading NGINX failed: no';
   const failure = failedAction({ do: 'reload', hash: 'f1' }, 'no');
   const { serving, faults } = statusOf(seen, { doing, failure, stuck: !healthy });
@@ -91,12 +91,12 @@ test.each([
   ['private', true],
   ['own', undefined],
 ])('with tls.mode %s, a node says whether only the cluster knows its authority', (mode, known) => {
-  const seen = { memory: { settings: { ...settings, krill: { mode: 'own' }, tls: { mode } } } };
+  const seen = { localState: { settings: { ...settings, krill: { mode: 'own' }, tls: { mode } } } };
   expect(statusOf(seen as unknown as Partial<View>, {}).privateTls).toBe(known);
 });
 
 const failure = { what: 'loading 1 images', error: 'no space left on device' };
-const said =
+const output =
   'services that need krillmanager/nginx:1 cannot run here: loading 1 images failed: no space left on device';
 
 test.each([
@@ -105,7 +105,7 @@ test.each([
 ] as const)('images that could not be loaded are a problem: %s', (_what, failed, doing) => {
   const tried = { failed } as unknown as View['attempts'];
   expect(problems({ missingImages: ['krillmanager/nginx:1'], attempts: tried }, doing)).toEqual([
-    said,
+    output,
   ]);
 });
 
@@ -219,9 +219,9 @@ test.each([
   ['while the volume is out of sight', null, 205_000, {}],
   ['after the clock was set back', settled.volume, 100_000, {}],
 ])('the age of the list of nodes %s', (_what, seen, nowMs, told) => {
-  expect(nodeListAge({ memory: { ...settled.memory, settings }, volume: seen }, nowMs)).toEqual(
-    told,
-  );
+  expect(
+    nodeListAge({ localState: { ...settled.localState, settings }, volume: seen }, nowMs),
+  ).toEqual(told);
 });
 
 test.each([
@@ -235,8 +235,8 @@ test.each([
     const nowMs = Date.UTC(2026, 0, 1);
     const since = new Date(nowMs - seconds * 1000).toISOString();
     const review = { isHarmless: false, losses: [], points: [], example: null, waiting: 0 };
-    const memory = {
-      ...settled.memory,
+    const localState = {
+      ...settled.localState,
       settings: {
         ...usualSettings,
         ...settings,
@@ -246,7 +246,7 @@ test.each([
       },
     };
     const { faults } = statusOf(
-      { memory, nowMs },
+      { localState, nowMs },
       { held: { ...held, since, ...(isReviewed && { review }) } },
     );
     expect(faults?.map(({ code }) => code)).toEqual(codes);

@@ -1,10 +1,10 @@
 import {
   type ClusterSettings,
+  type ComponentStatus,
   certificateDays,
   dayMs,
   describeFault,
   type NodeStatus,
-  type PartStatus,
   type SwarmMembership,
   type SwarmStanding,
 } from '@krillmanager/core';
@@ -20,15 +20,15 @@ import type { StatusSources } from './status-sources.ts';
 export function nodeStatus(sources: StatusSources): NodeStatus {
   const { release, view, storage, copies, content, brick, copyCount, swarmDrained = [] } = sources;
   const { krillAnswers, krillRefusal, krillStart, held, doing } = sources;
-  const { memory } = view;
+  const { localState } = view;
   const parts = partsOf(view, krillAnswers);
   // Several parts may meet the same fault of the volume.
   const allFaults = [...nodeFaults(sources), ...(sources.faults ?? [])];
   const faults = new Map(allFaults.map((each) => [describeFault(each), each]));
   const { validUntil } = sources.ageing ?? {};
-  const wantedSpecs = memory.serving?.spec.containers ?? [];
-  const { stopped = false, drained = [] } = memory.settings ?? {};
-  const arbiter = memory.settings?.storage?.arbiter;
+  const wantedSpecs = localState.serving?.spec.containers ?? [];
+  const { stopped = false, drained = [] } = localState.settings ?? {};
+  const arbiter = localState.settings?.storage?.arbiter;
   const healthy = stopped
     ? view.containers !== null && parts.every(({ name }) => !isServingContainer(name))
     : wantedSpecs.length > 0 &&
@@ -40,12 +40,12 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
   return {
     ip: selfOf(view),
     release,
-    cluster: memory.cluster,
-    nodes: memory.settings?.nodes ?? [],
-    domains: memory.settings?.domains ?? null,
-    ...(memory.settings && settingsFields(memory.settings)),
+    cluster: localState.cluster,
+    nodes: localState.settings?.nodes ?? [],
+    domains: localState.settings?.domains ?? null,
+    ...(localState.settings && settingsFields(localState.settings)),
     ...tlsFields(view),
-    mode: memory.settings?.krill.mode ?? null,
+    mode: localState.settings?.krill.mode ?? null,
     ...(stopped && { stopped }),
     ...(isDrained(view) && { drained: true }),
     ...(drained.length > 0 && { drainedNodes: drained }),
@@ -56,19 +56,19 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
     ...(copyCount !== undefined && { copyCount }),
     ...(arbiter !== undefined && { arbiter }),
     swarm: swarmStanding(view.swarm),
-    ...(memory.settings && {
-      managersWanted: managerCountFor(memory.settings, memory.settings.nodes.length),
+    ...(localState.settings && {
+      managersWanted: managerCountFor(localState.settings, localState.settings.nodes.length),
     }),
     ...(swarmDrained.length > 0 && { swarmDrained }),
     session: content.session,
     serial: content.serial,
     ...(validUntil !== undefined && { validUntil }),
-    serving: { hash: memory.serving?.hash ?? null, healthy, ready: isReady(sources) },
+    serving: { hash: localState.serving?.hash ?? null, healthy, ready: isReady(sources) },
     parts,
     ...(krillRefusal !== null && { krillRefusal }),
     ...(krillStart !== undefined && { krillStart }),
     ...(held !== null && { held }),
-    ...(memory.settings?.tls?.mode === 'private' && { privateTls: true }),
+    ...(localState.settings?.tls?.mode === 'private' && { privateTls: true }),
     ...certificateOf(sources),
     problems: [...faults.keys()],
     faults: [...faults.values()],
@@ -79,7 +79,7 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
 }
 
 /** Nothing is said of certificates that the operator has given to GlusterFS. */
-const tlsFields = ({ storageTls, memory: { settings } }: View): Partial<NodeStatus> =>
+const tlsFields = ({ storageTls, localState: { settings } }: View): Partial<NodeStatus> =>
   storageTls === null || settings?.publication ? {} : { storageTls: storageTls.isOn };
 
 const settingsFields = (settings: ClusterSettings): Partial<NodeStatus> => ({
@@ -93,7 +93,7 @@ function certificateOf({
   renewAtMs = null,
 }: StatusSources): Pick<NodeStatus, 'certificate'> {
   if (!certificate) return {};
-  const mode = view.memory.settings?.tls.mode;
+  const mode = view.localState.settings?.tls.mode;
   const dueMs = Date.parse(certificate.notAfter) - (certificateDays.server / 3) * dayMs;
   const atMs = mode === 'private' ? dueMs : mode === 'acme' ? renewAtMs : null;
   const renewAt = atMs === null ? null : new Date(atMs).toISOString();
@@ -105,7 +105,7 @@ export const drainedNote =
 
 /** Notes for the operator that are not problems. */
 function notesOf({ notes = [], ageing, view }: StatusSources): Pick<NodeStatus, 'notes'> {
-  if (view.memory.settings?.stopped === true) return {};
+  if (view.localState.settings?.stopped === true) return {};
   const allNotes = [
     isDrained(view) ? drainedNote : null,
     followsPeers(view) ? 'without the volume, this node follows the peers that have it' : null,
@@ -117,9 +117,9 @@ function notesOf({ notes = [], ageing, view }: StatusSources): Pick<NodeStatus, 
 const followsPeers = (view: View): boolean => findFollowerContainer(view)?.running === true;
 
 /** Whether NGINX uses the present files, and not those before them. */
-const hasLoaded = ({ memory, files }: View): boolean => memory.loaded === files.hash;
+const hasLoaded = ({ localState, files }: View): boolean => localState.loaded === files.hash;
 
-function partsOf({ containers }: View, krillAnswers: boolean): readonly PartStatus[] {
+function partsOf({ containers }: View, krillAnswers: boolean): readonly ComponentStatus[] {
   return (containers ?? []).map(({ name, id, running, health, startedAtMs }) => ({
     name,
     id,

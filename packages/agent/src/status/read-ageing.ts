@@ -83,10 +83,10 @@ function stalledSyncFault(
   const hasLasted = isFirstFetch || nowMs - timeOf(errorSince) >= lastingMs;
   if (!hasLasted || !(Math.abs(nowMs - timeOf(at)) < freshMs)) return null;
   const errorText = printable(error).slice(0, errorMaxLength);
-  const todo = errorText.includes('the source went back')
+  const remedy = errorText.includes('the source went back')
     ? `Krill has older data: run "krillmanager reissue"${isMirror ? ' on the origin, or reset its RRDP session' : ''}`
     : 'see "krillmanager logs krillsync"';
-  const cause = volumeFault(errorText) ?? fault('nothing-new', errorText, todo);
+  const cause = volumeFault(errorText) ?? fault('nothing-new', errorText, remedy);
   const what = `nothing new has been published here since ${isoTime(errorSince)}, because ${cause.what}`;
   return { ...cause, what };
 }

@@ -32,8 +32,8 @@ export const readSyncHealth = lastIfLate(
   filesTimeoutMs,
 );
 
-export const hasServices = ({ memory }: View): boolean =>
-  (memory.serving?.spec.containers.length ?? 0) > 0 && memory.settings !== null;
+export const hasServices = ({ localState }: View): boolean =>
+  (localState.serving?.spec.containers.length ?? 0) > 0 && localState.settings !== null;
 
 export type ServingWatch = Omit<ReturnType<typeof servingWatch>, 'readContent'>;
 
@@ -73,8 +73,8 @@ export function servingWatch(
     readContent,
     /** The result of the last observation that has ended, whoever asked for it. */
     last: () => lastSample,
-    look: async (view: View): Promise<Serving> => {
-      const [self, { settings }] = [selfOf(view), view.memory];
+    poll: async (view: View): Promise<Serving> => {
+      const [self, { settings }] = [selfOf(view), view.localState];
       const serves = settings !== null && hasServices(view);
       const [content, ageing, krillAnswers] = await Promise.all([
         serves ? readContent(settings) : nothingServed,

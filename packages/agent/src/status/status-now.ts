@@ -52,7 +52,7 @@ export async function statusNow(machine: Machine, findings: AgentFindings): Prom
   const isVolumeUsable = view.mount.mounted && view.mount.answering;
   const now = machine.clock.now();
   const [serving, krillRefusal, krillStart, troubles, caReport, ...rest] = await Promise.all([
-    findings.serving.look(view),
+    findings.serving.poll(view),
     readKrillRefusal(now),
     readKrillStart(now),
     readKrillTroubles(now),
@@ -125,5 +125,5 @@ async function leadsSwarm({ swarm, clock }: Machine, view: Tick['view']): Promis
   return (await within(timeoutMs, swarm.membership()).catch(() => null))?.leader === true;
 }
 
-const listensAsKrill = async ({ memory: { settings } }: Tick['view']): Promise<boolean> =>
+const listensAsKrill = async ({ localState: { settings } }: Tick['view']): Promise<boolean> =>
   settings !== null && (await listenerUids(krillPortOf(settings))).includes(krillUid);

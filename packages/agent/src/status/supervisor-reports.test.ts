@@ -2,7 +2,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
 import { fault } from '@krillmanager/core';
-import { placesBelow } from '@krillmanager/supervisor/paths';
+import { krillPathsBelow } from '@krillmanager/supervisor/paths';
 import { reportTroubles } from '@krillmanager/supervisor/records';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { hasFreshTroubles, readCaReport, readKrillTroubles } from './supervisor-reports.ts';
@@ -18,7 +18,7 @@ beforeEach(() => {
 
 const ends = (what: string) => fault('krill-ends', what, 'see its log');
 const report = (...problems: readonly string[]): Promise<void> =>
-  reportTroubles({ ...placesBelow('/'), troubles: file() }, problems.map(ends), []);
+  reportTroubles({ ...krillPathsBelow('/'), troubles: file() }, problems.map(ends), []);
 
 test('problems of the supervisor are read while they last', async () => {
   expect(await read()).toEqual(nothing);

@@ -46,14 +46,14 @@ export function watchFreshness(ports: FreshnessPorts) {
     node: () => {
       const current = view();
       const self = current && selfOf(current);
-      const settings = current?.memory.settings;
+      const settings = current?.localState.settings;
       return self && settings ? { self, settings } : null;
     },
     syncProblem: async () => syncProblemIn(await readSyncHealth()),
     askSelf: async () => {
       const current = view();
       if (current === null) return { answers: false, isSubstitute: false, version: null };
-      const [sample, rsync] = await Promise.all([serving.look(current), readRsyncVersion()]);
+      const [sample, rsync] = await Promise.all([serving.poll(current), readRsyncVersion()]);
       const { session, serial } = sample.content;
       const rrdp: RepositoryVersion | null =
         session === null || serial === null ? null : { session, serial };

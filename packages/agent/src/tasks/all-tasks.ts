@@ -5,7 +5,7 @@ import { backupTasks } from '@krillmanager/backup/tasks/backups';
 import type { NodeStatus } from '@krillmanager/core';
 import { isPauseOn } from '@krillmanager/core';
 import { checkPeers } from '@krillmanager/health/check-peers';
-import { recallKrillSeen, recordKrillSeen } from '@krillmanager/health/witnesses/krill-seen';
+import { loadKrillSeen, recordKrillSeen } from '@krillmanager/health/witnesses/krill-seen';
 import { askWitnesses } from '@krillmanager/health/witnesses/witnesses';
 import { copyLogs, countRequests, rotateLogs } from '@krillmanager/logs/tasks';
 import { routeTasks } from '@krillmanager/roas/tasks/routes';
@@ -33,7 +33,7 @@ import { eventCollector } from '../events/collect-events.ts';
 import type { View } from '../reconcile/view.ts';
 import { publisherMetrics } from '../status/publisher-metrics.ts';
 import { keepCommands, keepEvents } from './events.ts';
-import { addToHistory, keepHistory, recallHistory } from './history.ts';
+import { addToHistory, keepHistory, loadHistory } from './history.ts';
 import { checkKrillService } from './krill/docker.ts';
 import { recordKrillExit } from './krill/krill-exit.ts';
 import { checkKrillFiles } from './krill/krill-files.ts';
@@ -156,10 +156,10 @@ export function openTasks(
 ) {
   const { actions, clock } = ports;
   const isChosen = nodeChooser(ports.link, ports.monotonicMs, () => ports.link.health()?.shutOut());
-  const { add, look, findings, metrics } = scheduler<View>([], { ...ports, isChosen });
+  const { add, poll, findings, metrics } = scheduler<View>([], { ...ports, isChosen });
   return {
     add,
-    look,
+    poll,
     isChosen,
     collectEvents: eventCollector(ports),
     metrics: () => [...metrics(), ...actions.metrics(), ...publisherMetrics(ports.publishers())],
@@ -206,9 +206,9 @@ export async function startTasks(
   // tried must not look like a good one. Their tasks report a failure.
   const startupSteps =
     ports.role === 'member'
-      ? [markClockUnverified, prepareGluster, readInstallation, recallKrillSeen]
+      ? [markClockUnverified, prepareGluster, readInstallation, loadKrillSeen]
       : [readInstallation];
-  for (const step of [...startupSteps, recallHistory]) await step(ports).catch(() => undefined);
+  for (const step of [...startupSteps, loadHistory]) await step(ports).catch(() => undefined);
   // The job of a former agent may have spent a budget.
   await collectEvents();
   if (ports.role === 'member') ports.actions.awaitPeers(true);

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { parseIp } from '@krillmanager/core';
 import { first, nowMs, second, statusOf } from '../api/status-page/testing/example-cluster.ts';
-import { addToHistory, keepHistory, recallHistory } from './history.ts';
+import { addToHistory, keepHistory, loadHistory } from './history.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 
 /** An agent that starts with this disk. */
@@ -19,7 +19,7 @@ async function start(disk: { text: string | null; writes?: number }, node = {}) 
   const link = { seen: () => ({ majority: true, nodes: {} }) };
   const agent = tryTasks(keepHistory, { local, link, status });
   agent.time.nowMs = nowMs;
-  await recallHistory(agent.ports).catch(() => undefined);
+  await loadHistory(agent.ports).catch(() => undefined);
   return agent;
 }
 
@@ -51,7 +51,7 @@ test('a history that was saved while the node left its cluster does not stay', a
   await agent.after(1000);
   expect(disk.text).not.toBeNull();
   Object.assign(node, { cluster: null });
-  await agent.after(60_000, { memory: { cluster: null, settings: null } });
+  await agent.after(60_000, { localState: { cluster: null, settings: null } });
   expect(disk.text).toBeNull();
 });
 

@@ -1,9 +1,9 @@
 import {
   allRoles,
+  loadRecord,
   minuteMs,
   type NodeStatus,
   paths,
-  recallRecord,
   rootOnly,
 } from '@krillmanager/core';
 import { reportedNames } from '@krillmanager/health/peer-table';
@@ -19,11 +19,11 @@ import type { TaskPorts } from './task-ports.ts';
 const file = `${paths.local}/history.json`;
 
 /** @throws Error if the file is damaged. The history then begins anew */
-export async function recallHistory({
+export async function loadHistory({
   local,
   setHistory,
 }: Pick<TaskPorts, 'local' | 'setHistory'>): Promise<void> {
-  setHistory(await recallRecord(local, file, historySchema));
+  setHistory(await loadRecord(local, file, historySchema));
 }
 
 export function addToHistory(

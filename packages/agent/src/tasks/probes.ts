@@ -6,7 +6,7 @@ import { uploadBackups } from '@krillmanager/backup/retention/off-site';
 import type { Release, ServiceName } from '@krillmanager/core';
 import { capabilitiesOf, onVolume, paths } from '@krillmanager/core';
 import { readKrillPhase } from '@krillmanager/health/failover/krill-calls';
-import type { FirewallScope, FirewallWish } from '@krillmanager/host';
+import type { FirewallRequest, FirewallScope } from '@krillmanager/host';
 import {
   allListeningPorts,
   applyClusterPorts,
@@ -101,8 +101,8 @@ export const openProbes = (
   requests: requestCounts(machine.clock),
   readFirewalls: readForeignFirewalls,
   firewall: {
-    apply: async (scope: FirewallScope, wish: FirewallWish) =>
-      applyClusterPorts(await planClusterPorts(scope, wish)),
+    apply: async (scope: FirewallScope, wanted: FirewallRequest) =>
+      applyClusterPorts(await planClusterPorts(scope, wanted)),
     isLoaded: hasClusterTable,
   },
   /** Lines as in /etc/passwd, also from a directory service. Exit code 2: there is no such account. */

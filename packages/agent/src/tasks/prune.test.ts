@@ -14,16 +14,16 @@ test('an upgraded cluster prunes its logs, and keeps replaced files', async () =
   ];
   for (const path of files) await local.write(path, '', rootOnly);
   let nowMs = Date.parse('2026-12-01');
-  const { look } = tryTasks(pruneRecords, {
+  const { poll } = tryTasks(pruneRecords, {
     local,
     clock: { now: () => nowMs },
     link: { sharesTime: () => true },
     actions: { removeExpired: async () => undefined },
   });
-  const view = { memory: { settings: { defaultsVersion: 4 } } };
-  await look(view);
+  const view = { localState: { settings: { defaultsVersion: 4 } } };
+  await poll(view);
   nowMs += hourMs;
-  await look(view);
+  await poll(view);
   expect(files.map((path) => local.exists(path))).toEqual([false, true]);
 });
 
@@ -37,7 +37,7 @@ test.each([
   if (!canStore) storeDisk.write = () => Promise.reject(new Error('ENOSPC'));
   const store = keyStore(storeDisk, 'cluster');
   let nowMs = Date.parse('2026-12-01');
-  const { look } = tryTasks(pruneRecords, {
+  const { poll } = tryTasks(pruneRecords, {
     local,
     keys: {
       openStore: async () => store,
@@ -50,10 +50,10 @@ test.each([
     link: { sharesTime: () => true },
     actions: { removeExpired: async () => undefined },
   });
-  const view = { memory: { settings: { defaultsVersion: 5 } } };
-  await look(view);
+  const view = { localState: { settings: { defaultsVersion: 5 } } };
+  await poll(view);
   nowMs += hourMs;
-  await look(view);
+  await poll(view);
   expect([await store.read(id), await local.read(copy)]).toEqual(
     canStore ? [text, null] : [null, text],
   );

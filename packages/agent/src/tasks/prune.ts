@@ -28,7 +28,7 @@ export const pruneRecords = ({
     if (!link.sharesTime(view)) return;
     await actions.removeExpired();
     const oldestTime = timeInName(new Date(clock.now() - keepEventsMs));
-    const { settings } = view.memory;
+    const { settings } = view.localState;
     const prunesCopies = settings !== null && defaultOf('pruneCopies', settings);
     // One of them may be the last copy of a key.
     if (prunesCopies) await storeKeptKeys(await keys.openStore(), keys.brickFiles);

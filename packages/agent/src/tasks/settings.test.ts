@@ -8,15 +8,15 @@ const settings = {
   nginx: { server: 'deny all;' },
 };
 
-async function look(read: () => Promise<string | null>) {
+async function poll(read: () => Promise<string | null>) {
   const watch = tryTasks(checkSettings, { files: { read } });
-  await watch.look({ memory: { settings } });
+  await watch.poll({ localState: { settings } });
   return watch;
 }
 
 test('applied settings get notes, and no fault', async () => {
   const secrets = '[auth_users.ann]\nattributes = { role = "admin", inc_cas = "a" }';
-  expect(await look(async () => secrets)).toMatchObject({
+  expect(await poll(async () => secrets)).toMatchObject({
     faults: [],
     notes: [/jo .*"mine"/, /ann .*inc_cas/, /deny all/].map((each) => expect.stringMatching(each)),
   });
@@ -28,6 +28,6 @@ test('a role is not called unknown while the secrets, which may define it, canno
     async () => '[',
     () => Promise.reject(new Error('hangs')),
   ]) {
-    expect((await look(read)).notes).toEqual([expect.stringContaining('deny all')]);
+    expect((await poll(read)).notes).toEqual([expect.stringContaining('deny all')]);
   }
 });

@@ -13,7 +13,10 @@ import { jobDoes, tryTasks } from '@krillmanager/tasks/testing/try-tasks';
 import { auditJob } from '../jobs.ts';
 import { auditTasks } from './audit.ts';
 
-const view = { volume: {}, memory: { serving: {}, settings: { krill: {}, uris: {} } } } as NodeView;
+const view = {
+  volume: {},
+  localState: { serving: {}, settings: { krill: {}, uris: {} } },
+} as NodeView;
 
 function keeperOf(change: Partial<AuditRecord> = {}, cas: readonly CaAudit[] = []) {
   const scene = { nowMs: dayMs, serial: 1, isChosen: true, seconds: [] as number[] };
@@ -41,7 +44,7 @@ function keeperOf(change: Partial<AuditRecord> = {}, cas: readonly CaAudit[] = [
   const pass = async (minutes: number, isChosen = true) => {
     for (const end = scene.nowMs + minutes * minuteMs; scene.nowMs < end; scene.nowMs += 5000) {
       scene.isChosen = isChosen;
-      await keeper.look(view);
+      await keeper.poll(view);
     }
   };
   return { keeper, scene, pass, krill };

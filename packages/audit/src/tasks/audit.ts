@@ -32,7 +32,7 @@ import type { AuditTaskPorts } from './ports.ts';
 
 type AuditPorts = Pick<
   AuditTaskPorts,
-  'files' | 'clock' | 'jobs' | 'served' | 'release' | 'setKeysSinceMs' | 'refreshParents' | 'say'
+  'files' | 'clock' | 'jobs' | 'served' | 'release' | 'setKeysSinceMs' | 'refreshParents' | 'log'
 >;
 
 export function auditTasks(ports: AuditPorts): readonly Task[] {
@@ -47,7 +47,7 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
     roles: membersOnly,
     everyMs: 1000,
     timeoutMs: 5 * minuteMs,
-    run: async ({ volume, memory: { settings } }) => {
+    run: async ({ volume, localState: { settings } }) => {
       hasContent ||=
         settings?.krill.mode === 'third-party' ||
         (await served.rrdp(notificationName(settings))) !== null;
@@ -117,7 +117,7 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
         if (isFresh(refreshedAgoMs, auditEveryMs)) continue;
         await ports.refreshParents(ca);
         refreshedAtMs.set(ca, clock.now());
-        ports.say(`CA ${ca} asks its parents, because one of them publishes other resources`);
+        ports.log(`CA ${ca} asks its parents, because one of them publishes other resources`);
       }
       return {};
     },

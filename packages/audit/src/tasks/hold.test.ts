@@ -62,7 +62,7 @@ function holdingCluster(changes: object = {}) {
       }),
     };
     const keeper = tryTasks(watchHold, ports);
-    const view = { addresses: [ips[index]], memory: { settings } } as unknown as NodeView;
+    const view = { addresses: [ips[index]], localState: { settings } } as unknown as NodeView;
     return Object.assign(node, {
       held,
       keeper,
@@ -79,7 +79,7 @@ function holdingCluster(changes: object = {}) {
   const pass = async (minutes: number) => {
     for (const end = scene.nowMs + minutes * minuteMs; scene.nowMs < end; scene.nowMs += 10_000) {
       const up = nodes.filter(({ isUp }) => isUp);
-      for (const node of up) if (node.release === 'r') await node.keeper.look(node.view);
+      for (const node of up) if (node.release === 'r') await node.keeper.poll(node.view);
       const { serial = 0 } = JSON.parse(volume.get(onVolume.accepted) ?? '{}');
       for (const node of up) node.serial = Math.max(node.serial, serial);
     }

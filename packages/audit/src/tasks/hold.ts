@@ -109,7 +109,7 @@ export function watchHold(ports: HoldPorts): Task {
     everyMs: 2000,
     timeoutMs: 10 * minuteMs,
     run: async (view) => {
-      const { settings } = view.memory;
+      const { settings } = view.localState;
       const self = selfOf(view);
       const held = await served.held();
       const reviewedHold = held && { ...held, ...(record && { review: record.review }) };

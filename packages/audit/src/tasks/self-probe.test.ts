@@ -65,7 +65,7 @@ test('a probe that cannot run is not healthy, and does not blame the services', 
 });
 
 test.each([
-  ['is stopped', { memory: { ...settledView.memory, settings: { stopped: true } } }],
+  ['is stopped', { localState: { ...settledView.localState, settings: { stopped: true } } }],
   ['publishes at a third party', running('nginx')],
   ['has no Docker', { containers: null }],
 ])('a node that %s is not probed', async (_what, view) => {

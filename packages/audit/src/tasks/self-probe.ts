@@ -44,14 +44,14 @@ export function checkServing({
     everyMs: 5 * minuteMs,
     retryMs: minuteMs,
     timeoutMs: 25 * minuteMs,
-    isNeeded: async ({ memory, containers }) =>
-      isMeantToServe({ memory }) &&
+    isNeeded: async ({ localState, containers }) =>
+      isMeantToServe({ localState }) &&
       // With a third party's repository, there is no rsyncd.
       ['nginx', 'rsyncd'].every((name) =>
         containers?.some((container) => container.name === name && container.running),
       ) &&
       !nodeFaults().some(({ code }) => rootCauseCodes.includes(code)) &&
-      (await served.rrdp(notificationName(memory.settings))) !== null,
+      (await served.rrdp(notificationName(localState.settings))) !== null,
     run: async () => {
       const { problem, problemCode, deltaProblem } = await jobs.run(probeSelfJob, undefined);
       const hasTriedDeltas = deltaProblem !== undefined;

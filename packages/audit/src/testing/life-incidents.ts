@@ -1,7 +1,7 @@
 /**
  * Incidents for the random test of a CA's life: a burst of serials, a revert to a VM snapshot, and
  * a publisher that sends bad objects. They harm only validators that keep a cache. The repairs of
- * Krill's supervisor run here, too, each by a call of its `look`.
+ * Krill's supervisor run here, too, each by a call of its `poll`.
  */
 
 import { execFileSync } from 'node:child_process';
@@ -11,7 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { manifestRenewalMs, minuteMs } from '@krillmanager/core';
 import { prepareData, readNotification } from '@krillmanager/krill-data';
 import { krillCapabilities } from '@krillmanager/supervisor/krill/krill-capabilities';
-import { placesBelow } from '@krillmanager/supervisor/paths';
+import { krillPathsBelow } from '@krillmanager/supervisor/paths';
 import { PublisherGuard } from '@krillmanager/supervisor/publishers/publisher-guard';
 import { clockOffsetMs } from '@krillmanager/supervisor/reissue/clock';
 import { reissueCas } from '@krillmanager/supervisor/reissue/reissue-cas';
@@ -38,14 +38,14 @@ const shell = (script: string, ...argv: readonly string[]) =>
 
 export async function openIncidents(life: Life, krills: TwoKrills, node: Node) {
   const { dir, ours, settle } = krills;
-  const places = { ...placesBelow(join(dir, 'supervisor')), data: ours.data };
-  for (const file of [places.clock, places.reissue]) mkdirSync(dirname(file), { recursive: true });
+  const paths = { ...krillPathsBelow(join(dir, 'supervisor')), data: ours.data };
+  for (const file of [paths.clock, paths.reissue]) mkdirSync(dirname(file), { recursive: true });
   const supervision = {
-    places,
+    paths,
     api: ours.api,
     can: krillCapabilities(),
     renewalMs: manifestRenewalMs(ours.settings),
-    say: () => undefined,
+    log: () => undefined,
   };
   // Each of the customer's objects has to reach the validators, not only its first.
   const can = { limitsObjects: false, keepsScratchLocal: false };
@@ -105,19 +105,19 @@ export async function openIncidents(life: Life, krills: TwoKrills, node: Node) {
     await node.validate();
     const downMs = await bootMs();
     writeFileSync(
-      places.clock,
+      paths.clock,
       JSON.stringify({ state: 'synchronised', offsetMs: clockOffsetMs() }),
     );
     await ours.restart(async () => {
       shell('for each; do rm -r $each; mv $each.snapshot $each; done', ours.data, node.state);
-      await recordColdStart(places, 'of a revert', neverAborted);
+      await recordColdStart(paths, 'of a revert', neverAborted);
       await start();
       await sleep(downMs);
     });
     if (life.randomBelow(2) === 0) await node.validateAllowingRefusal();
     suspensions = new StaleSuspensions(supervision, neverAborted);
     const reissue = reissueCas(supervision, neverAborted);
-    await new Reissuer({ ...supervision, publishes: true, reissue }, neverAborted).look();
+    await new Reissuer({ ...supervision, publishes: true, reissue }, neverAborted).poll();
     life.addRoas('top', 1);
     return `validators were ${lostRoas.length} serials ahead`;
   }
@@ -130,7 +130,7 @@ export async function openIncidents(life: Life, krills: TwoKrills, node: Node) {
     await settle();
     await node.validateAllowingRefusal();
     await eventually(
-      () => guard.look().then(() => customer.list()),
+      () => guard.poll().then(() => customer.list()),
       (objects) => !objects.has(uri),
       minuteMs,
       () => `${uri} is still published`,
@@ -147,8 +147,8 @@ export async function openIncidents(life: Life, krills: TwoKrills, node: Node) {
     /** What the supervisor does between two events. */
     supervise: async (): Promise<void> => {
       await settle();
-      await suspensions.look();
-      await guard.look();
+      await suspensions.poll();
+      await guard.poll();
     },
   };
 }

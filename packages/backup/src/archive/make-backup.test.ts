@@ -151,9 +151,9 @@ test('lost data gives no backup, but a cluster that waits for its data does', as
 });
 
 test('a backup says how far it is', async () => {
-  const said: string[] = [];
-  await make(await copyOf({ 'keys/a': {} }, ['keys/a']), (line) => said.push(line));
-  expect(said).toEqual(['11 kB are copied', 'packing 0 objects']);
+  const output: string[] = [];
+  await make(await copyOf({ 'keys/a': {} }, ['keys/a']), (line) => output.push(line));
+  expect(output).toEqual(['11 kB are copied', 'packing 0 objects']);
 });
 
 test.each(['copy/pubd_objects', 'volume/krill/guard/state.json'])(

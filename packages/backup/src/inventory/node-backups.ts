@@ -41,7 +41,7 @@ export async function findBackupsIn(directory: string): Promise<readonly StoredB
 
 /** Scheduled backups are in `backup.directory`, and manual ones in the usual directory. */
 async function findBackupsHere(local: HostFiles): Promise<readonly StoredBackup[]> {
-  const { settings } = await localStore(local).recall();
+  const { settings } = await localStore(local).load();
   const directories = new Set([settings?.backup.directory ?? paths.backups, paths.backups]);
   return (await Promise.all([...directories].map(findBackupsIn))).flat();
 }

@@ -6,7 +6,7 @@
  */
 import { join } from 'node:path';
 import { paths } from '@krillmanager/core';
-import { isOwnDisk, recallMembership, runCommand } from '@krillmanager/host';
+import { isOwnDisk, loadMembership, runCommand } from '@krillmanager/host';
 import { backupList, parseBackupList } from '../archive/backup-list.ts';
 import { irreplaceableBackups } from '../retention/kept-backup.ts';
 import { backupsIn } from '../retention/list-backups.ts';
@@ -18,7 +18,7 @@ export async function findOwnBackups(
   machine: OwnBackupsMachine,
   { usualDirectory = paths.backups as string, isLocal = isOwnDisk } = {},
 ): Promise<OwnBackups> {
-  const { cluster, settings } = await recallMembership(machine.local);
+  const { cluster, settings } = await loadMembership(machine.local);
   const keptNames = await irreplaceableBackups(machine, settings);
   const automatic: OwnBackups['automatic'][number][] = [];
   const others: string[] = [];

@@ -1,9 +1,9 @@
 import {
   field,
   type HostFiles,
+  loadRecord,
   paths,
   type RecordOf,
-  recallRecord,
   recordOf,
   rootOnly,
 } from '@krillmanager/core';
@@ -26,12 +26,12 @@ const mostOrigins = 20_000;
 
 export type RecordDisk = Pick<HostFiles, 'read' | 'write'>;
 
-export const recallCopies = async (local: Pick<HostFiles, 'read'>): Promise<CopiesRecord> =>
-  (await recallRecord(local, file, schema).catch(() => null)) ?? { origins: {} };
+export const loadCopies = async (local: Pick<HostFiles, 'read'>): Promise<CopiesRecord> =>
+  (await loadRecord(local, file, schema).catch(() => null)) ?? { origins: {} };
 
 /** It reads the record again, because the command and the agent both add to it. */
 export async function recordCopies(local: RecordDisk, news: Partial<CopiesRecord>): Promise<void> {
-  const former = await recallCopies(local);
+  const former = await loadCopies(local);
   const origins = Object.entries({ ...former.origins, ...news.origins }).slice(-mostOrigins);
   const record = { ...former, ...news, origins: Object.fromEntries(origins) };
   await local.write(file, JSON.stringify(record), rootOnly);

@@ -3,10 +3,10 @@ import {
   field,
   type HeldUpdate,
   type HostFiles,
+  loadRecord,
   onVolume,
   paths,
   type RecordOf,
-  recallRecord,
   recordOf,
   rootOnly,
   serialSeconds,
@@ -27,7 +27,7 @@ const keptSchema = recordOf(() => ({
 const file = `${paths.local}/kept-backup.json`;
 
 const readKeptBackup = (local: Pick<HostFiles, 'read'>): Promise<KeptBackup | null> =>
-  recallRecord(local, file, keptSchema);
+  loadRecord(local, file, keptSchema);
 
 /**
  * Keeps this backup in place of the former one, unless a CA of that one has lost its directory. In the mode

@@ -9,7 +9,7 @@ import { remoteAdvice, writeArchive } from '@krillmanager/host';
 import { RemoteServer, remoteKinds } from '@krillmanager/testkit/remote-server';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { CleartextRemote } from './cleartext-remote.ts';
-import { recallCopies } from './copies-record.ts';
+import { loadCopies } from './copies-record.ts';
 import { type CopyTarget, uploadBackups } from './off-site.ts';
 
 // rclone tries a few times before it gives up.
@@ -99,7 +99,7 @@ describe.each(remoteKinds)('on a server for %s', (kind) => {
     await start();
     expect(String(error)).toMatch(/rclone: .*Failed to .*connection refused/);
     expect(remoteAdvice(error, 'far:')).toContain('unreachable');
-    expect((await recallCopies(local)).last?.name).toBe(name(1));
+    expect((await loadCopies(local)).last?.name).toBe(name(1));
     await copy([1, 2, 3]);
     expect(there()).toEqual([2, 3].map(name));
     expect(rclone('cat', `store:${path}/${hostname()}/${name(3)}`)).toEqual(
@@ -189,7 +189,7 @@ describe.each(remoteKinds)('on a server for %s', (kind) => {
   test('a copy on a local disk is written for root alone, and is not off site', async () => {
     await configure('[disk]\ntype = local');
     const { isOffSite, notes } = await copy([1], { remote: `disk:${directory}/disk` });
-    expect([isOffSite, (await recallCopies(local)).last]).toEqual([false, undefined]);
+    expect([isOffSite, (await loadCopies(local)).last]).toEqual([false, undefined]);
     expect(notes.join()).toContain('is a local directory on this server');
     expect((await stat(join(directory, 'disk', hostname(), name(1)))).mode & 0o777).toBe(0o600);
   });
@@ -208,8 +208,8 @@ describe.each(remoteKinds)('on a server for %s', (kind) => {
       // As S3 answers a key for one bucket.
       const code = method === 'PUT' && url === '/bucket' ? 'AccessDenied' : refusal(method, url);
       if (code) return void answer.writeHead(403).end(`<Error><Code>${code}</Code></Error>`);
-      const passed = request({ host: ip, port: 9000, method, path: url, headers }, (said) =>
-        said.pipe(answer.writeHead(said.statusCode ?? 502, said.headers)),
+      const passed = request({ host: ip, port: 9000, method, path: url, headers }, (output) =>
+        output.pipe(answer.writeHead(output.statusCode ?? 502, output.headers)),
       );
       asked.pipe(passed);
     });

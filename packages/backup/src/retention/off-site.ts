@@ -12,7 +12,7 @@ import {
 } from '@krillmanager/host';
 import { clusterOfArchive } from './archive-origin.ts';
 import { requireEncrypted } from './cleartext-remote.ts';
-import { type RecordDisk, recallCopies, recordCopies } from './copies-record.ts';
+import { loadCopies, type RecordDisk, recordCopies } from './copies-record.ts';
 import { surplusBackups } from './list-backups.ts';
 import { type Copy, placeOfCopies, type RemoteCopies, remoteCopies } from './remote-copies.ts';
 
@@ -132,7 +132,7 @@ async function ownNames(
   store: RemoteCopies,
   local: RecordDisk,
 ): Promise<readonly string[]> {
-  const origins = { ...(await recallCopies(local)).origins };
+  const origins = { ...(await loadCopies(local)).origins };
   const ownKeys = Object.keys(origins).filter((key) => origins[key] === cluster);
   const recorded = new Set(ownKeys.map((key) => key.split(' ')[0]));
   const unread = copies.filter((copy) => !(keyOf(copy) in origins || recorded.has(copy.name)));

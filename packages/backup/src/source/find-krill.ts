@@ -2,7 +2,7 @@ import {
   type Agents,
   type Clock,
   type ClusterSettings,
-  hasPart,
+  hasComponent,
   type Ip,
   onChange,
   statusOfAll,
@@ -16,13 +16,13 @@ const timeoutMs = 20_000;
 export async function findKrill(
   { nodes, stopped }: Pick<ClusterSettings, 'nodes' | 'stopped'>,
   { agents, clock }: { readonly agents: Pick<Agents, 'status'>; readonly clock: Clock },
-  say: (line: string) => void,
+  log: (line: string) => void,
 ): Promise<Ip | null> {
   let found: Ip | null = null;
-  const tell = onChange(say);
+  const tell = onChange(log);
   const isKnown = async (): Promise<boolean> => {
     const answers = await statusOfAll(nodes, agents);
-    found = nodes.find((ip) => hasPart(answers.get(ip), 'krill')) ?? null;
+    found = nodes.find((ip) => hasComponent(answers.get(ip), 'krill')) ?? null;
     if (found !== null || stopped === true) return true;
     tell('Looking for Krill …');
     return false;

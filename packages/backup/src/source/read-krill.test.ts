@@ -26,7 +26,7 @@ function read(brick: string, isBrickOnly: boolean) {
     localBackupSource: async () => ({ krill: Readable.from(fromBrick()) }),
     backupSource: async () => ({ krill: Readable.from(['from Krill']) }),
   };
-  const context = { machine, say: () => {} } as never;
+  const context = { machine, log: () => {} } as never;
   const settings = { nodes, storage: {} } as never;
   return readKrill(context, settings, ({ krill }) => text(krill), { isBrickOnly });
 }

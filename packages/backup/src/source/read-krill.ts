@@ -30,15 +30,15 @@ export async function readKrill<T>(
   use: (source: KrillSource) => Promise<T>,
   { isBrickOnly }: SourceOptions = {},
 ): Promise<T> {
-  const { machine, say } = context;
+  const { machine, log } = context;
   const self = settings.nodes.find((ip) => machine.addresses().includes(ip));
   const hasData = self !== undefined && self !== settings.storage.arbiter;
-  const look = () => statusOfAll(settings.nodes, machine.agents);
+  const poll = () => statusOfAll(settings.nodes, machine.agents);
   const stateNow = async (): Promise<CopyState | null> =>
-    hasData ? copyState(self, await look()) : null;
+    hasData ? copyState(self, await poll()) : null;
   const state = await stateNow();
   if (state === 'good') {
-    say("Copying Krill's data (from this server's brick) …");
+    log("Copying Krill's data (from this server's brick) …");
     const { krill, ...others } = await machine.localBackupSource();
     const checked = async function* () {
       yield* krill;
@@ -53,22 +53,22 @@ export async function readKrill<T>(
       if (isBrickOnly) throw error;
       // The other way would have the same data, and the same disk for the archive.
       if (error instanceof UserError && error.hint !== undefined) throw error;
-      say(`! ${messageOf(error)}`);
+      log(`! ${messageOf(error)}`);
     }
   }
   if (isBrickOnly) throw new Error(postponedMessage);
   if ((await machine.mount.state()).answering) {
-    const krill = await findKrill(settings, machine, say);
-    say(`Copying Krill's data (${describeSource(krill)}) …`);
+    const krill = await findKrill(settings, machine, log);
+    log(`Copying Krill's data (${describeSource(krill)}) …`);
     return use(await machine.backupSource(krill));
   }
   if (state === 'unknown' && (await machine.brick.report())?.complete) {
-    say(
+    log(
       "! The volume cannot be read. This server's brick was complete, but it may lack the last changes.",
     );
     return use(await machine.localBackupSource());
   }
-  const answers = await look();
+  const answers = await poll();
   const good = settings.nodes.filter(
     (ip) => ip !== self && ip !== settings.storage.arbiter && copyState(ip, answers) === 'good',
   );

@@ -86,7 +86,7 @@ function keeper(own = nodes[1], change: object = {}, records = new Map<string, s
   const backup = { everyHours: 24, keep: 2, keepRemote: 9, directory, ...change };
   const view = {
     addresses: own ? [own] : [],
-    memory: {
+    localState: {
       cluster: { id: 'ours' },
       settings: { backup, nodes, krill: state.krill, storage: {} },
     },
@@ -94,7 +94,7 @@ function keeper(own = nodes[1], change: object = {}, records = new Map<string, s
   const after = async (hours: number) => {
     state.now += hours * hourMs;
     kept.ports.setKeysSinceMs(state.keysSinceMs);
-    for (const _ of ['list', 'make', 'copy']) await kept.look(view);
+    for (const _ of ['list', 'make', 'copy']) await kept.poll(view);
     return {
       made: (await readdir(directory)).length,
       last: kept.status.lastBackup,

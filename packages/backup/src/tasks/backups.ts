@@ -35,12 +35,12 @@ type BackupPorts = Pick<
   | 'clockReport'
   | 'isDegraded'
   | 'hasShutOut'
-  | 'say'
+  | 'log'
 >;
 
 /** The first two nodes that are up make backups on their own disks, and delete the oldest. */
 export function backupTasks(ports: BackupPorts): readonly Task[] {
-  const { clock, monotonicMs, keysSinceMs, clockReport, say } = ports;
+  const { clock, monotonicMs, keysSinceMs, clockReport, log } = ports;
   const startedAtMs = monotonicMs();
   const upMs = (): number => monotonicMs() - startedAtMs;
   /** Null until they are listed. */
@@ -108,9 +108,9 @@ export function backupTasks(ports: BackupPorts): readonly Task[] {
       await backUpInTurn(ports, directory);
       if (isExtra) extraAtMs = [...extraAtMs, monotonicMs()].slice(-extra.most);
       await keepIfGood(view, (await backupsIn(ports, directory)).at(-1));
-      await deleteOldBackups(ports, settingsOf(view), view.memory.cluster?.id);
+      await deleteOldBackups(ports, settingsOf(view), view.localState.cluster?.id);
       made = await backupsIn(ports, directory);
-      say(`backup made in ${directory}`);
+      log(`backup made in ${directory}`);
     },
     explain: ({ error, forMs }, view) => {
       const why = messageOf(error);
@@ -131,8 +131,8 @@ export function backupTasks(ports: BackupPorts): readonly Task[] {
   return [list, make, encryption.task, copyOffSite(ports, () => made ?? [], encryption.isRefused)];
 }
 
-const isScheduled = ({ memory }: NodeView): boolean =>
-  (memory.settings?.backup.everyHours ?? 0) > 0;
+const isScheduled = ({ localState }: NodeView): boolean =>
+  (localState.settings?.backup.everyHours ?? 0) > 0;
 
 function backupFails(what: string, view: NodeView): Findings {
   const { directory } = settingsOf(view).backup;

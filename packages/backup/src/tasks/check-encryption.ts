@@ -9,13 +9,13 @@ import { type CleartextPorts, cleartextFault } from '../retention/cleartext-remo
  */
 export function checkEncryption(ports: CleartextPorts, lastBackup: () => string | null) {
   let isRefused = false;
-  const remoteOf = (view: NodeView): string => view.memory.settings?.backup.remote ?? '';
+  const remoteOf = (view: NodeView): string => view.localState.settings?.backup.remote ?? '';
   const task: Task = {
     name: 'backup-encryption',
     roles: membersOnly,
     everyMs: () => (isRefused ? 1 : 10) * minuteMs,
     timeoutMs: 10 * minuteMs,
-    isNeeded: (view) => view.memory.cluster !== null && remoteOf(view) !== '',
+    isNeeded: (view) => view.localState.cluster !== null && remoteOf(view) !== '',
     dependsOn: (view) => `${remoteOf(view)} ${lastBackup()}`,
     run: async (view) => {
       const remote = remoteOf(view);

@@ -4,7 +4,7 @@ import { allAddressesOf, remoteAdvice } from '@krillmanager/host';
 import type { NodeView, Task } from '@krillmanager/tasks';
 import { backOff, settingsOf } from '@krillmanager/tasks';
 import { CleartextRemote } from '../retention/cleartext-remote.ts';
-import { recallCopies } from '../retention/copies-record.ts';
+import { loadCopies } from '../retention/copies-record.ts';
 import { keptBackups } from '../retention/kept-backup.ts';
 import type { MadeBackup } from '../retention/list-backups.ts';
 import { isOlder, timeOfBackup } from '../retention/list-backups.ts';
@@ -12,7 +12,7 @@ import type { BackupTaskPorts } from './ports.ts';
 
 type Ports = Pick<
   BackupTaskPorts,
-  'local' | 'served' | 'clock' | 'uploadBackups' | 'isChosen' | 'say' | 'agents'
+  'local' | 'served' | 'clock' | 'uploadBackups' | 'isChosen' | 'log' | 'agents'
 >;
 
 /**
@@ -26,10 +26,10 @@ export function copyOffSite(
   made: () => readonly MadeBackup[],
   isRefused: () => boolean,
 ): Task {
-  const { clock, local, uploadBackups, isChosen, say } = ports;
+  const { clock, local, uploadBackups, isChosen, log } = ports;
   /** When the newest backup that is off site was made. */
   let copiedAt: string | null = null;
-  const remoteOf = (view: NodeView): string => view.memory.settings?.backup.remote ?? '';
+  const remoteOf = (view: NodeView): string => view.localState.settings?.backup.remote ?? '';
   const makesBackups = (view: NodeView): boolean => isChosen('first-two', view);
   const backupsOf = (view: NodeView) => (makesBackups(view) ? made() : []);
   const statusOf = (view: NodeView) =>
@@ -38,7 +38,7 @@ export function copyOffSite(
   const copy = async (view: NodeView) => {
     const [settings, remote] = [settingsOf(view), remoteOf(view)];
     const { backup } = settings;
-    const cluster = view.memory.cluster?.id ?? '';
+    const cluster = view.localState.cluster?.id ?? '';
     const archives = backupsOf(view).map(({ name }) => ({
       name,
       file: join(backup.directory, name),
@@ -52,7 +52,7 @@ export function copyOffSite(
         local,
       );
     } finally {
-      const { last } = await recallCopies(local);
+      const { last } = await loadCopies(local);
       copiedAt =
         last?.remote === remote && last.cluster === cluster ? timeOfBackup(last.name) : null;
     }
@@ -64,7 +64,7 @@ export function copyOffSite(
     everyMs: Number.POSITIVE_INFINITY,
     timeoutMs: dayMs,
     isNeeded: (view) =>
-      view.memory.cluster !== null &&
+      view.localState.cluster !== null &&
       remoteOf(view) !== '' &&
       settingsOf(view).backup.everyHours > 0,
     dependsOn: (view) => {
@@ -82,23 +82,23 @@ export function copyOffSite(
       const hasBackups = backupsOf(view).length > 0;
       const { isOffSite, notes } = await copy(view);
       if (hasBackups)
-        say(`backup copied to ${remoteOf(view)}${isOffSite ? '' : ', which is not off site'}`);
+        log(`backup copied to ${remoteOf(view)}${isOffSite ? '' : ', which is not off site'}`);
       return { notes, status: statusOf(view) };
     },
     explain: ({ error }, view) => {
       if (error instanceof CleartextRemote)
         return { status: statusOf(view), faults: isRefused() ? [] : [error.fault] };
       const remote = remoteOf(view);
-      const [why, todo] = [messageOf(error), remoteAdvice(error, remote)];
+      const [why, remedy] = [messageOf(error), remoteAdvice(error, remote)];
       if (!makesBackups(view))
         return {
-          notes: [`this node could not take over the copies to ${remote}: ${why}; ${todo}`],
+          notes: [`this node could not take over the copies to ${remote}: ${why}; ${remedy}`],
         };
       const what = `backups are not copied to ${remote}${copiedAt === null ? '' : ` since ${copiedAt}`}: ${why}`;
       const status = statusOf(view);
       return isOlder(copiedAt, 2 * settingsOf(view).backup.everyHours, clock.now())
-        ? { status, faults: [fault('backup-not-copied', what, todo)] }
-        : { status, notes: [`${what}; ${todo}`] };
+        ? { status, faults: [fault('backup-not-copied', what, remedy)] }
+        : { status, notes: [`${what}; ${remedy}`] };
     },
   };
 }

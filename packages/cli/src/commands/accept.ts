@@ -14,7 +14,7 @@ const shownPoints = 20;
 
 /** Accepts, on all nodes, an update that krillsync holds because it would remove many objects. */
 export async function acceptCommand(context: Context): Promise<number> {
-  const { machine, options, say, print } = context;
+  const { machine, options, log, print } = context;
   machine.requireRoot('krillmanager accept');
   const { nodes } = await ownStatus(machine.agents);
   const held = heldTogether(await statusOfAll(nodes, machine.agents));
@@ -28,7 +28,7 @@ export async function acceptCommand(context: Context): Promise<number> {
   await awaitServed(held.update, machine, {
     nodes,
     hint: 'see "krillmanager status": an update that removes even more is held again',
-    progress: onChange(say),
+    progress: onChange(log),
   });
   print({ accepted: true, held: held.update }, 'Accepted: all nodes serve it.\n');
   return exitCodes.ok;

@@ -11,7 +11,7 @@ import {
   knownRemedy,
   missingKeyRemedy,
 } from '@krillmanager/core';
-import { recallSettings } from '@krillmanager/host';
+import { loadSettings } from '@krillmanager/host';
 import { noteOwnAddresses } from '@krillmanager/roas/node-target';
 import type { Context } from '../run/context.ts';
 
@@ -31,7 +31,7 @@ export async function auditCommand(context: Context): Promise<number> {
     ...keyLines(missingKeys),
   ];
   const mark = ok ? (lines.length === 0 ? '✓' : '!') : '✗';
-  const notes = await noteOwnAddresses(machine, await recallSettings(machine.local));
+  const notes = await noteOwnAddresses(machine, await loadSettings(machine.local));
   print(
     { ok, ...summary, cas, missingKeys, notes },
     [

@@ -36,7 +36,7 @@ export function backupListCommand(given: Context, onlyRemote?: string): Promise<
     throw usageError(`"${onlyRemote}" is no remote of rclone`, 'a remote has a colon: vault:');
   given.machine.requireRoot('krillmanager backup list');
   return withTicker(given, async (context) => {
-    const { machine, say, print } = context;
+    const { machine, log, print } = context;
     const settings = await newestSettings(machine);
     const nodes = onlyRemote === undefined ? (settings?.nodes ?? [null]) : [];
     const remote = onlyRemote ?? settings?.backup.remote;
@@ -50,12 +50,12 @@ export function backupListCommand(given: Context, onlyRemote?: string): Promise<
     if (settings !== null && remote === undefined)
       notes.push('backup.remote is not set, so no backup is copied off site');
     const ok = notListed.length === 0;
-    const { cluster } = await localStore(machine.local).recall();
+    const { cluster } = await localStore(machine.local).load();
     const noRows = ok ? 'There is no backup.\n' : '';
     print({ ok, backups, notListed, notes }, tableText(backups, cluster?.id) || noRows);
-    for (const note of notes) say(`! ${note}`);
+    for (const note of notes) log(`! ${note}`);
     for (const { place, reason } of notListed)
-      say(`✗ the backups on ${place} are not known: ${reason}`);
+      log(`✗ the backups on ${place} are not known: ${reason}`);
     return ok ? exitCodes.ok : exitCodes.failed;
   });
 }

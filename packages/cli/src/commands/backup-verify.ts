@@ -20,10 +20,10 @@ import { oldestFirst } from './backup-list.ts';
 export function backupVerifyCommand(given: Context, name?: string): Promise<number> {
   given.machine.requireRoot('krillmanager backup verify');
   return withTicker(given, async (context) => {
-    const { machine, say, print } = context;
+    const { machine, log, print } = context;
     const proxy = (await newestSettings(machine))?.proxy;
     const file = await chooseBackup(name, proxy, context);
-    say(`Checking ${file} …`);
+    log(`Checking ${file} …`);
     const { missingKeys, ...about } = await machine.withWorkDirectory((work) =>
       verifyBackup(file, work, { checkData: machine.checkData, proxy }),
     );
@@ -41,7 +41,7 @@ export function backupVerifyCommand(given: Context, name?: string): Promise<numb
 async function chooseBackup(
   name: string | undefined,
   proxy: ProxySettings | undefined,
-  { machine, say }: Context,
+  { machine, log }: Context,
 ): Promise<string> {
   const place = name === undefined ? null : resolveBackup(name);
   if (place !== null && !(isRemotePath(place) && /[:/]$/.test(place))) return place;
@@ -52,7 +52,7 @@ async function chooseBackup(
           const hint = remoteAdvice(cause, place);
           throw new UserError(`cannot list ${place}: ${messageOf(cause)}`, { hint, cause });
         });
-  for (const note of notes) say(`! ${note}`);
+  for (const note of notes) log(`! ${note}`);
   const newest = backups.toSorted(oldestFirst).at(-1);
   if (newest !== undefined) return newest.file;
   throw new UserError(`there is no backup on ${place ?? 'this server'}`, {

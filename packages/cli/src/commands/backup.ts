@@ -23,7 +23,7 @@ import {
   missingKeyRemedy,
   UserError,
 } from '@krillmanager/core';
-import { allAddressesOf, recallMembership, remoteAdvice } from '@krillmanager/host';
+import { allAddressesOf, loadMembership, remoteAdvice } from '@krillmanager/host';
 import { newestSettings } from '../configuration/present-settings.ts';
 import { withTicker } from '../render/ticker.ts';
 import { confirmReplacing } from '../run/confirm-replacing.ts';
@@ -37,18 +37,18 @@ export async function backupCommand(context: Context, given?: string): Promise<n
 }
 
 async function makeAndCopy(context: Context, given: string | undefined): Promise<number> {
-  const { machine, options, say, print } = context;
+  const { machine, options, log, print } = context;
   const now = new Date(machine.clock.now());
   const name = backupName(now);
   const { file, isNameGenerated } = await archiveFile(given, name);
-  const membership = await recallMembership(machine.local);
+  const membership = await loadMembership(machine.local);
   const settings = (await newestSettings(machine)) ?? membership.settings;
   const { remote } = settings.backup;
   const copies = remote !== undefined && options.local !== true;
   if (options.dryRun) {
-    const krill = await findKrill(settings, machine, say);
+    const krill = await findKrill(settings, machine, log);
     const cleartext = copies ? await machine.cleartextOf(remote).catch(() => null) : null;
-    if (copies && cleartext) say(`! ${describeCleartext(remote, cleartext)}`);
+    if (copies && cleartext) log(`! ${describeCleartext(remote, cleartext)}`);
     const then = copies && !cleartext ? `, and copy it to ${remote}` : '';
     print({ file, krill }, `would write ${file} (${describeSource(krill)})${then}\n`);
     return exitCodes.ok;
@@ -57,13 +57,13 @@ async function makeAndCopy(context: Context, given: string | undefined): Promise
   const backup = await backUp({ file, isNameGenerated }, now, context);
   const size = `${kilobytes(backup.bytes)}, ${count(backup.objects, 'object')}`;
   const { missingKeys } = backup;
-  if (missingKeys) say(`✗ The backup is incomplete: it lacks ${describeKeys(missingKeys)}`);
+  if (missingKeys) log(`✗ The backup is incomplete: it lacks ${describeKeys(missingKeys)}`);
   const remoteName = missingKeys ? incompleteName(name) : name;
   const archive = { file: backup.file, name: isNameGenerated ? basename(backup.file) : remoteName };
-  if (copies) say(`Copying it to ${remote} …`);
+  if (copies) log(`Copying it to ${remote} …`);
   const copied = copies ? await copyTo(remote, archive, settings, context) : null;
   const without = missingInBackup(settings);
-  for (const each of without) say(`! The backup cannot contain ${each}`);
+  for (const each of without) log(`! The backup cannot contain ${each}`);
   const where =
     copied?.copy === undefined
       ? ''
@@ -73,7 +73,7 @@ async function makeAndCopy(context: Context, given: string | undefined): Promise
     `${backup.file}: ${size}. It contains private keys: keep it safe.\n${where}`,
   );
   if (!missingKeys) return exitCodes.ok;
-  say(`  ${missingKeyRemedy}`);
+  log(`  ${missingKeyRemedy}`);
   return exitCodes.failed;
 }
 
@@ -92,20 +92,20 @@ async function copyTo(
   remote: string,
   archive: { readonly file: string; readonly name: string },
   settings: ClusterSettings,
-  { machine, say }: Context,
+  { machine, log }: Context,
 ): Promise<{ readonly copy?: string; readonly offSite: boolean; readonly notCopied?: string }> {
-  const { cluster } = await recallMembership(machine.local);
+  const { cluster } = await loadMembership(machine.local);
   const kept = await keptBackups(machine, settings);
   const nodes = await allAddressesOf(settings.nodes, machine.agents);
   const target = { ...settings, ...settings.backup, remote, cluster: cluster.id, kept, nodes };
   try {
     const { isOffSite, notes } = await uploadBackups(target, [archive], machine.local);
-    for (const note of notes) say(`! ${note}`);
+    for (const note of notes) log(`! ${note}`);
     return { copy: `${placeOfCopies(remote)}/${archive.name}`, offSite: isOffSite };
   } catch (cause) {
     // It is a fault in `status`, and stops no script that needs the archive.
     if (cause instanceof CleartextRemote) {
-      say(`! ${cause.message}\n  ${cause.hint}`);
+      log(`! ${cause.message}\n  ${cause.hint}`);
       return { offSite: false, notCopied: cause.message };
     }
     throw new UserError(`${archive.file} is written, but it was not copied: ${messageOf(cause)}`, {

@@ -26,7 +26,7 @@ import { templateRenderer } from '@krillmanager/host';
 import { refuseNewRisks } from '@krillmanager/trial/refuse-risks';
 import { readGivenFiles } from '../configuration/given-files.ts';
 import { readKrillSecrets } from '../configuration/krill-secrets.ts';
-import { presentSettings, refusePermanentChanges } from '../configuration/present-settings.ts';
+import { currentSettings, refusePermanentChanges } from '../configuration/present-settings.ts';
 import {
   type FoundConfiguration,
   noConfiguration,
@@ -155,12 +155,12 @@ export async function configSchema(context: Context): Promise<number> {
 
 /** Only root can read the settings of this server's cluster. */
 const readAppliedSettings = async ({ machine }: Context) =>
-  machine.isRoot ? (await presentSettings(machine)).settings : null;
+  machine.isRoot ? (await currentSettings(machine)).settings : null;
 
 async function requireConfiguration(context: Context): Promise<FoundConfiguration> {
   const { machine, options } = context;
-  const present = () => readAppliedSettings(context);
-  const result = await readConfiguration(options, { ...surroundingsOf(machine), present });
+  const current = () => readAppliedSettings(context);
+  const result = await readConfiguration(options, { ...surroundingsOf(machine), present: current });
   if (result === null) throw noConfiguration();
   return result;
 }

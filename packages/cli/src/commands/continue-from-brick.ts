@@ -16,7 +16,7 @@ const absentIsBarred =
 
 /** `compare-copies --from`: the operator decides between running bricks that differ. */
 export async function continueFromBrick(context: Context, address: string): Promise<number> {
-  const { machine, options, say } = context;
+  const { machine, options, log } = context;
   const from = parseIp(address);
   const bricks = await machine.survivors.find();
   if (!hasSurvivors(bricks))
@@ -42,7 +42,7 @@ export async function continueFromBrick(context: Context, address: string): Prom
   if (options.dryRun) return report(context, plan);
   // An interrupted run may have left only its reissue. Nothing is confirmed, so nothing is overruled.
   if (plan.due.length === 0) return report(context, await run({ mayRepair: true }));
-  say(listDue(plan).trimEnd());
+  log(listDue(plan).trimEnd());
   await context.confirm({
     what: `Continuing from the brick on ${from}`,
     warnings: [

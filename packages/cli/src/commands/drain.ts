@@ -30,7 +30,7 @@ import type { CommandMachine } from '../run/machine.ts';
 
 /** Prepares a server to be switched off, and waits until the cluster can do without it. */
 export async function drainCommand(context: Context, name?: string): Promise<number> {
-  const { machine, options, say, print } = context;
+  const { machine, options, log, print } = context;
   machine.requireRoot('krillmanager drain');
   const node = await chosenNode(context, name);
   let warnings: readonly string[] = [];
@@ -39,14 +39,14 @@ export async function drainCommand(context: Context, name?: string): Promise<num
     name: 'drain',
     scope: drainOnly(node),
     desired: async () => {
-      const { drained = [], ...presentSettings } = await settingsToChange(machine);
-      const desired = await desiredWith(machine, presentSettings, [...drained, node]);
+      const { drained = [], ...currentSettings } = await settingsToChange(machine);
+      const desired = await desiredWith(machine, currentSettings, [...drained, node]);
       // The end of the command waits for what a drained server still lacks.
       const losses = drained.includes(node)
         ? []
         : await requireSpare(machine, node, { ...desired, settings: { drained } });
       warnings = losses.map((loss) => `${loss} while ${node} is off`);
-      if (options.dryRun) for (const line of warnings) say(`! ${line}`);
+      if (options.dryRun) for (const line of warnings) log(`! ${line}`);
       imageCheck ??= requireKrillImages(context, node, desired);
       await imageCheck;
       return desired;
@@ -75,9 +75,9 @@ export async function undrainCommand(context: Context, name?: string): Promise<n
     name: 'undrain',
     scope: drainOnly(node),
     desired: async () => {
-      const { drained = [], ...presentSettings } = await settingsToChange(machine);
+      const { drained = [], ...currentSettings } = await settingsToChange(machine);
       const others = drained.filter((ip) => ip !== node);
-      return desiredWith(machine, presentSettings, others);
+      return desiredWith(machine, currentSettings, others);
     },
     before: () => awaitSwarm(machine),
     finish: async ({ nodes }, steps) => {
@@ -99,10 +99,10 @@ export async function undrainCommand(context: Context, name?: string): Promise<n
 const rejoinTimeoutMs = 60_000;
 
 /** Does not fail: if the volume is still away, the next access reports that. */
-async function awaitVolume({ machine: { mount, clock }, say }: Context): Promise<void> {
+async function awaitVolume({ machine: { mount, clock }, log }: Context): Promise<void> {
   const answers = async (): Promise<boolean> => (await mount.state()).answering;
   if (await answers()) return;
-  say('Waiting for the volume …');
+  log('Waiting for the volume …');
   await waitAWhile(answers, { clock, timeoutMs: rejoinTimeoutMs });
 }
 
@@ -126,12 +126,12 @@ async function chosenNode(context: Context, name: string | undefined): Promise<I
 /** The present cluster, with these drained nodes. */
 async function desiredWith(
   machine: CommandMachine,
-  presentSettings: ClusterSettings,
+  currentSettings: ClusterSettings,
   drained: readonly Ip[],
 ): Promise<Desired> {
   const drainedNodes = [...new Set(drained)].sort();
   const settings: ClusterSettings = {
-    ...presentSettings,
+    ...currentSettings,
     ...(drainedNodes.length > 0 && { drained: drainedNodes }),
   };
   const self = ownAddressIn(settings.nodes, machine.addresses());
@@ -159,9 +159,9 @@ async function requireSpare(machine: CommandMachine, node: Ip, cluster: DrainClu
 /** Without any change for this long, an operator has to act. */
 const spareTimeoutMs = 300_000;
 
-async function awaitSpare({ machine, say }: Context, node: Ip, desired: Desired) {
+async function awaitSpare({ machine, log }: Context, node: Ip, desired: Desired) {
   let blocker: string | null = null;
-  const tell = onChange((line) => say(`  ${line} …`));
+  const tell = onChange((line) => log(`  ${line} …`));
   const isSpare = async (): Promise<boolean> => {
     blocker = findDrainBlocker(node, await observeDrainSafety(machine, desired));
     tell(blocker ?? undefined);

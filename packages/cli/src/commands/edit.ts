@@ -1,7 +1,7 @@
 import { exitCodes, parseConfiguration, paths, UserError } from '@krillmanager/core';
 import { readAppliedText } from '../configuration/applied-text.ts';
 import { openText } from '../configuration/edit-text.ts';
-import { presentSettings } from '../configuration/present-settings.ts';
+import { currentSettings } from '../configuration/present-settings.ts';
 import { applyDraft } from '../init/apply-draft.ts';
 import type { Context } from '../run/context.ts';
 
@@ -9,7 +9,7 @@ const name = 'krillmanager.yaml';
 
 /** Opens the applied configuration in an editor, and applies the changed text as `init` does. */
 export async function editCommand(context: Context): Promise<number> {
-  const { machine, options, say, print } = context;
+  const { machine, options, log, print } = context;
   machine.requireRoot('krillmanager edit');
   const before = await readApplied(context);
   const applied = parseConfiguration({ file: { name, text: before } });
@@ -28,19 +28,19 @@ export async function editCommand(context: Context): Promise<number> {
         code = exitCodes.ok;
       } else code = await applyDraft(context, { name, text }, { file, applied });
       if (code === null) continue;
-      if (options.dryRun && text !== before) say(`To apply your text later: ${howToApply}`);
+      if (options.dryRun && text !== before) log(`To apply your text later: ${howToApply}`);
       else await opened.remove();
       return code;
     }
   } catch (error) {
     if (text === before) await opened.remove();
-    else say(`Your text is kept. To try it again, once it is corrected: ${howToApply}`);
+    else log(`Your text is kept. To try it again, once it is corrected: ${howToApply}`);
     throw error;
   }
 }
 
 async function readApplied({ machine }: Context): Promise<string> {
-  const { settings, readable } = await presentSettings(machine);
+  const { settings, readable } = await currentSettings(machine);
   if (settings === null) {
     throw new UserError('this server is in no cluster', { hint: 'form one: krillmanager init' });
   }

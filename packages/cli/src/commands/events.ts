@@ -8,17 +8,17 @@ import type { Context } from '../run/context.ts';
 const followEveryMs = 2000;
 
 /** Prints one timeline of all nodes. @returns 1 if events of a node may be missing */
-export async function eventsCommand({ machine, options, say, print }: Context): Promise<number> {
+export async function eventsCommand({ machine, options, log, print }: Context): Promise<number> {
   const { since = '24h', follow, json } = options;
   const now = new Date(machine.clock.now());
   const sinceMs = Date.parse(parseLogTime('--since', since, now));
   machine.requireRoot('krillmanager events');
-  if (options.since !== undefined && !json) say(describeLogTime('--since', since, now));
-  const { settings } = await localStore(machine.local).recall();
+  if (options.since !== undefined && !json) log(describeLogTime('--since', since, now));
+  const { settings } = await localStore(machine.local).load();
   const nodes = settings === null || machine.role === 'mirror' ? [null] : settings.nodes;
   const archived = nodes[0] === null ? [] : await archivedCommands(machine, sinceMs);
   if (archived === null)
-    say('! the volume does not answer, so the commands of former servers are missing');
+    log('! the volume does not answer, so the commands of former servers are missing');
   const readNewEvents = timeline(machine, nodes, sinceMs, archived ?? []);
   const textOf = json ? forPrograms : forPeople(nodes);
   let failingNodes: readonly (Ip | null)[] = [];
@@ -26,13 +26,13 @@ export async function eventsCommand({ machine, options, say, print }: Context): 
     const { events, problems } = await readNewEvents();
     if (events.length > 0) await writeText(machine.stdout, events.map(textOf).join(''));
     for (const { node, problem } of problems.filter((each) => !failingNodes.includes(each.node))) {
-      say(`✗ ${node ?? 'this server'}: ${printable(problem)}; its events may be missing`);
+      log(`✗ ${node ?? 'this server'}: ${printable(problem)}; its events may be missing`);
       print({ node, problem }, '');
     }
     failingNodes = problems.map(({ node }) => node);
     return events.length;
   };
-  if ((await printNewEvents()) === 0) say(`No events with --since=${since}.`);
+  if ((await printNewEvents()) === 0) log(`No events with --since=${since}.`);
   while (follow) {
     await machine.clock.sleep(followEveryMs);
     await printNewEvents();

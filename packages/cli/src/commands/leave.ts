@@ -22,9 +22,9 @@ import { takeLocalLock } from '../run/take-lock.ts';
 
 /** Takes this server out of its cluster and its Swarm, even if it has joined only in part. */
 export async function leaveCommand(context: Context): Promise<number> {
-  const { machine, options, say, print } = context;
+  const { machine, options, log, print } = context;
   machine.requireRoot('krillmanager leave');
-  const { settings, outlived } = await localStore(machine.local).recall();
+  const { settings, outlived } = await localStore(machine.local).load();
   const nodes = settings?.nodes ?? [];
   const self = nodes.find((ip) => machine.addresses().includes(ip)) ?? null;
   if (options.force !== true && self !== null) {
@@ -37,7 +37,7 @@ export async function leaveCommand(context: Context): Promise<number> {
   const hasCopy = !['absent', 'empty'].includes(await machine.brickState());
   const steps = leaveSteps(machine, exit);
   // Repeats what is left to do, because --yes skips the question that mentions it.
-  const tellPool = (): void => (staysInPool(exit) ? say(`! ${exit.told}`) : undefined);
+  const tellPool = (): void => (staysInPool(exit) ? log(`! ${exit.told}`) : undefined);
   if (options.dryRun) {
     const plan = { version: 1, steps: steps.map(({ kind }) => ({ kind })) };
     print(plan, steps.map(({ what }) => `${what}\n`).join(''));
@@ -50,7 +50,7 @@ export async function leaveCommand(context: Context): Promise<number> {
   const lock = await takeLocalLock('krillmanager leave', machine);
   try {
     for (const { what, run } of steps) {
-      if (!options.json) say(`${what} …`);
+      if (!options.json) log(`${what} …`);
       await run().catch((cause: unknown) => {
         throw withRemedy(what, cause);
       });

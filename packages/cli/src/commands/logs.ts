@@ -29,7 +29,7 @@ const timeoutMs = 300;
  * @returns 1 if the log of a node is missing
  */
 export async function logsCommand(context: Context, source?: string): Promise<number> {
-  const { machine, options, say } = context;
+  const { machine, options, log: logLine } = context;
   if (source === undefined || !isLogSource(source)) {
     throw usageError(
       `there is no service "${source}"`,
@@ -41,8 +41,8 @@ export async function logsCommand(context: Context, source?: string): Promise<nu
   const query = queryOf(source, options, now);
   machine.requireRoot('krillmanager logs');
   const { since, until, json } = options;
-  if (since !== undefined && !json) say(describeLogTime('--since', since, now));
-  if (until !== undefined && !json) say(describeLogTime('--until', until, now));
+  if (since !== undefined && !json) logLine(describeLogTime('--since', since, now));
+  if (until !== undefined && !json) logLine(describeLogTime('--until', until, now));
   const logs = await clusterLogs(machine, query, new AbortController().signal);
   return showLogs(context, logs, query);
 }
@@ -82,13 +82,13 @@ interface NodeEntry extends LogEntry {
 
 /** @returns 1 if the log of a node is missing or breaks off */
 export async function showLogs(
-  { machine, options: { json }, say, print }: Context,
+  { machine, options: { json }, log: logLine, print }: Context,
   logs: readonly NodeLog[],
   query: LogQuery,
 ): Promise<number> {
   const problems = logs.filter(({ problem }) => problem !== null);
   const reportProblem = (node: Ip | null, problem: string): void => {
-    say(`✗ ${node ?? 'this server'}: ${problem}`);
+    logLine(`✗ ${node ?? 'this server'}: ${problem}`);
     print({ node, problem }, '');
   };
   for (const { ip, problem } of problems) reportProblem(ip, `${problem}; its log is missing`);

@@ -10,7 +10,7 @@ import {
   UserError,
   usageError,
 } from '@krillmanager/core';
-import { recallSettings } from '@krillmanager/host';
+import { loadSettings } from '@krillmanager/host';
 import { askAgentFor, type NodeAnswer } from '../events/ask-nodes.ts';
 import { parseDurationMs } from '../parse-time.ts';
 import type { Context } from '../run/context.ts';
@@ -36,8 +36,8 @@ export async function resumeCommand(context: Context): Promise<number> {
  * It needs neither the volume nor a lock. One agent is enough, because the others learn it from that one.
  * @returns 1 if a node will not follow it
  */
-async function sendOrder({ machine, say, print }: Context, durationMs: number | null) {
-  const settings = await recallSettings(machine.local);
+async function sendOrder({ machine, log, print }: Context, durationMs: number | null) {
+  const settings = await loadSettings(machine.local);
   const nodes: readonly (Ip | null)[] = machine.role === 'mirror' ? [null] : settings.nodes;
   const askAll = (path: string) =>
     Promise.all(
@@ -62,7 +62,7 @@ async function sendOrder({ machine, say, print }: Context, durationMs: number | 
     });
   const results = answers.map(({ node, asked }) => ({ node, ...resultOf(asked, order) }));
   for (const { node, problem } of results)
-    if (problem) say(`! ${node ?? 'this server'}: ${problem}`);
+    if (problem) log(`! ${node ?? 'this server'}: ${problem}`);
   const ok = results.every(({ state, problem }) => problem === null || state === 'unreachable');
   const where = `on ${results.filter(({ problem }) => problem === null).length} of ${nodes.length} nodes`;
   const text =

@@ -24,7 +24,7 @@ const slowMs = 2000;
 
 /** Exits with 1 if relying parties do not get the same from every address. */
 export async function probeCommand(
-  { machine, options, say, print }: Context,
+  { machine, options, log, print }: Context,
   url: string | undefined,
   loadRrdp: LoadRrdp,
 ): Promise<number> {
@@ -40,7 +40,7 @@ export async function probeCommand(
   );
   // With --textfile, it runs unattended.
   const slow =
-    textfile ?? setTimeout(say, slowMs, 'waiting for slow addresses, for 30 s at most …');
+    textfile ?? setTimeout(log, slowMs, 'waiting for slow addresses, for 30 s at most …');
   const serviceAddresses = machine.network.serviceAddresses();
   const result = await probe({ uri, rsync: rsync ?? own, nodes, serviceAddresses, trust }, reader);
   clearTimeout(slow);

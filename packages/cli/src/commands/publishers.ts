@@ -14,16 +14,16 @@ import {
   UserError,
   usageError,
 } from '@krillmanager/core';
-import { recallSettings } from '@krillmanager/host';
+import { loadSettings } from '@krillmanager/host';
 import type { Context } from '../run/context.ts';
 
 /** Lists the publishers of Krill's repository, or shows one. Their states do not affect the exit code. */
 export async function publishersCommand(
-  { machine, print, say }: Context,
+  { machine, print, log }: Context,
   name?: string,
 ): Promise<number> {
   machine.requireRoot('krillmanager publishers');
-  const settings = await recallSettings(machine.local);
+  const settings = await loadSettings(machine.local);
   if (settings.krill.mode === 'third-party') {
     throw usageError(
       'this cluster has no publishers, because krill.mode is third-party',
@@ -42,7 +42,7 @@ export async function publishersCommand(
   );
   const outdated = isListOutdated(list, nowMs);
   if (outdated)
-    say(`! This list is from ${at}; see "krillmanager status" and "krillmanager logs krill"`);
+    log(`! This list is from ${at}; see "krillmanager status" and "krillmanager logs krill"`);
   if (name !== undefined && selection.length === 0) {
     throw usageError(
       `there is no publisher ${printable(name)}`,

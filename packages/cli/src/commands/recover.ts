@@ -22,13 +22,13 @@ const joinSeconds = 180;
 
 /** Lets the cluster go on without servers that are lost for good, although it lost its quorum. */
 export async function recoverCommand(context: Context): Promise<number> {
-  const { machine, options, say, print } = context;
+  const { machine, options, log, print } = context;
   machine.requireRoot('krillmanager recover');
   const survivors = await findSurvivors(machine, machine.agents, machine.network.reaches);
   await awaitSwarm(context, survivors);
   const { living, lost, reinstalled, epoch } = survivors;
   const act = confirmationFor(survivors, (await machine.glusterd.volumes()).includes(volumeName));
-  if (options.dryRun) for (const line of [`${act.what}:`, ...act.warnings]) say(line);
+  if (options.dryRun) for (const line of [`${act.what}:`, ...act.warnings]) log(line);
   let { isBegun } = survivors;
   const scope = recovery({ ...survivors, isLastCopy: options.lastCopy === true });
   const check: CommandScope['check'] = (observed, desired) => {
@@ -62,11 +62,11 @@ const settledMs = 60_000;
  * Before that, its answers mislead.
  */
 async function awaitSwarm(
-  { machine: { swarm, clock, agents }, say }: Context,
+  { machine: { swarm, clock, agents }, log }: Context,
   { living, nodes, settings, isBegun }: Survivors,
 ): Promise<void> {
   if (isBegun) return;
-  say('Asking Docker whether the Swarm has a leader …');
+  log('Asking Docker whether the Swarm has a leader …');
   const answers = await statusOfAll(living, agents);
   // During an election, a manager's Docker may not tell its role.
   const managers = living.filter((ip) => answers.get(ip)?.swarm !== 'worker');

@@ -5,17 +5,17 @@ import { countReissued, type Manifests } from '@krillmanager/restore/count-reiss
 import { describeOthers } from '@krillmanager/restore/describe-others';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
-import { presentCluster } from '../run/present-cluster.ts';
+import { currentCluster } from '../run/present-cluster.ts';
 
 const keepsPostdated =
   'This Krill keeps objects that it has signed with a clock that was ahead. If "krillmanager audit" finds one, roll the key of its CA.';
 
 /** Makes relying parties and parents accept Krill's data, after the servers or their clock went back. */
 export async function reissueCommand(context: Context): Promise<number> {
-  const { machine, options, say, print } = context;
+  const { machine, options, log, print } = context;
   machine.requireRoot('krillmanager reissue');
-  const { domains, krill } = (await presentCluster(machine)).settings;
-  say("Reading Krill's CAs …");
+  const { domains, krill } = (await currentCluster(machine)).settings;
+  log("Reading Krill's CAs …");
   const others = await machine.otherParties(`https://${domains.krill}/`);
   const warnings = [
     `the clock must be right, or no ROA stays valid. It shows ${timeText(machine.clock.now())}`,
@@ -33,7 +33,7 @@ export async function reissueCommand(context: Context): Promise<number> {
   return changeCluster(context, {
     name: 'reissue',
     scope: reissueOnly(randomUUID(), others.withParents),
-    desired: () => presentCluster(machine),
+    desired: () => currentCluster(machine),
     planFields: { others },
     confirm: async () => {
       await context.confirm({ what: 'Reissuing all manifests', warnings, word: 'reissue' });

@@ -8,7 +8,7 @@ import {
   UserError,
 } from '@krillmanager/core';
 import { issueCertificate } from '@krillmanager/plan';
-import { presentSettings } from '../configuration/present-settings.ts';
+import { currentSettings } from '../configuration/present-settings.ts';
 import { awaitCertificate } from '../init/await-clients.ts';
 import { getPublicCertificate } from '../init/public-certificate.ts';
 import type { Context } from '../run/context.ts';
@@ -18,7 +18,7 @@ import { takeLock } from '../run/take-lock.ts';
 export async function renewCommand(context: Context): Promise<number> {
   const { machine, print } = context;
   machine.requireRoot('krillmanager renew');
-  const { settings, readable } = await presentSettings(machine);
+  const { settings, readable } = await currentSettings(machine);
   if (settings === null || !readable) {
     throw new UserError('the volume with the certificate cannot be read here', {
       hint: 'run the command on a node of the cluster, and see "krillmanager status"',
@@ -36,7 +36,7 @@ export async function renewCommand(context: Context): Promise<number> {
 }
 
 async function renew(
-  { machine, options: { force = false }, say }: Context,
+  { machine, options: { force = false }, log }: Context,
   { tls, domains }: ClusterSettings,
 ): Promise<boolean> {
   if (tls.mode === 'own') {
@@ -45,7 +45,7 @@ async function renew(
     });
   }
   if (tls.mode === 'acme')
-    return (await getPublicCertificate(machine, { force, say })) === 'issued';
+    return (await getPublicCertificate(machine, { force, log })) === 'issued';
   const lock = await takeLock('krillmanager renew', machine);
   try {
     const pem = (await machine.files.read(onVolume.certificate)) ?? '';

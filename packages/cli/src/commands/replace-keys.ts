@@ -3,7 +3,7 @@ import { newKeys } from '@krillmanager/plan';
 import { awaitCertificate } from '../init/await-clients.ts';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
-import { presentCluster } from '../run/present-cluster.ts';
+import { currentCluster } from '../run/present-cluster.ts';
 
 const done = `Replaced: the nodes' keys, the cluster's TLS CA, and the token of Krill's administrator.
 Users of Krill have to log in again.
@@ -16,7 +16,7 @@ export const replaceKeysCommand = (context: Context): Promise<number> =>
     name: 'replace-keys',
     scope: newKeys,
     desired: () =>
-      presentCluster(context.machine, (settings) => withRestarted(settings, ['krill'])),
+      currentCluster(context.machine, (settings) => withRestarted(settings, ['krill'])),
     finish: async ({ nodes, settings }, steps) => {
       if (!settings.stopped) await awaitCertificate(nodes, context.machine);
       context.print({ event: 'finished', ok: true, steps }, done);

@@ -10,19 +10,19 @@ import type { Context } from '../run/context.ts';
 
 /** Collects what support needs to know. It works on any server, also if nothing answers. */
 export async function reportCommand(context: Context, given?: string): Promise<number> {
-  const { machine, say, print } = context;
+  const { machine, log, print } = context;
   machine.requireRoot('krillmanager report');
   const name = `report-${hostname()}-${timeInName(new Date())}`;
   const { file } = await archiveFile(given, `${name}.tar.gz`);
   await confirmReplacing(file, context);
   const parts = machine.role === 'mirror' ? mirrorsReportParts : reportParts;
-  say(`Collecting ${parts.length} parts …`);
+  log(`Collecting ${parts.length} parts …`);
   const report = await makeReport(file, {
     name,
     parts,
     secrets: await knownSecrets(machine),
     collected: ({ file: part, problem }) =>
-      say(problem === null ? `  ✓ ${part}` : `  ! ${part}: ${problem}`),
+      log(problem === null ? `  ✓ ${part}` : `  ! ${part}: ${problem}`),
   });
   const text = `${file}: ${kilobytes(report.bytes)}.
 It has status, versions, configuration, plan and the last logs. Keys, tokens and other secrets are removed.

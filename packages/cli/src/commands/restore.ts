@@ -1,6 +1,6 @@
 import { withRestoreLease } from '@krillmanager/audit/hold/restore-lease';
 import { notAMember, usageError } from '@krillmanager/core';
-import { presentSettings } from '../configuration/present-settings.ts';
+import { currentSettings } from '../configuration/present-settings.ts';
 import { withTicker } from '../render/ticker.ts';
 import { restoreData } from '../restore/restore-data.ts';
 import { tryBackup } from '../restore/try-backup.ts';
@@ -13,7 +13,7 @@ export async function restoreCommand(context: Context, file?: string): Promise<n
 }
 
 async function restoreOrTry(context: Context, file: string): Promise<number> {
-  if ((await presentSettings(context.machine)).settings === null) {
+  if ((await currentSettings(context.machine)).settings === null) {
     if (context.options.dryRun) return tryBackup(context, file);
     throw notAMember(
       'run "krillmanager init --wizard", and choose the backup there; or only try it, with --dry-run',

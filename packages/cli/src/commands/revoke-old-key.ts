@@ -8,13 +8,13 @@ import {
   until,
 } from '@krillmanager/core';
 import type { Context } from '../run/context.ts';
-import { presentCluster } from '../run/present-cluster.ts';
+import { currentCluster } from '../run/present-cluster.ts';
 
 /** Ends the wait of a key rollover, and returns when the parents have revoked the old keys. */
 export async function revokeOldKeyCommand(context: Context, ca: string): Promise<number> {
-  const { machine, options, say, print } = context;
+  const { machine, options, log, print } = context;
   machine.requireRoot('krillmanager revoke-old-key');
-  await presentCluster(machine);
+  await currentCluster(machine);
   const { api } = machine.roaSources();
   const cas = await api
     .cas()
@@ -48,13 +48,13 @@ export async function revokeOldKeyCommand(context: Context, ca: string): Promise
   await context.confirm({ what: 'Revoking the old key now', warnings: [loss], word: 'revoke' });
   const { delaysRevocation } = capabilitiesOf((await machine.release()).krillPatches);
   await (delaysRevocation ? api.revokeOldKey(ca) : api.sync(ca, 'parents'));
-  say(`Asking ${parents.join(', ')} to revoke the old key …`);
+  log(`Asking ${parents.join(', ')} to revoke the old key …`);
   await until(async () => (await parentsIn('roll_old')).length === 0, {
     clock: machine.clock,
     timeoutMs: 5 * minuteMs,
     what: 'the parent to revoke the old key',
     hint: `Krill keeps trying. See "krillc parents statuses --ca ${ca}", and ask the parent`,
-    failing: onChange(say),
+    failing: onChange(log),
   });
   await requireActivated();
   print({ ca, parents, revoked: true }, `The old key of CA ${ca} is revoked.\n`);

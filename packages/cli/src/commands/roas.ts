@@ -37,7 +37,7 @@ export async function roasHistory(context: BusyContext, word?: string): Promise<
   const changes = inOrderOfTime(found);
   context.print({ changes }, changes.map(describeChange).join(''));
   if (changes.length === 0)
-    context.say(`Krill's history has no change${word ? ` of ${word}` : ''}.`);
+    context.log(`Krill's history has no change${word ? ` of ${word}` : ''}.`);
   return exitCodes.ok;
 }
 

@@ -11,7 +11,7 @@ import { mirrorOnly, servicesOnly } from '@krillmanager/plan';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
 import { countDown } from '../run/count-down.ts';
-import { presentCluster } from '../run/present-cluster.ts';
+import { currentCluster } from '../run/present-cluster.ts';
 import { requireRole } from '../run/require-role.ts';
 
 /** Starts what `stop` stopped, with the settings of the last `init`. */
@@ -74,6 +74,6 @@ const changeServices = (context: Context, { change, services, done, ...command }
     ...command,
     scope: servicesOnly({ krill: services.includes('krill') }),
     mirrorScope: mirrorOnly,
-    desired: () => presentCluster(context.machine, change),
+    desired: () => currentCluster(context.machine, change),
     finish: (_desired, steps) => context.print({ event: 'finished', ok: true, steps }, `${done}\n`),
   });

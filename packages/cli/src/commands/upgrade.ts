@@ -16,7 +16,7 @@ import {
   whichKrillPage,
 } from '@krillmanager/core';
 import type { InstalledRelease } from '@krillmanager/host';
-import { recallSettings } from '@krillmanager/host';
+import { loadSettings } from '@krillmanager/host';
 import {
   afterBackup,
   everything,
@@ -27,7 +27,7 @@ import {
 } from '@krillmanager/plan';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
-import { presentCluster } from '../run/present-cluster.ts';
+import { currentCluster } from '../run/present-cluster.ts';
 import { requireRole } from '../run/require-role.ts';
 import { ownStatus } from '../status/cluster-status.ts';
 import { applyDefaults, readFormerDefaults } from '../upgrade/apply-defaults.ts';
@@ -48,7 +48,7 @@ import { refuseIgnoredUsers } from '../users/read-logins.ts';
  * before it comes back.
  */
 export async function upgradeCommand(context: Context, given?: string): Promise<number> {
-  const { machine, say } = context;
+  const { machine, log } = context;
   const { rollback = false, defaults = false } = context.options;
   if (defaults) {
     if (given === undefined && !rollback && context.options.without === undefined)
@@ -78,7 +78,7 @@ export async function upgradeCommand(context: Context, given?: string): Promise<
     rollback ? 'upgrade --rollback' : 'upgrade FILE',
     'install that release here, then run "krillmanager upgrade"',
   );
-  const cluster = await presentCluster(machine);
+  const cluster = await currentCluster(machine);
   const { settings, nodes, self } = cluster;
   const without = parseLeftOut(context.options.without, { nodes, self });
   const own = await ownStatus(machine.agents);
@@ -108,7 +108,7 @@ export async function upgradeCommand(context: Context, given?: string): Promise<
     });
   }
   return machine.withReleaseDirectory(async (work) => {
-    say(`Checking ${given} …`);
+    log(`Checking ${given} …`);
     const { file, sha256, release } = await machine.openRelease(resolve(given), work);
     const { release: to, krillVersion } = release;
     const before = await fallbackFor({ to, without }, cluster, own, machine);
@@ -138,19 +138,19 @@ async function followRelease(context: Context): Promise<number> {
   const isTried = isAsked && !(await lacksTrial(context, change));
   const written = isTried ? null : await dataVersion(context, installed);
   await tryOtherKrill(context, installed, written);
-  const present = isAsked ? null : written;
-  const isOther = present !== null && present !== krillVersion;
+  const current = isAsked ? null : written;
+  const isOther = current !== null && current !== krillVersion;
   return changeCluster(context, {
     name: 'upgrade',
     scope: isOther ? afterBackup(everything) : everything,
     mirrorScope: mirrorOnly,
-    desired: () => presentCluster(machine),
-    confirm: () => confirmKrill(context, present ?? krillVersion, krillVersion),
+    desired: () => currentCluster(machine),
+    confirm: () => confirmKrill(context, current ?? krillVersion, krillVersion),
     finish: async (desired, steps) => {
       const leftOut = await nodesWithout(desired, context);
       const { remote } = desired.settings.backup;
       for (const line of await refuseNewCleartext(remote, remote, machine))
-        context.say(`! ${line}`);
+        context.log(`! ${line}`);
       // `upgrade FILE` runs this command without a way to answer, so it only names the last step.
       const formerDefaults = await readFormerDefaults(desired.settings, machine);
       const lastStep = formerDefaultsFault(formerDefaults);
@@ -178,12 +178,12 @@ interface Upgrade {
 }
 
 async function install(context: Context, upgrade: Upgrade): Promise<number> {
-  const { machine, options, say } = context;
+  const { machine, options, log } = context;
   const { settings, wanted, before } = upgrade;
   const { json = false } = options;
   if (options.dryRun) {
     await installEverywhere(context, wanted);
-    if (!json) say('Then the services follow, one server after the other, and Krill last.');
+    if (!json) log('Then the services follow, one server after the other, and Krill last.');
     return exitCodes.ok;
   }
   const changeTo = async (release: Upgrade['wanted']): Promise<void> => {
@@ -194,16 +194,16 @@ async function install(context: Context, upgrade: Upgrade): Promise<number> {
       },
     );
   };
-  const present = (await machine.release()).krillVersion;
-  await confirmKrill(context, present, upgrade.krillVersion);
+  const current = (await machine.release()).krillVersion;
+  await confirmKrill(context, current, upgrade.krillVersion);
   try {
     await changeTo(wanted);
     return exitCodes.ok;
   } catch (error) {
     if (!(error instanceof UnfitRelease) || before === null || before === wanted.to) throw error;
-    const written = upgrade.krillVersion === present ? present : await machine.krillData.version();
-    if (written !== present) throw converted(error, wanted.to, settings);
-    say(`✗ ${messageOf(error)}\nRelease ${before} comes back …`);
+    const written = upgrade.krillVersion === current ? current : await machine.krillData.version();
+    if (written !== current) throw converted(error, wanted.to, settings);
+    log(`✗ ${messageOf(error)}\nRelease ${before} comes back …`);
     await changeTo({ to: before, sha256: null, without: wanted.without });
     throw new UserError(`release ${wanted.to} does not work here: ${messageOf(error)}`, {
       hint: `all servers have release ${before} again; ${error.hint ?? 'see "krillmanager logs agent"'}`,
@@ -237,7 +237,7 @@ async function dataVersion(
 ): Promise<string | null> {
   if (machine.role === 'mirror') return null;
   return machine.krillData.version().catch(async (cause: unknown) => {
-    const { release } = await recallSettings(machine.local);
+    const { release } = await loadSettings(machine.local);
     const running = await machine.release(join(paths.releases, release)).catch(() => null);
     if (running?.krillVersion === krillVersion) return null;
     throw new UserError(
@@ -252,26 +252,26 @@ async function dataVersion(
  * @throws UserError if another version of Krill does not work with a copy of the data
  */
 async function tryOtherKrill(
-  { machine, say }: Context,
+  { machine, log }: Context,
   release: InstalledRelease,
-  present: string | null,
+  current: string | null,
 ): Promise<void> {
   const { krillVersion, krillBuild, directory } = release;
   // A release that does not name its build has no trial.
-  if (present === null || present === krillVersion || krillBuild === undefined) return;
-  say(`Trying Krill ${krillVersion} on a copy of the data …`);
+  if (current === null || current === krillVersion || krillBuild === undefined) return;
+  log(`Trying Krill ${krillVersion} on a copy of the data …`);
   const failure = await machine.tryKrillOf(directory);
   if (failure === null) return;
   throw new UserError(`Krill ${krillVersion} has failed its trial, at ${failure}`, {
-    hint: `nothing was changed, and the data stays that of Krill ${present}; see ${whichKrillPage}`,
+    hint: `nothing was changed, and the data stays that of Krill ${current}; see ${whichKrillPage}`,
   });
 }
 
 /** Krill may change its data, so that an earlier version cannot read it. */
-async function confirmKrill({ confirm }: Context, present: string, krillVersion: string) {
-  if (krillVersion === present) return;
+async function confirmKrill({ confirm }: Context, current: string, krillVersion: string) {
+  if (krillVersion === current) return;
   const warnings = [
-    `Krill ${present} becomes ${krillVersion}`,
+    `Krill ${current} becomes ${krillVersion}`,
     'an earlier Krill may not read the data of a later one: for a rollback, you may need a backup',
   ];
   await confirm({ what: 'Another version of Krill', warnings, word: 'upgrade' });
@@ -282,7 +282,7 @@ function installEverywhere(context: Context, wanted: Upgrade['wanted']): Promise
   return changeCluster(context, {
     name: 'upgrade',
     scope: releaseOnly({ ...wanted, id: randomUUID() }),
-    desired: () => presentCluster(machine),
+    desired: () => currentCluster(machine),
     // The services follow next, and print the result.
     finish: () => undefined,
   });

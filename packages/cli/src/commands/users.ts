@@ -20,7 +20,7 @@ import { usersAsToml } from '@krillmanager/trial/applied-logins';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { SevereAct } from '../run/confirm.ts';
 import type { Context } from '../run/context.ts';
-import { presentCluster } from '../run/present-cluster.ts';
+import { currentCluster } from '../run/present-cluster.ts';
 import { parseRights, type Rights, requireValidName } from '../users/parse-user.ts';
 import { hashPassword, readNewPassword } from '../users/password.ts';
 import { type Logins, readLogins, type User, usersOf } from '../users/read-logins.ts';
@@ -103,7 +103,7 @@ export function usersReplaceToken(context: Context): Promise<number> {
     name: 'users replace-token',
     scope: servicesOnly({ krill: true }),
     desired: async () => ({
-      ...(await presentCluster(machine, (settings) => withRestarted(settings, ['krill']))),
+      ...(await currentCluster(machine, (settings) => withRestarted(settings, ['krill']))),
       adminToken: machine.randomToken(),
     }),
     confirm: () =>
@@ -137,16 +137,16 @@ function requirePasswords({ keys }: Logins, atProvider: string): void {
 }
 
 /** A CA may be created after its user. */
-async function warnOfUnknownCas({ machine, say }: Context, { cas = [] }: Rights): Promise<void> {
+async function warnOfUnknownCas({ machine, log }: Context, { cas = [] }: Rights): Promise<void> {
   const known = await machine.files.list(onVolume.krillCas);
   for (const ca of cas.filter((each) => !each.includes('/') && !known.includes(each)))
-    say(`! Krill has no CA named ${ca} yet; "krillc list" shows the CAs`);
+    log(`! Krill has no CA named ${ca} yet; "krillc list" shows the CAs`);
 }
 
 /** A Krill that refused its users would not start again. So a second one tries them first. */
-async function tryUser({ machine, say }: Context, logins: Logins, name: string, rights: Rights) {
+async function tryUser({ machine, log }: Context, logins: Logins, name: string, rights: Rights) {
   const { settings, keys, stored } = logins;
-  if (machine.stderr.isTTY) say('Checking that Krill accepts this user …');
+  if (machine.stderr.isTTY) log('Checking that Krill accepts this user …');
   const user = { ...rights, ...hashPassword(name, 'for the trial') };
   const { settings: _, ...krill } = settings.krill;
   const refusal = await machine.tryKrillOffline(
@@ -198,7 +198,7 @@ function storeUser(
       const { stored } = await readLogins(machine);
       const text = canonicalJson({ users: { ...stored, [name]: user } });
       const isChanged = text !== canonicalJson({ users: stored });
-      const cluster = await presentCluster(machine, (settings) =>
+      const cluster = await currentCluster(machine, (settings) =>
         isChanged ? withRestarted(settings, ['krill']) : settings,
       );
       return { ...cluster, users: { text: new Secret(text), change } };

@@ -6,18 +6,18 @@ import { appliedSecrets } from '@krillmanager/trial/settings-risks';
 /** The passwords that the operator's files have, and those that were applied before. */
 export async function configuredPasswords(
   { settings, krillSecrets }: Desired,
-  present: ClusterSettings | null,
+  current: ClusterSettings | null,
   files: VolumeFiles,
 ): Promise<Pick<Desired, 'passwords'>> {
-  if (present === null) return {};
+  if (current === null) return {};
   const wanted = krillSecrets?.reveal() ?? (await appliedSecrets(settings, files));
   if (wanted === null) return {};
   // If the applied secrets are unknown, no revoked password passes for one that is in use.
-  const applied = await appliedSecrets(present, files);
+  const applied = await appliedSecrets(current, files);
   return {
     passwords: {
       wanted: passwordFingerprints(operatorKeys(settings, wanted)),
-      applied: passwordFingerprints(applied === null ? {} : operatorKeys(present, applied)),
+      applied: passwordFingerprints(applied === null ? {} : operatorKeys(current, applied)),
     },
   };
 }

@@ -34,13 +34,13 @@ export async function saveConfiguration(
   files: HostFiles,
   { name, text }: NamedText,
 ): Promise<string | null> {
-  const present = await files.read(name, 'base64');
-  if (present === Buffer.from(text).toString('base64')) return null;
+  const current = await files.read(name, 'base64');
+  if (current === Buffer.from(text).toString('base64')) return null;
   const stamp = new Date().toISOString().replaceAll(/[-:]|\..*/g, '');
   const kept = `${name}.${stamp}`;
-  if (present !== null) await files.write(kept, present, rootOnly, 'base64');
+  if (current !== null) await files.write(kept, current, rootOnly, 'base64');
   await files.write(name, text, readableToAll);
-  return present === null ? null : kept;
+  return current === null ? null : kept;
 }
 
 /** How a text differs from a file, as `diff -u` shows it. */

@@ -16,13 +16,13 @@ beforeAll(async () => {
   const now = opensslCertificates({ scratch: dir });
   const past = opensslCertificates({ scratch: dir, now: () => Date.now() - yearMs });
   const later = opensslCertificates({ scratch: dir, now: () => Date.now() + yearMs });
-  const authority = await now.authority('a test', 3650);
+  const tlsCa = await now.authority('a test', 3650);
   const pairs = {
-    good: await now.server(authority, names, 90),
-    wild: await now.server(authority, ['*.lab'], 90),
-    other: await now.server(authority, ['other.lab'], 90),
-    old: await past.server(authority, names, 90),
-    early: await later.server(authority, names, 90),
+    good: await now.server(tlsCa, names, 90),
+    wild: await now.server(tlsCa, ['*.lab'], 90),
+    other: await now.server(tlsCa, ['other.lab'], 90),
+    old: await past.server(tlsCa, names, 90),
+    early: await later.server(tlsCa, names, 90),
   };
   for (const [name, { certificate, key }] of Object.entries(pairs)) {
     await writeFile(at(`${name}.pem`), certificate);
@@ -116,7 +116,7 @@ describe('files that the configuration names', () => {
 });
 
 describe('files for a public certificate authority', () => {
-  const acme = (authority: string, eabKeyFile: string) =>
+  const acme = (tlsCa: string, eabKeyFile: string) =>
     parseConfiguration({
       file: {
         name: 'km.yaml',
@@ -125,7 +125,7 @@ describe('files for a public certificate authority', () => {
           tls: {
             mode: 'acme',
             email: 'a@a.example',
-            authority: at(authority),
+            authority: at(tlsCa),
             eabKeyId: 'id',
             eabKeyFile: at(eabKeyFile),
           },

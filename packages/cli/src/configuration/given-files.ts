@@ -68,11 +68,11 @@ async function acmeFilesOf(
   standIns: StandIns,
 ): Promise<GivenFiles> {
   const read = withStandIns(standIns, readGivenFile);
-  const [authority = null, eabKey = null] = await allOrFaults([
+  const [tlsCa = null, eabKey = null] = await allOrFaults([
     tls.authority === undefined ? none : readCertificates('tls.authority', tls.authority, read),
     tls.eabKeyFile === undefined ? none : accountBinding(tls.eabKeyFile, standIns),
   ]);
-  return { acmeFiles: { authority, eabKey } };
+  return { acmeFiles: { authority: tlsCa, eabKey } };
 }
 
 export const originAuthorities = ({ originAuthority }: { readonly originAuthority: string }) =>

@@ -11,13 +11,13 @@ import type { CommandMachine } from '../run/machine.ts';
  */
 export async function readKrillSecrets(
   { secretsFile: file }: KrillSettings,
-  present: KrillSettings | undefined,
+  current: KrillSettings | undefined,
   { files, readSecretFile }: Pick<CommandMachine, 'files' | 'readSecretFile'>,
 ): Promise<{ readonly krillSecrets?: Secret; readonly isNew: boolean }> {
   if (file === undefined) return { isNew: false };
-  const copy = present && (await files.read(onVolume.krillSecrets).catch(() => undefined));
+  const copy = current && (await files.read(onVolume.krillSecrets).catch(() => undefined));
   const text = await readSecretFile('krill.secretsFile', file).catch((error: Error) => {
-    const isElsewhere = errorCode(error.cause) === 'ENOENT' && present?.secretsFile === file;
+    const isElsewhere = errorCode(error.cause) === 'ENOENT' && current?.secretsFile === file;
     if (isElsewhere && copy !== null) return null;
     throw error;
   });

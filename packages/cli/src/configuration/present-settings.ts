@@ -12,15 +12,15 @@ import {
 import { localStore } from '@krillmanager/host';
 import { checkPermanent, readKrillState } from '@krillmanager/plan';
 
-export type SettingsPlaces = Pick<Machine, 'mount' | 'files' | 'local'>;
+export type SettingsSources = Pick<Machine, 'mount' | 'files' | 'local'>;
 
 /**
  * The settings that were last applied. They come from the volume, because another manager may have
  * changed them a moment ago. If the volume cannot be read, they come from this server's own copy.
  * They can change at any time unless the caller holds the lock. Null: it is in no cluster.
  */
-export async function presentSettings({ mount, files, local }: SettingsPlaces) {
-  const { settings: remembered } = await localStore(local).recall();
+export async function currentSettings({ mount, files, local }: SettingsSources) {
+  const { settings: remembered } = await localStore(local).load();
   const { mounted, answering } = await mount.state();
   const readable = mounted && answering;
   const settings = (readable ? await readSettings(files) : null) ?? remembered;
@@ -28,15 +28,15 @@ export async function presentSettings({ mount, files, local }: SettingsPlaces) {
 }
 
 /** Right after `edit`, only the volume has a new `backup.remote`. But backups must work without the volume. */
-export const newestSettings = async (places: SettingsPlaces): Promise<ClusterSettings | null> =>
-  (await presentSettings(places).catch(() => localStore(places.local).recall())).settings;
+export const newestSettings = async (machine: SettingsSources): Promise<ClusterSettings | null> =>
+  (await currentSettings(machine).catch(() => localStore(machine.local).load())).settings;
 
 /**
  * The present settings, for a command that changes them.
  * @throws UserError if this server does not know them
  */
-export async function settingsToChange(places: SettingsPlaces): Promise<ClusterSettings> {
-  const { settings, readable } = await presentSettings(places);
+export async function settingsToChange(machine: SettingsSources): Promise<ClusterSettings> {
+  const { settings, readable } = await currentSettings(machine);
   if (settings === null) throw notAMember();
   if (readable) return settings;
   throw new UserError('the volume cannot be read here; nothing was changed', {
@@ -50,11 +50,11 @@ export async function settingsToChange(places: SettingsPlaces): Promise<ClusterS
  */
 export async function refusePermanentChanges(
   wanted: ServiceSettings,
-  places: SettingsPlaces & { readonly files: VolumeFiles },
+  machine: SettingsSources & { readonly files: VolumeFiles },
 ): Promise<void> {
-  const { settings, readable } = await presentSettings(places);
+  const { settings, readable } = await currentSettings(machine);
   if (!readable) return;
-  const krill = { state: await readKrillState(places) };
+  const krill = { state: await readKrillState(machine) };
   const faults = checkPermanent({ settings, krill }, wanted);
   if (faults.length > 0) throw new NodeErrors('the cluster cannot take this configuration', faults);
 }
@@ -65,7 +65,7 @@ export async function requireOwnAddress({
   local,
   addresses,
 }: Pick<Machine, 'role' | 'local' | 'addresses'>): Promise<void> {
-  const { settings } = await localStore(local).recall();
+  const { settings } = await localStore(local).load();
   const lost = role === 'member' && addressFault(settings?.nodes ?? [], addresses());
   if (lost) throw new UserError(lost.what, { hint: lost.todo });
 }

@@ -81,9 +81,9 @@ const namesAllDomains = (environment: Surroundings['environment']): boolean =>
 async function publicName(hostName: () => Promise<string>): Promise<string> {
   const name = await hostName().catch(() => '');
   if (isPublicName(name)) return name;
-  const said = name === '' ? 'has no answer' : `is "${name}", which is not a public name`;
+  const output = name === '' ? 'has no answer' : `is "${name}", which is not a public name`;
   throw usageError(
-    `\`hostname -f\` ${said}`,
+    `\`hostname -f\` ${output}`,
     `add --wizard to be asked for the names, or write ${paths.configuration}; ${smallestOne}`,
   );
 }

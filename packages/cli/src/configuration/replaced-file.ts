@@ -11,22 +11,22 @@ import {
 import type { Context } from '../run/context.ts';
 import { parseIfValid, readAppliedText } from './applied-text.ts';
 import { type Draft, saveConfiguration } from './draft.ts';
-import { presentSettings } from './present-settings.ts';
+import { currentSettings } from './present-settings.ts';
 
 /**
  * The applied configuration, if this server's file is older: `edit` on another server has replaced
  * its settings. Without this, the next `init` here would undo the edit.
  */
-export async function newerThanFile({ machine, say }: Context): Promise<Draft | undefined> {
+export async function newerThanFile({ machine, log }: Context): Promise<Draft | undefined> {
   const name = paths.configuration;
   const file = await machine.readFile(name).then(decodeText, () => null);
   if (file === null) return undefined;
-  const { settings, readable } = await presentSettings(machine);
+  const { settings, readable } = await currentSettings(machine);
   if (settings === null || !readable) return undefined;
   if (!isReplaced(file, servicesOf(settings), await readReplaced(machine.files))) return undefined;
   const text = await readAppliedText(settings, machine);
-  say(`! "krillmanager edit" on another server has replaced the configuration in ${name}`);
-  say(`  The new one is used. To go back to the file: krillmanager init --config=${name}`);
+  log(`! "krillmanager edit" on another server has replaced the configuration in ${name}`);
+  log(`  The new one is used. To go back to the file: krillmanager init --config=${name}`);
   const accept = async (): Promise<void> =>
     void (await saveConfiguration(machine.local, { name, text }));
   return { name, text, applied: parseConfiguration({ file: { name, text } }), accept };

@@ -4,7 +4,7 @@ import { contextHere } from '../testing/this-machine.ts';
 import { requestedSettings } from './requested-settings.ts';
 
 const files = { read: async () => null } as never;
-const present: ClusterSettings = {
+const current: ClusterSettings = {
   ...usualSettings,
   domains: { krill: 'krill.lab', rrdp: 'rrdp.lab', rsync: 'rsync.lab' },
   krill: { mode: 'own', ca: 'ca' },
@@ -13,8 +13,8 @@ const present: ClusterSettings = {
   release: '1.0.0-x',
   nodes: ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp),
 };
-const { release: _, nodes: __, restarts: ___, ...services } = present;
-const wish = (settings: ClusterSettings) =>
+const { release: _, nodes: __, restarts: ___, ...services } = current;
+const request = (settings: ClusterSettings) =>
   requestedSettings(contextHere({}, { files }), settings, null);
 
 // The machine that runs the tests has no configuration file.
@@ -28,12 +28,12 @@ describe('without a file a formed cluster', () => {
 
   test('stays as it is, and the pair on the volume is not asked for again', async () => {
     const kept = { services, given: {}, restarts: { nginx: 2 }, nodes: null, text: null };
-    expect(await wish(present)).toEqual(kept);
+    expect(await request(current)).toEqual(kept);
   });
 
   test('has its certificate checked again if the names change', async () => {
     process.env[name] = 'other.lab';
-    await expect(wish(present)).rejects.toHaveProperty(
+    await expect(request(current)).rejects.toHaveProperty(
       'findings.0.message',
       expect.stringContaining('cannot read /of/another/node.pem'),
     );
@@ -41,7 +41,7 @@ describe('without a file a formed cluster', () => {
 
   test('takes what the environment says', async () => {
     process.env[variable] = 'private';
-    const { services: wanted, given } = await wish(present);
+    const { services: wanted, given } = await request(current);
     expect({ wanted, given }).toEqual({
       wanted: { ...services, tls: { mode: 'private' } },
       given: {},
@@ -57,7 +57,7 @@ test.each<readonly [string, readonly string[], number]>([
   const volume = { read: async (path: string) => (lying.includes(path) ? 'content' : null) };
   const wanted = await requestedSettings(
     contextHere({}, { files: volume as never }),
-    present,
+    current,
     null,
   );
   expect(wanted.restarts?.krill ?? 0).toBe(restarts);

@@ -25,13 +25,13 @@ import { noConfiguration, readConfiguration, surroundingsOf } from './read-confi
  */
 export async function requestedSettings(
   { machine, options }: Context,
-  present: ClusterSettings | null,
+  current: ClusterSettings | null,
   listed: readonly Ip[] | null,
   draft?: Draft,
 ) {
   const found = await readConfiguration(options, {
     ...surroundingsOf(machine),
-    present: async () => present,
+    present: async () => current,
     ...(listed && { nodes: listed }),
     ...(draft && { draft }),
   });
@@ -45,22 +45,22 @@ export async function requestedSettings(
   const applied = draft?.applied;
   const kept =
     (text === null || applied !== undefined) &&
-    present !== null &&
-    isSameJson(configuration.tls, present.tls) &&
-    isSameJson(services.domains, present.domains);
+    current !== null &&
+    isSameJson(configuration.tls, current.tls) &&
+    isSameJson(services.domains, current.domains);
   const hasToken =
     applied !== undefined && applied.krill.adminTokenFile === configuration.krill.adminTokenFile;
   const standIns = draft?.files ?? new Map();
   const given = await readGivenFiles(configuration, { pair: !kept, token: !hasToken, standIns });
   const reader = { ...machine, readSecretFile: withStandIns(standIns, machine.readSecretFile) };
-  const { isNew, ...secrets } = await readKrillSecrets(services.krill, present?.krill, reader);
+  const { isNew, ...secrets } = await readKrillSecrets(services.krill, current?.krill, reader);
   // Krill reads its token and its secrets only at its start.
   const restarts =
-    present && (isNew || (await getsOtherToken(given.adminToken, machine)))
-      ? withRestarted(present, ['krill']).restarts
-      : present?.restarts;
+    current && (isNew || (await getsOtherToken(given.adminToken, machine)))
+      ? withRestarted(current, ['krill']).restarts
+      : current?.restarts;
   return {
-    services: kept ? { ...services, tls: present.tls } : services,
+    services: kept ? { ...services, tls: current.tls } : services,
     given: { ...given, ...secrets },
     restarts,
     text,

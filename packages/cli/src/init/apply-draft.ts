@@ -1,7 +1,7 @@
 import { exitCodes, type NamedText, rootOnly, UserError } from '@krillmanager/core';
 import { askChoice, isTerminal, Stopped, WentBack } from '../ask.ts';
 import { type Draft, saveConfiguration } from '../configuration/draft.ts';
-import { presentSettings } from '../configuration/present-settings.ts';
+import { currentSettings } from '../configuration/present-settings.ts';
 import type { Options } from '../given-options.ts';
 import { errorText } from '../render/report-error.ts';
 import type { Context } from '../run/context.ts';
@@ -25,7 +25,7 @@ export async function applyDraft(
   draft: NamedText,
   { file, ...more }: DraftOptions,
 ): Promise<number | null> {
-  const { machine, options, say } = context;
+  const { machine, options, log } = context;
   let isAccepted = false;
   const isEdit = more.applied !== undefined;
   const save = async (): Promise<void> => {
@@ -33,7 +33,7 @@ export async function applyDraft(
       await machine.local.write(path, text.reveal(), rootOnly);
     const kept =
       file === null ? null : await saveConfiguration(machine.local, { ...draft, name: file });
-    if (kept !== null) say(`The previous file is kept as ${kept}`);
+    if (kept !== null) log(`The previous file is kept as ${kept}`);
   };
   const accept = async (isPlanned: boolean): Promise<void> => {
     if (!isAccepted) await requireGoOn(isPlanned, options);
@@ -50,7 +50,7 @@ export async function applyDraft(
     if (isAccepted && isEdit && (await isApplied(draft, context))) await save();
     const canChange = error instanceof UserError && !(error instanceof Stopped) && isTerminal();
     if (isAccepted || !canChange) throw error;
-    say(errorText(error));
+    log(errorText(error));
     const isAgain = await wantsRetry(error);
     return isAgain ? applyDraft(context, draft, { file, ...more }) : null;
   } finally {
@@ -60,7 +60,7 @@ export async function applyDraft(
 
 /** A run may fail after it has stored the settings. `init` then completes it with the new file. */
 async function isApplied({ text }: NamedText, { machine }: Context): Promise<boolean> {
-  const settings = (await presentSettings(machine).catch(() => null))?.settings;
+  const settings = (await currentSettings(machine).catch(() => null))?.settings;
   return settings != null && driftedKeys(text, settings)?.length === 0;
 }
 

@@ -19,10 +19,10 @@ import { awaitPublished, awaitServed, type Desired } from '@krillmanager/plan';
 export async function awaitRepository(
   { settings, nodes }: Desired,
   ports: Ports,
-  say: (line: string) => void,
+  log: (line: string) => void,
 ): Promise<string | null> {
   if (settings.stopped || settings.krill.mode === 'third-party') return null;
-  const progress = onChange(say);
+  const progress = onChange(log);
   const refuseHeld = (answers: Answers): void => {
     if ([...answers.values()].some(({ held }) => held)) throw new Error('an update is held');
   };

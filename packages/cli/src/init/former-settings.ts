@@ -9,7 +9,7 @@ import {
 import { KrillDoesNotStart, servicesOnly } from '@krillmanager/plan';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
-import { presentCluster } from '../run/present-cluster.ts';
+import { currentCluster } from '../run/present-cluster.ts';
 
 /**
  * If Krill does not start with new settings, it gets those with which it worked before.
@@ -20,18 +20,18 @@ export async function bringFormerBack(
   error: unknown,
   { name, remedy }: { readonly name: string; readonly remedy: string },
 ): Promise<never> {
-  const { machine, say } = context;
+  const { machine, log } = context;
   if (!(error instanceof KrillDoesNotStart)) throw error;
   const former = await readRecord(machine.files, onVolume.krillFormer, formerKrillSchema);
   if (former === null) throw error;
   const { settings, secrets } = former;
-  say(`✗ ${error.message}\nKrill's former settings come back …`);
+  log(`✗ ${error.message}\nKrill's former settings come back …`);
   await changeCluster(context, {
     name,
     scope: servicesOnly({ krill: true }),
     desired: async () => ({
       // If only the secrets differ, nothing else would start Krill again.
-      ...(await presentCluster(machine, (now) =>
+      ...(await currentCluster(machine, (now) =>
         withRestarted({ ...now, ...settings }, ['krill']),
       )),
       ...(secrets !== null && { krillSecrets: new Secret(secrets) }),

@@ -28,7 +28,7 @@ import {
 import { refuseNewRisks } from '@krillmanager/trial/refuse-risks';
 import { configuredPasswords } from '../configuration/configured-passwords.ts';
 import type { Draft } from '../configuration/draft.ts';
-import { presentSettings } from '../configuration/present-settings.ts';
+import { currentSettings } from '../configuration/present-settings.ts';
 import { newerThanFile } from '../configuration/replaced-file.ts';
 import { requestedSettings } from '../configuration/requested-settings.ts';
 import { changeCluster, refuse } from '../run/change-cluster.ts';
@@ -58,11 +58,11 @@ import { waitForSlaves } from './wait-for-slaves.ts';
  * formed cluster keeps its nodes.
  */
 export async function initMaster(context: Context, given?: Draft): Promise<number> {
-  const { machine, options, say } = context;
+  const { machine, options, log } = context;
   const isUsual = given === undefined && options.config === undefined;
   const draft = isUsual ? await newerThanFile(context) : given;
   let certificateProblem: string | null = null;
-  const warn = onChange(say);
+  const warn = onChange(log);
   let tried: Promise<void> | undefined;
   return changeCluster(context, {
     name: 'init',
@@ -75,23 +75,23 @@ export async function initMaster(context: Context, given?: Draft): Promise<numbe
       await tried;
       return requested.desired;
     },
-    before: async (desired, look) => {
+    before: async (desired, observe) => {
       if (desired.settings.publication) return;
       await awaitGlusterd(context, desired.nodes);
       await awaitReturns(context, desired.nodes);
       const before = async (): Promise<void> => {
-        const observed = await look();
+        const observed = await observe();
         const isReadyHere = preflightHere(observed, desired).length === 0;
         if (!isReadyHere) refuse(everything.check(observed, desired));
       };
       const requireSecrets = (servers: readonly Ip[]) => requireSecretSource(context, servers);
-      await waitForSlaves(desired, machine, { ...machine.network, say, before, requireSecrets });
+      await waitForSlaves(desired, machine, { ...machine.network, log, before, requireSecrets });
       await sayDistance(context, desired);
     },
     confirm: async () => draft?.accept(true),
     warn: ({ kind }, what) => {
       if (kind === 'acme.order') certificateProblem = what;
-      else say(`! ${what}`);
+      else log(`! ${what}`);
     },
     finish: async (desired, steps, inRole) => {
       await draft?.accept(false);
@@ -109,32 +109,32 @@ export async function initMaster(context: Context, given?: Draft): Promise<numbe
 }
 
 /** The plan leaves these options out while a node is down. */
-async function warnOfSlowHeal({ machine, say }: Context, { settings, volume }: Desired) {
+async function warnOfSlowHeal({ machine, log }: Context, { settings, volume }: Desired) {
   if (settings.publication || !healsFast(settings)) return;
   const currentVolume = await machine.pool.volume(volume.name).catch(() => null);
   if (currentVolume === null || !lacksHealOptions(currentVolume)) return;
-  say(
+  log(
     '! The volume lacks the heal options of a new one, so a brick heals slowly. Run "krillmanager init" again when all nodes are healthy',
   );
 }
 
 /** Before the first change, so that the operator can still choose other servers. */
-async function sayDistance({ machine, say }: Context, { self, nodes }: Desired): Promise<void> {
+async function sayDistance({ machine, log }: Context, { self, nodes }: Desired): Promise<void> {
   const others = nodes.filter((ip) => ip !== self);
   const far = describeDistance(await answersOf(others, machine.network.roundTrip));
-  if (far !== null) say(`! ${far}`);
+  if (far !== null) log(`! ${far}`);
 }
 
 /** An agent starts a glusterd that has failed, and writes its peer files anew if they are damaged. */
 async function awaitGlusterd(
-  { machine: { agents, clock, pool }, say }: Context,
+  { machine: { agents, clock, pool }, log }: Context,
   nodes: readonly Ip[],
 ) {
   const peers = await pool.peers().catch(() => null);
   const away = nodes.filter(
     (ip) => peers === null || (isPooled(peers, ip) && !isMember(peers, ip)),
   );
-  const tell = onChange(say);
+  const tell = onChange(log);
   const areStarted = async (): Promise<boolean> => {
     const facts = await Promise.all(away.map((ip) => agents.facts(ip)));
     const starting = away.filter((_ip, at) => facts[at]?.glusterStarts);
@@ -147,7 +147,7 @@ async function awaitGlusterd(
 
 /** A node that took itself for removed returns as soon as the other agents tell it otherwise. */
 async function awaitReturns(
-  { machine: { agents, clock, pool }, say }: Context,
+  { machine: { agents, clock, pool }, log }: Context,
   nodes: readonly Ip[],
 ) {
   const peers = await pool.peers().catch(() => []);
@@ -157,26 +157,26 @@ async function awaitReturns(
   );
   const away = [...claims].flatMap(([ip, { unverified }]) => (unverified.outlived ? [ip] : []));
   if (away.length === 0) return;
-  say(`Waiting for ${away.join(', ')} to return to the cluster …`);
+  log(`Waiting for ${away.join(', ')} to return to the cluster …`);
   const areBack = async () => (await statusOfAll(away, agents)).size === away.length;
   await waitAWhile(areBack, { clock, timeoutMs: timeoutsMs.peerJoin });
 }
 
 /** The command ends when clients get the certificate and the repository. */
 async function printWhenServed(
-  { machine, say, print }: Context,
+  { machine, log, print }: Context,
   desired: Desired,
   steps: number,
   certificateProblem: string | null,
 ) {
-  if (certificateProblem !== null) say(`! ${certificateProblem}`);
+  if (certificateProblem !== null) log(`! ${certificateProblem}`);
   await awaitCertificate(desired.nodes, machine);
   if (desired.settings.publication) {
     const problem = certificateProblem !== null && { certificateProblem };
     return print({ event: 'finished', ok: true, steps, ...problem }, mirrorSummary(desired, steps));
   }
-  const servingProblem = await awaitRepository(desired, machine, say);
-  if (servingProblem !== null) say(`! ${servingProblem}`);
+  const servingProblem = await awaitRepository(desired, machine, log);
+  if (servingProblem !== null) log(`! ${servingProblem}`);
   const progress = await readSetupProgress(desired, machine);
   const requests = await readRequests(machine.files);
   const result = {
@@ -195,11 +195,11 @@ async function printWhenServed(
 async function requestedCluster(context: Context, draft?: Draft) {
   const { machine, options } = context;
   const slaveTimeoutSeconds = parseSeconds('--wait-slaves', options.waitSlaves ?? '600');
-  const { settings: present } = await presentSettings(machine);
+  const { settings: current } = await currentSettings(machine);
   const { slaveIps, advertise } = options;
   const addresses = machine.addresses();
   const told = slaveIps === undefined ? null : parseSlaveIps(slaveIps, addresses);
-  const known = present?.nodes ?? [];
+  const known = current?.nodes ?? [];
   const serviceAddresses = machine.network.serviceAddresses();
   refuseServiceAddress([advertise ?? [], told ?? []].flat(), serviceAddresses);
   // If this server has several addresses, the kernel may choose another one than the cluster uses.
@@ -211,23 +211,23 @@ async function requestedCluster(context: Context, draft?: Draft) {
       machine.network,
     );
   const listed = told && [await selfFor(told), ...told];
-  const requested = await requestedSettings(context, present, listed, draft);
+  const requested = await requestedSettings(context, current, listed, draft);
   const { services, given, restarts, text } = requested;
   refuseServiceAddress(requested.nodes ?? [], serviceAddresses);
   const slaves = otherNodes(requested.nodes, addresses);
   const self = await selfFor(slaves ?? known, requested.nodes ?? []);
-  const nodes = clusterNodes(self, slaves, present?.nodes ?? null);
-  requireSameKind(services, present, nodes.length, machine);
+  const nodes = clusterNodes(self, slaves, current?.nodes ?? null);
+  requireSameKind(services, current, nodes.length, machine);
   requireOneFamily(nodes);
   requireQuorum(nodes, services.storage);
   const release = await machine.release();
-  if (present !== null && present.release !== release.release)
+  if (current !== null && current.release !== release.release)
     await refuseOtherKrill(context, release);
   // A wrong file is reported before any wait.
   await knownJoinSecrets(context);
-  const stopped = present?.stopped ?? (draft?.awaitsData ? true : undefined);
-  const drained = present?.drained?.filter((ip) => nodes.includes(ip)) ?? [];
-  const version = present === null ? defaultsVersion : present.defaultsVersion;
+  const stopped = current?.stopped ?? (draft?.awaitsData ? true : undefined);
+  const drained = current?.drained?.filter((ip) => nodes.includes(ip)) ?? [];
+  const version = current === null ? defaultsVersion : current.defaultsVersion;
   const settings = {
     ...services,
     ...(await mirrorFiles(services, machine)),
@@ -244,13 +244,13 @@ async function requestedCluster(context: Context, draft?: Draft) {
   };
   const desired = desiredCluster(settings, release, { self, slaveTimeoutSeconds, ...more });
   // The settings of a backup were applied in its cluster, and must not stop its restore.
-  const applied = draft?.awaitsData ? settings : present;
+  const applied = draft?.awaitsData ? settings : current;
   const risks = await refuseNewRisks(desired, applied, machine.files);
   // A variable may have replaced the remote of a backup, so that one is read from the draft.
-  const former = draft?.awaitsData ? parseConfiguration({ file: draft }) : present;
+  const former = draft?.awaitsData ? parseConfiguration({ file: draft }) : current;
   const uploads = await refuseNewCleartext(services.backup.remote, former?.backup.remote, machine);
   const logins = {
-    ...(await configuredPasswords(desired, present, machine.files)),
+    ...(await configuredPasswords(desired, current, machine.files)),
     allowsRevoked: options.allowRevoked === true,
   };
   return { desired: { ...desired, ...logins }, warnings: [...risks, ...uploads] };
@@ -258,10 +258,10 @@ async function requestedCluster(context: Context, draft?: Draft) {
 
 /** Another Krill converts the data for good. `upgrade` asks before that, and makes a backup. */
 async function refuseOtherKrill({ machine }: Context, { krillVersion }: Release): Promise<void> {
-  const present = await machine.krillData.version().catch(() => null);
-  if (present === null || present === krillVersion) return;
+  const current = await machine.krillData.version().catch(() => null);
+  if (current === null || current === krillVersion) return;
   throw new UserError(
-    `the installed release has Krill ${krillVersion}, and the data is from ${present}`,
+    `the installed release has Krill ${krillVersion}, and the data is from ${current}`,
     {
       hint: 'run "krillmanager upgrade" first: it makes a backup',
     },

@@ -1,4 +1,8 @@
-import { type RecruitTerms, readTerms, writeTerms } from '@krillmanager/agent/machine/recruitment';
+import {
+  type EnrolmentTerms,
+  readTerms,
+  writeTerms,
+} from '@krillmanager/agent/machine/recruitment';
 import {
   type Agents,
   agentUnit,
@@ -20,18 +24,18 @@ import type { Context } from '../run/context.ts';
 import { requireRole } from '../run/require-role.ts';
 import { parseSeconds } from './parse-options.ts';
 
-interface SlaveTerms extends RecruitTerms {
+interface SlaveTerms extends EnrolmentTerms {
   /** How long to wait for membership. Null: do not wait. */
   readonly waitSeconds: number | null;
 }
 
 /** Makes this server ready to join a cluster: its agent runs, now and after every boot. */
 export async function initSlave(context: Context): Promise<number> {
-  const { machine, options, say, print } = context;
+  const { machine, options, log, print } = context;
   const terms = await termsOf(context);
   requireRole(machine, membersOnly, '--slave=1 init', 'run "krillmanager leave" first');
   const store = localStore(machine.local);
-  const { outlived, cluster, settings } = await store.recall();
+  const { outlived, cluster, settings } = await store.load();
   if (cluster !== null && settings !== null) return stayMember(context, terms, settings.nodes);
   // The release contains the agent. If it is missing, nothing is changed.
   await machine.release();
@@ -48,7 +52,7 @@ export async function initSlave(context: Context): Promise<number> {
   }
   if (outlived) await store.resume();
   // A returning node keeps its keys for GlusterFS, and needs no secret.
-  const isReturning = (await store.recall()).cluster !== null;
+  const isReturning = (await store.load()).cluster !== null;
   const joinSecret = isReturning ? undefined : (await prepareEnrolment(machine, terms))?.reveal();
   await startAgent(machine, parseIp('127.0.0.1'), 'of this server');
   print(
@@ -56,16 +60,16 @@ export async function initSlave(context: Context): Promise<number> {
     `Slave initialized\n${joinSecret ? `Join secret: ${joinSecret}\n` : ''}`,
   );
   const advice = isReturning ? returning : joinSecret && pasting;
-  if (advice && !options.json) say(advice);
+  if (advice && !options.json) log(advice);
   return finish(context, terms);
 }
 
 async function finish(
-  { machine, options, say, print }: Context,
+  { machine, options, log, print }: Context,
   terms: SlaveTerms,
 ): Promise<number> {
   if (terms.waitSeconds === null) return exitCodes.ok;
-  if (!options.json) say('Waiting for the master to add this server …');
+  if (!options.json) log('Waiting for the master to add this server …');
   await awaitMembership(machine, terms.waitSeconds);
   print({ member: true }, 'Member of the cluster\n');
   return exitCodes.ok;
@@ -77,7 +81,7 @@ const generatedLength = 32;
 /** @returns the secret that the operator has yet to learn; null if it comes from a file */
 async function prepareEnrolment(
   { local, storageTls, randomToken, admitNodes }: Context['machine'],
-  { master, secret }: RecruitTerms,
+  { master, secret }: EnrolmentTerms,
 ): Promise<Secret | null> {
   if (master !== null) await admitNodes(await localStore(local).enrolled());
   await storageTls.close();

@@ -16,13 +16,13 @@ const leaveFirst = 'correct publication.mode, or run "krillmanager leave" first'
 /** @throws UserError unless this server can be what the settings say: a mirror, or a node */
 export function requireSameKind(
   { publication }: ServiceSettings,
-  present: ClusterSettings | null,
+  current: ClusterSettings | null,
   nodes: number,
   machine: Pick<CommandMachine, 'role'>,
 ): void {
   if (publication === undefined) {
     if (machine.role === 'mirror') throw usageError('this server is a mirror', leaveFirst);
-  } else if (present !== null && present.publication === undefined) {
+  } else if (current !== null && current.publication === undefined) {
     throw usageError('this server is a node of a cluster, and cannot be a mirror', leaveFirst);
   } else if (nodes > 1) {
     throw usageError(

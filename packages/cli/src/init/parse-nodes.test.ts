@@ -56,7 +56,7 @@ describe('the nodes wanted', () => {
     [
       what: string,
       slaves: readonly Ip[] | null,
-      present: readonly Ip[] | null,
+      current: readonly Ip[] | null,
       nodes: readonly Ip[],
     ]
   >([
@@ -65,8 +65,8 @@ describe('the nodes wanted', () => {
     ['the same set keeps its order', [c, b], [b, a, c], [b, a, c]],
     ['another set', [b], [b, a, c], [a, b]],
     ['no list and no cluster', null, null, [a]],
-  ])('%s', (_what, slaves, present, nodes) => {
-    expect(clusterNodes(a, slaves, present)).toEqual(nodes);
+  ])('%s', (_what, slaves, current, nodes) => {
+    expect(clusterNodes(a, slaves, current)).toEqual(nodes);
   });
 
   test('are of one family', () => {

@@ -61,12 +61,12 @@ export function otherNodes(
 export function clusterNodes(
   self: Ip,
   slaves: readonly Ip[] | null,
-  present: readonly Ip[] | null,
+  current: readonly Ip[] | null,
 ): readonly Ip[] {
-  if (slaves === null) return present ?? [self];
+  if (slaves === null) return current ?? [self];
   const wanted = [self, ...slaves];
-  const same = present?.length === wanted.length && present.every((ip) => wanted.includes(ip));
-  return same ? present : wanted;
+  const same = current?.length === wanted.length && current.every((ip) => wanted.includes(ip));
+  return same ? current : wanted;
 }
 
 /** @throws UserError (usage) for two address families: GlusterFS reaches its peers over one. */

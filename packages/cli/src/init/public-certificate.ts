@@ -9,7 +9,7 @@ const readyMs = 60_000;
 
 interface Wish {
   readonly force?: boolean;
-  readonly say: (line: string) => void;
+  readonly log: (line: string) => void;
 }
 
 type AcmeMachine = Pick<Machine, 'obtainCertificate' | 'clock'>;
@@ -18,13 +18,13 @@ type AcmeMachine = Pick<Machine, 'obtainCertificate' | 'clock'>;
  * Gets a certificate from the public authority now. If an agent is at it already, this waits for it.
  * @throws UserError that says why there is none
  */
-export async function getPublicCertificate(machine: AcmeMachine, wish: Wish): Promise<Obtained> {
+export async function getPublicCertificate(machine: AcmeMachine, request: Wish): Promise<Obtained> {
   const { clock } = machine;
   const startedMs = clock.now();
   let end: Obtained = 'busy';
   const attempt = async (): Promise<boolean> => {
     try {
-      end = await machine.obtainCertificate({ ...wish, atOnce: true });
+      end = await machine.obtainCertificate({ ...request, atOnce: true });
     } catch (error) {
       if (!(error instanceof NotReady) || clock.now() - startedMs > readyMs) throw error;
       return false;

@@ -6,7 +6,7 @@ import {
   originOptions,
   UserError,
 } from '@krillmanager/core';
-import { presentSettings } from '../configuration/present-settings.ts';
+import { currentSettings } from '../configuration/present-settings.ts';
 import type { Context } from '../run/context.ts';
 
 /**
@@ -15,14 +15,14 @@ import type { Context } from '../run/context.ts';
  * @throws UserError if no origin gives it. With the settings in use it only warns: a mirror that is
  * cut off may need a repair.
  */
-export async function tryOrigins({ machine, say }: Context, settings: ClusterSettings) {
+export async function tryOrigins({ machine, log }: Context, settings: ClusterSettings) {
   const { publication } = settings;
   if (publication === undefined) return;
-  const { settings: appliedSettings } = await presentSettings(machine);
+  const { settings: appliedSettings } = await currentSettings(machine);
   // A mirror that serves this repository already is never refused for its modules: `status` names them.
   const isNew =
     appliedSettings === null || !isDeepStrictEqual(urisOf(appliedSettings), urisOf(settings));
-  const progressTimer = setTimeout(say, 2000, 'Waiting for an origin to answer …');
+  const progressTimer = setTimeout(log, 2000, 'Waiting for an origin to answer …');
   const {
     error: problem,
     reason,
@@ -44,7 +44,7 @@ export async function tryOrigins({ machine, say }: Context, settings: ClusterSet
     appliedSettings !== null &&
     isDeepStrictEqual(connectionOf(appliedSettings), connectionOf(settings))
   ) {
-    return say(`! ${what}`);
+    return log(`! ${what}`);
   }
   throw new UserError(what, { hint: `nothing was changed; ${remedies[reason ?? 'other']}` });
 }

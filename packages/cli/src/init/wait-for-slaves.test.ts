@@ -16,7 +16,7 @@ async function wait(
   requireSecrets = () => {},
 ) {
   const left = [...answers];
-  const said: string[] = [];
+  const output: string[] = [];
   let now = 0;
   const plainFacts = async () => (left.shift() ? { unverified: {} } : null);
   const ports = {
@@ -29,17 +29,17 @@ async function wait(
       },
     },
   };
-  const say = (line: string): void => void said.push(line);
+  const log = (line: string): void => void output.push(line);
   const reaches = async () => machineAnswers;
   await waitForSlaves(desired, ports, {
-    say,
+    log,
     before,
     requireSecrets,
     reaches,
     isForeign: foreign,
     losesLargePackets,
   });
-  return { said, left };
+  return { said: output, left };
 }
 
 describe('slaves are waited for', () => {

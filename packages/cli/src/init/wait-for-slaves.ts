@@ -43,7 +43,7 @@ function refuseLossy(self: Ip, lossy: readonly Ip[]): void {
 }
 
 export interface Waiting {
-  readonly say: (line: string) => void;
+  readonly log: (line: string) => void;
   /** Called once before the wait starts. @throws if the wait would be useless */
   readonly before: () => Promise<void>;
   /** @throws if the command could not add these servers once they answer */
@@ -58,7 +58,7 @@ export interface Waiting {
 export async function waitForSlaves(
   { self, nodes, slaveTimeoutSeconds }: Pick<Desired, 'self' | 'nodes' | 'slaveTimeoutSeconds'>,
   { agents, clock, pool }: Pick<Ports, 'agents' | 'clock' | 'pool'>,
-  { say, before, requireSecrets, reaches, isForeign, losesLargePackets }: Waiting,
+  { log, before, requireSecrets, reaches, isForeign, losesLargePackets }: Waiting,
 ): Promise<void> {
   // Only glusterd knows which nodes are new. If it does not answer, preflight reports this together
   // with all other findings.
@@ -66,7 +66,7 @@ export async function waitForSlaves(
   if (peers === null) return;
   const isStranger = (ip: Ip): boolean => !peers.some((peer) => isPeer(peer, ip));
   const strangers = nodes.filter((ip) => ip !== self && isStranger(ip));
-  const tell = onChange(say);
+  const tell = onChange(log);
   let lossy: readonly Ip[] = [];
   const silent = async (): Promise<readonly Ip[]> => {
     lossy = await filterNodes(strangers, losesLargePackets);

@@ -5,7 +5,7 @@ import { krillNode } from './krill-proxy.ts';
 const nodes = [parseIp('10.0.0.1'), parseIp('10.0.0.2')];
 
 /** `answering`: the node on which Krill answers at each look in turn. The last one repeats. */
-async function look(answering: readonly (string | null)[], stopped = false, waitSeconds = 0) {
+async function poll(answering: readonly (string | null)[], stopped = false, waitSeconds = 0) {
   let now = 0;
   const clock = {
     now: () => now,
@@ -18,11 +18,11 @@ async function look(answering: readonly (string | null)[], stopped = false, wait
     const part = { name: 'krill', running: ip === at, healthy: ip === at };
     return { parts: [part] } as unknown as NodeStatus;
   };
-  const said: string[] = [];
+  const output: string[] = [];
   const node = await krillNode(nodes, { agents: { status }, clock, stopped, waitSeconds }, () =>
-    said.push('waiting'),
+    output.push('waiting'),
   );
-  return { node, said: said.length, seconds: now / 1000 };
+  return { node, said: output.length, seconds: now / 1000 };
 }
 
 test.each([
@@ -30,11 +30,11 @@ test.each([
   ['it moves', [null, null, '10.0.0.1'], { node: '10.0.0.1', said: 1, seconds: 2 }],
   ['it runs nowhere', [null], { node: null, said: 1, seconds: 30 }],
 ])('krillc finds Krill: %s', async (_what, answering, found) => {
-  expect(await look(answering)).toEqual(found);
+  expect(await poll(answering)).toEqual(found);
 });
 
 test('krillc does not wait for a stopped Krill', async () => {
-  expect(await look([null], true)).toEqual({ node: null, said: 0, seconds: 0 });
+  expect(await poll([null], true)).toEqual({ node: null, said: 0, seconds: 0 });
 });
 
 test('krillc does not wait for a node without Krill', async () => {
@@ -50,5 +50,5 @@ test.each([
   [60, 60],
   [180, 100],
 ])('with a wait of %i s, krillc waits %i s', async (waitSeconds, seconds) => {
-  expect(await look([null], false, waitSeconds)).toMatchObject({ seconds });
+  expect(await poll([null], false, waitSeconds)).toMatchObject({ seconds });
 });

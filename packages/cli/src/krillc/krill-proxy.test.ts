@@ -12,7 +12,7 @@ import { openKrillProxy } from './krill-proxy.ts';
 /** Krill runs only on the first node. */
 const [here, away] = [parseIp('127.0.0.1'), parseIp('127.0.0.2')];
 const socket = join(tmpdir(), `krill-proxy-${process.pid}.sock`);
-let authority: string;
+let tlsCa: string;
 let krill: Server;
 let asked: string[];
 
@@ -20,7 +20,7 @@ beforeAll(async () => {
   const certificates = opensslCertificates();
   const issuer = await certificates.authority('proxy', 1);
   const { certificate, key } = await certificates.server(issuer, [krillTlsName], 1);
-  authority = issuer.certificate;
+  tlsCa = issuer.certificate;
   krill = createServer({ cert: certificate, key: key.reveal() }, async (question, answer) => {
     const { method, url, headers } = question;
     asked.push(`${method} ${url} ${headers.authorization} ${await text(question)}`);
@@ -37,20 +37,20 @@ beforeEach(() => {
 
 /** Sends a request through a proxy. Its search finds these nodes in turn. */
 async function ask(path: string, found: readonly (Ip | null)[], body = 'a ROA') {
-  let looks = 0;
-  const find = async (): Promise<Ip | null> => found[Math.min(looks++, found.length - 1)] ?? null;
+  let polls = 0;
+  const find = async (): Promise<Ip | null> => found[Math.min(polls++, found.length - 1)] ?? null;
   const { port } = krill.address() as AddressInfo;
   const proxy = await openKrillProxy({
     socket,
     find,
     token: 't',
     author: 'zoë',
-    authority,
+    authority: tlsCa,
     againMs: 1,
     port,
   });
   try {
-    return { ...(await post(path, body)), looks };
+    return { ...(await post(path, body)), polls };
   } finally {
     proxy.close();
   }
@@ -66,7 +66,7 @@ const post = (path: string, body: string) =>
   });
 
 test('a request reaches Krill as it is, with the token', async () => {
-  expect(await ask('/api', [here])).toEqual({ status: 201, body: 'done', looks: 1 });
+  expect(await ask('/api', [here])).toEqual({ status: 201, body: 'done', polls: 1 });
   expect(asked).toEqual(['POST /api Bearer t a ROA']);
 });
 
@@ -75,7 +75,7 @@ test("a request names its author for Krill's history", async () => {
 });
 
 test('a request that did not reach Krill is sent again to its new node', async () => {
-  expect(await ask('/api', [away, away, here])).toEqual({ status: 201, body: 'done', looks: 3 });
+  expect(await ask('/api', [away, away, here])).toEqual({ status: 201, body: 'done', polls: 3 });
   expect(asked).toEqual(['POST /api Bearer t a ROA']);
 });
 
@@ -92,7 +92,7 @@ test('a request may be as large as Krill accepts, and no larger', async () => {
   expect(await ask('/api', [here], largest)).toMatchObject({ status: 201 });
   expect(asked[0]).toHaveLength(largest.length + 'POST /api Bearer t '.length);
   const refused = await ask('/api', [here], `${largest}x`);
-  expect(refused).toMatchObject({ status: 413, looks: 0 });
+  expect(refused).toMatchObject({ status: 413, polls: 0 });
   expect(refused.body).toContain('larger than the 16 MiB that Krill takes');
   expect(asked).toHaveLength(1);
 });
@@ -103,7 +103,7 @@ test('the error says so if Krill runs on no node or does not answer', async () =
   const never = await ask('/api', [away]);
   expect(never).toMatchObject({
     status: 503,
-    looks: 45,
+    polls: 45,
     body: expect.stringContaining('ECONNREFUSED'),
   });
 });

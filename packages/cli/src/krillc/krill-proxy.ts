@@ -5,7 +5,7 @@ import { connect, type TLSSocket } from 'node:tls';
 import {
   type Agents,
   type Clock,
-  hasPart,
+  hasComponent,
   type Ip,
   krillPort,
   krillStopSeconds,
@@ -172,7 +172,7 @@ export async function krillNode(
   onWait: () => void,
 ): Promise<Ip | null> {
   const confirm = async (ip: Ip): Promise<Ip> => {
-    if (hasPart(await agents.status(ip), 'krill')) return ip;
+    if (hasComponent(await agents.status(ip), 'krill')) return ip;
     throw new Error(`Krill does not run on ${ip}`);
   };
   // Another node may be down, or wait for its Docker.

@@ -37,18 +37,18 @@ import { explainRequest, whyNotEnrolled } from './publisher-request.ts';
  */
 export async function krillcCommand(context: Context, ...argv: readonly string[]): Promise<number> {
   if (asksForUser(argv)) return configUser(context, argv);
-  const { machine, say } = context;
+  const { machine, log } = context;
   requireRole(machine, membersOnly, 'krillc');
   machine.requireRoot('krillmanager krillc');
   refuseShownCalls(argv);
   const release = await machine.release();
-  const { settings } = await localStore(machine.local).recall();
+  const { settings } = await localStore(machine.local).load();
   if (settings === null) throw notMember();
-  const [token, authority] = await Promise.all([
+  const [token, tlsCa] = await Promise.all([
     machine.files.read(onVolume.krillToken),
     machine.local.read(`${paths.serving}/tls/authority.pem`),
   ]);
-  if (authority === null) throw notMember();
+  if (tlsCa === null) throw notMember();
   if (token === null) {
     throw new UserError("the token of Krill's administrator is missing on the volume", {
       hint: 'run "krillmanager init": it makes another one',
@@ -63,7 +63,7 @@ export async function krillcCommand(context: Context, ...argv: readonly string[]
   };
   let hasWaited = false;
   const onWait = (): void => {
-    if (!hasWaited) say('Waiting for Krill: it answers on no node at the moment');
+    if (!hasWaited) log('Waiting for Krill: it answers on no node at the moment');
     hasWaited = true;
   };
   const proxy = await openKrillProxy({
@@ -73,7 +73,7 @@ export async function krillcCommand(context: Context, ...argv: readonly string[]
     port: krillPortOf(settings),
     token: token.trim(),
     author: await machine.login(),
-    authority,
+    authority: tlsCa,
     whyRefused: (path, body) => whyNotEnrolled(path, body, argv),
   });
   const copyDir = `${paths.run}/krillc-${process.pid}`;
@@ -87,7 +87,7 @@ export async function krillcCommand(context: Context, ...argv: readonly string[]
       stdout: (chunk) => writeText(machine.stdout, chunk),
       stderr: (chunk) => writeText(machine.stderr, chunk),
     });
-    if (code === killedCode) say(killed);
+    if (code === killedCode) log(killed);
     const [file, ...otherFiles] = files;
     if (
       code !== 0 &&
@@ -96,7 +96,7 @@ export async function krillcCommand(context: Context, ...argv: readonly string[]
       otherFiles.length === 0
     ) {
       const explanation = await readSmallFile(file).then(explainRequest, () => null);
-      if (explanation !== null) say(`! The request ${explanation}`);
+      if (explanation !== null) log(`! The request ${explanation}`);
     }
     await warnOfHold(context, settings);
     return code;
@@ -113,14 +113,14 @@ const killed = `✗ krillc was killed, most likely because Krill's answer does n
   for the ROAs of a large CA, use "krillmanager roas export"`;
 
 /** Krill answers "Ok" to a change that relying parties do not get. */
-async function warnOfHold({ machine, say }: Context, settings: ClusterSettings): Promise<void> {
+async function warnOfHold({ machine, log }: Context, settings: ClusterSettings): Promise<void> {
   const localHold = await readHeldUpdate();
   if (localHold === null) return;
   const status = await ownStatus(machine.agents).catch(() => null);
   const held = status?.held ?? localHold;
   if (awaitsReview(held, settings, machine.clock.now())) return;
   const fault = heldFault(held, 'this node');
-  say(`! Publication is held, and all changes wait: ${describeFault(fault)}`);
+  log(`! Publication is held, and all changes wait: ${describeFault(fault)}`);
 }
 
 /** What `<(…)` names exists only in this process. @returns the words, with the paths of copies */

@@ -7,17 +7,17 @@ import {
   field,
   filterNodes,
   type Ip,
+  loadRecord,
   notAMember,
   paths,
   type RecordOf,
-  recallRecord,
   recordOf,
   rootOnly,
   UserError,
 } from '@krillmanager/core';
 import { localStore } from '@krillmanager/host';
 import { isWaitingSlave } from '@krillmanager/plan';
-import { presentSettings } from '../configuration/present-settings.ts';
+import { currentSettings } from '../configuration/present-settings.ts';
 import { ownAddressIn } from '../init/parse-options.ts';
 
 const file = paths.recovery;
@@ -56,11 +56,11 @@ export async function findSurvivors(
   { facts, plainFacts }: Pick<Agents, 'facts' | 'plainFacts'>,
   reaches: Reaches,
 ): Promise<Survivors> {
-  const { cluster } = await localStore(machine.local).recall();
-  const { settings } = await presentSettings(machine);
+  const { cluster } = await localStore(machine.local).load();
+  const { settings } = await currentSettings(machine);
   if (cluster === null || settings === null)
     throw notAMember('run the command on a server of the cluster that has a brick');
-  const recorded = await recallRecord(machine.local, file, recoverySchema);
+  const recorded = await loadRecord(machine.local, file, recoverySchema);
   // The cluster may have gone on since, by commands on another server.
   const isCurrent =
     recorded !== null &&

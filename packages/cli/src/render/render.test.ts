@@ -84,8 +84,8 @@ describe('progress without a terminal', () => {
   });
 
   test('has no line for each count, but one for each node', () => {
-    const said = ['1 of 9 CAs', '2 of 9 CAs', 'on 10.0.0.1 now', 'on 10.0.0.2 now'];
-    expect(shown(...said.map((what) => ({ event: 'progress' as const, what, ...at })))).toBe(
+    const output = ['1 of 9 CAs', '2 of 9 CAs', 'on 10.0.0.1 now', 'on 10.0.0.2 now'];
+    expect(shown(...output.map((what) => ({ event: 'progress' as const, what, ...at })))).toBe(
       '[ 3/12]   1 of 9 CAs\n[ 3/12]   on 10.0.0.1 now\n[ 3/12]   on 10.0.0.2 now\n',
     );
   });

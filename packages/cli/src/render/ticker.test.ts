@@ -27,7 +27,7 @@ test('a terminal shows progress while the event loop is blocked, but not during 
     const [pause, deadlineMs] = [new Int32Array(new SharedArrayBuffer(4)), Date.now() + 30_000];
     while (!shown().includes('working') && Date.now() < deadlineMs) Atomics.wait(pause, 0, 0, 50);
     await ticking.confirm({ what: 'a test', warnings: [], word: 'yes' });
-    ticking.say('done');
+    ticking.log('done');
   });
   closeSync(fd);
   expect(shown()).toContain('working … 1 s');

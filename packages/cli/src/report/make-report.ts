@@ -116,8 +116,8 @@ async function answerOf(argv: Argv, seconds: number): Promise<Answer> {
     if (exitCode === 0) return { ...failed(argv, '', output), ended: null, problem: null };
     // "status" also ends with 1 if it has found a problem. Then it says so in its answer only.
     const isAnswer = isOurs && stderr === '';
-    const [said = ''] = (stderr || stdout).trim().split('\n');
-    const problem = isAnswer ? null : said.replace(/^✗ /, '') || `exit code ${exitCode}`;
+    const [printed = ''] = (stderr || stdout).trim().split('\n');
+    const problem = isAnswer ? null : printed.replace(/^✗ /, '') || `exit code ${exitCode}`;
     return { ...failed(argv, `exit code ${exitCode}`, isAnswer ? stdout : output), problem };
   } catch (error) {
     return failed(argv, `${noAnswer}: ${messageOf(error)}`);

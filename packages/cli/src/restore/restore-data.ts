@@ -49,17 +49,17 @@ import {
 import { describeOthers, originalMustBeOff } from '@krillmanager/restore/describe-others';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
-import { presentCluster } from '../run/present-cluster.ts';
+import { currentCluster } from '../run/present-cluster.ts';
 import { checkNames } from '../status/check-names.ts';
 import { settingsChange, started } from './settings-change.ts';
 
 /** Replaces Krill's data by that of a backup, or of a plain Krill that moves into this cluster. */
 export async function restoreData(context: Context, file: string): Promise<number> {
-  const { machine, options, say } = context;
+  const { machine, options, log } = context;
   // A wrong place is reported before the file is read.
-  const { settings } = await presentCluster(machine);
+  const { settings } = await currentCluster(machine);
   return machine.withWorkDirectory(async (work) => {
-    say(`Checking ${file} …`);
+    log(`Checking ${file} …`);
     const backup = await openBackup(resolveBackup(file), work, settings.proxy);
     const { conf, change, others, gone, losses, inherits } = await judgeData(
       context,
@@ -70,7 +70,7 @@ export async function restoreData(context: Context, file: string): Promise<numbe
     const brought = await settingsChange(machine, settings, conf);
     if (options.dryRun && !options.json) machine.stdout.write(`${losses.join('\n')}\n`);
     // Otherwise the question has them. A run after an interruption no longer knows who was removed.
-    else if (options.yes) losses.forEach(say);
+    else if (options.yes) losses.forEach(log);
     const result = {
       ...change,
       others,
@@ -90,11 +90,11 @@ export async function restoreData(context: Context, file: string): Promise<numbe
         cas: others.withParents,
         hasSettings: brought !== null,
       }),
-      desired: () => brought?.desired() ?? presentCluster(machine, started),
+      desired: () => brought?.desired() ?? currentCluster(machine, started),
       planFields: result,
       confirm: () =>
         context.confirm({ what: "Replacing Krill's data", warnings: losses, word: 'restore' }),
-      warn: (_step, what) => say(what),
+      warn: (_step, what) => log(what),
       isConfirmed: ({ kind }) => kind === 'data.replace' || kind === 'parents.rejoin',
       finish: (_desired, steps) => printRestored(context, result, steps),
     }).catch((error: unknown) => rollBack(context, id, brought?.former, error));
@@ -103,7 +103,7 @@ export async function restoreData(context: Context, file: string): Promise<numbe
 
 /** Tries the data, and finds what its restore changes. @throws UserError if it cannot work here */
 async function judgeData(
-  { machine, options, say }: Context,
+  { machine, options, log }: Context,
   backup: OpenedBackup,
   work: string,
   settings: ClusterSettings,
@@ -113,17 +113,13 @@ async function judgeData(
   const uris = await readRepositoryUris(backup.data);
   if (uris !== null) refuseOtherNames(uris, settings);
   const conf = await openKrillConf(backup, options.krillConf);
-  say('Trying it with a Krill that has no network …');
+  log('Trying it with a Krill that has no network …');
   const wanted = { ...settings, krill: withKrillConf(settings.krill, conf) };
   if (conf !== null) await checkKrillConf(conf, wanted, settings, machine);
-  const { formerAddress, warnings, others, gone } = await machine.rehearseData(
-    backup,
-    work,
-    wanted,
-  );
+  const { formerAddress, warnings, others, gone } = await machine.dryRunData(backup, work, wanted);
   const change = await compareData(backup, settings, machine.krillData);
   const notes = [...warnings, ...(await checkNames(domains, nodes, machine.network.resolve))];
-  for (const note of notes) say(`! ${note}`);
+  for (const note of notes) log(`! ${note}`);
   const cluster = await readRecord(machine.files, onVolume.cluster, clusterSchema);
   const isForeign = backup.cluster !== cluster?.id;
   const inherits = isForeign && (await orWhenMissing([], filesBelow(backup.secrets))).length > 0;
@@ -171,15 +167,15 @@ async function rollBack(
   former: (() => Promise<Desired>) | undefined,
   error: unknown,
 ): Promise<never> {
-  const { machine, say } = context;
+  const { machine, log } = context;
   if (!(error instanceof KrillDoesNotStart)) throw error;
   const record = await readRecord(machine.files, onVolume.restore, restoreSchema);
   if (record?.id !== id || record.before === null) throw error;
-  say(`✗ ${error.message}\nKrill's former data comes back …`);
+  log(`✗ ${error.message}\nKrill's former data comes back …`);
   await changeCluster(context, {
     name: 'restore',
     scope: formerDataOnly(id, former !== undefined),
-    desired: former ?? (() => presentCluster(machine, started)),
+    desired: former ?? (() => currentCluster(machine, started)),
     finish: () => undefined,
   });
   const what = former === undefined ? 'data' : 'data and settings';
@@ -195,7 +191,7 @@ async function printRestored(
   change: DataChange & { readonly others: OtherParties; readonly removedOthers: readonly string[] },
   steps: number,
 ) {
-  const { machine, say, print } = context;
+  const { machine, log, print } = context;
   // The operator has to act on this now. No later command can name those who were removed.
   const { others, removedOthers } = change;
   const toTell = describeOthers(
@@ -203,8 +199,8 @@ async function printRestored(
     removedOthers,
     removedOthers.length,
   );
-  for (const line of toTell) say(`! ${line}`);
-  say('Checking the ROAs …');
+  for (const line of toTell) log(`! ${line}`);
+  log('Checking the ROAs …');
   let audit = await runAudit(context).catch(() => null);
   const isSettled = async (): Promise<boolean> => {
     if (audit?.cas.every(isRestored) && audit.summary.pending === 0) return true;
@@ -232,7 +228,7 @@ async function printRestored(
   const roas = describeAudit(audit.summary, null);
   const headline = headlineOf(audit.cas, audit.summary.pending);
   if (audit.summary.problems?.length)
-    say('! not all that is configured is valid: see "krillmanager audit"');
+    log('! not all that is configured is valid: see "krillmanager audit"');
   print({ ...result, audit: audit.summary }, `${headline}\n${roas}.\n${kept.join('')}`);
 }
 

@@ -13,39 +13,39 @@ import type { Desired } from '@krillmanager/plan';
 import { withKrillConf } from '@krillmanager/restore/bring-settings';
 import { readAppliedText } from '../configuration/applied-text.ts';
 import type { CommandMachine } from '../run/machine.ts';
-import { presentCluster } from '../run/present-cluster.ts';
+import { currentCluster } from '../run/present-cluster.ts';
 
 export const started = ({ stopped: _, ...settings }: ClusterSettings): ClusterSettings => settings;
 
 /** What a krill.conf adds to a restore; null if nothing. @throws UserError if the result is invalid */
 export async function settingsChange(
   machine: CommandMachine,
-  present: ClusterSettings,
+  current: ClusterSettings,
   conf: KrillConf | null,
 ) {
-  const wanted = { ...present, krill: withKrillConf(present.krill, conf) };
+  const wanted = { ...current, krill: withKrillConf(current.krill, conf) };
   const secrets = conf?.secrets ?? null;
-  if (isSameJson(wanted.krill, present.krill) && secrets === null) return null;
+  if (isSameJson(wanted.krill, current.krill) && secrets === null) return null;
   const name = paths.configuration;
-  const before = await readAppliedText(present, machine);
+  const before = await readAppliedText(current, machine);
   const applied = parseConfiguration({ file: { name, text: before } });
   const defaults = { ...applied, krill: withKrillConf(applied.krill, conf) };
   const text = configurationText(parseConfiguration({ file: null, defaults }), before);
   return {
     desired: async (): Promise<Desired> => ({
-      ...(await presentCluster(machine, (now) => {
-        if (isSameJson(now.krill, present.krill)) return started({ ...now, krill: wanted.krill });
+      ...(await currentCluster(machine, (now) => {
+        if (isSameJson(now.krill, current.krill)) return started({ ...now, krill: wanted.krill });
         throw new UserError("another command has changed Krill's settings meanwhile", {
           hint: 'nothing was changed; run the restore again',
         });
       })),
       configuration: new Secret(text),
-      replaces: servicesOf(present),
+      replaces: servicesOf(current),
       ...(secrets !== null && { krillSecrets: new Secret(secrets) }),
     }),
     /** For a rollback. */
     former: async (): Promise<Desired> => ({
-      ...(await presentCluster(machine, (now) => started({ ...now, krill: present.krill }))),
+      ...(await currentCluster(machine, (now) => started({ ...now, krill: current.krill }))),
       configuration: new Secret(before),
     }),
   };

@@ -7,10 +7,10 @@ import { readOrigin } from '../wizard/read-origin.ts';
 
 /** `restore --dry-run` on a server without a cluster. The Krill that tries the data has no network. */
 export async function tryBackup(
-  { machine, options, say, print }: Context,
+  { machine, options, log, print }: Context,
   file: string,
 ): Promise<number> {
-  say(`This server has no cluster. Trying ${file} with a Krill that has no network …`);
+  log(`This server has no cluster. Trying ${file} with a Krill that has no network …`);
   const { madeAtMs, objects, others, notes, missing } = await machine.withWorkDirectory((work) =>
     readOrigin(resolveBackup(file), work, machine, options.krillConf),
   );

@@ -74,9 +74,9 @@ const withStatusLine =
     const busyContext: BusyContext = {
       ...context,
       busy: status.show,
-      say: (line) => {
+      log: (line) => {
         status.erase();
-        context.say(line);
+        context.log(line);
       },
       print: (result, text) => {
         status.end();

@@ -25,13 +25,13 @@ export async function applyFile<Payload, Step extends { readonly ca: string }>(
   target: ApplyTarget,
   change: FileChange<Payload, Step>,
 ): Promise<number> {
-  const { options, say, print, busy } = context;
+  const { options, log, print, busy } = context;
   const { noun, commentLines } = change;
   busy(`Reading Krill's ${noun}s`);
   const { infos, observed } = await observeCas(target, change);
   const annotation = { author: target.author, message: await checkMessage(context, target) };
   const steps = change.plan(observed);
-  if (change.cas.size === 0) say('! the file has no rows, so it removes nothing');
+  if (change.cas.size === 0) log('! the file has no rows, so it removes nothing');
   busy('Reading the repository');
   const wanted = { noun, cas: infos, ...change.wanted(observed) };
   const served = await target.readServed(infos);
@@ -49,21 +49,21 @@ export async function applyFile<Payload, Step extends { readonly ca: string }>(
   ];
   const text = [...steps.flatMap(change.describe), ...effects].join('\n');
   // Without a change, these are no reason to ask.
-  if (steps.length === 0) for (const line of remarks) say(line);
+  if (steps.length === 0) for (const line of remarks) log(line);
   if (options.dryRun) {
     print(plan, `${text || 'nothing to do'}\n`);
     return options.exitCode && text !== '' ? exitCodes.differs : exitCodes.ok;
   }
   if (text !== '') {
     // With --json, standard output has only the result.
-    if (options.json) say(text);
+    if (options.json) log(text);
     else print(plan, `${text}\n`);
     const titles = steps.flatMap((step) => change.describe(step).slice(0, 1));
     await requireConsent(context, noun, [...titles, ...effects], removal);
   }
   for (const step of steps) {
     await target.beforeChange?.();
-    say(`Changing CA ${step.ca} …`);
+    log(`Changing CA ${step.ca} …`);
     busy('Waiting for Krill');
     await change.update(step, annotation).catch(explainRefusal(step.ca));
   }
@@ -87,7 +87,7 @@ export async function applyFile<Payload, Step extends { readonly ca: string }>(
     });
   busy('Waiting for the repository');
   if (isAnyHere)
-    await target.awaitServed(wanted, { surplus, isLarge: removal.aboveLimits }, onChange(say));
+    await target.awaitServed(wanted, { surplus, isLarge: removal.aboveLimits }, onChange(log));
   const isNews = steps.length + differing.length > 0;
   const outcome = `Changed ${count(steps.length, 'CA')}. ${target.describeServed(noun, elsewhere)}`;
   print({ ok: true, ...plan, elsewhere }, `${isNews ? outcome : 'Nothing to do.'}\n`);
@@ -132,7 +132,7 @@ async function requireConsent(
 }
 
 /** @returns --message as Krill will store it. A dry run checks it, too, so a merge request fails early */
-async function checkMessage({ options, say }: BusyContext, { api, remedies }: ApplyTarget) {
+async function checkMessage({ options, log }: BusyContext, { api, remedies }: ApplyTarget) {
   if (options.message === undefined) return undefined;
   const isKept = await api
     .keepsAnnotations()
@@ -144,9 +144,9 @@ async function checkMessage({ options, say }: BusyContext, { api, remedies }: Ap
     );
   }
   const characters = [...options.message.trim().replaceAll(/\s+/g, ' ')];
-  if (characters.length === 0) say('! --message is empty, so none is recorded');
+  if (characters.length === 0) log('! --message is empty, so none is recorded');
   if (characters.length <= maxAnnotationLength) return characters.join('');
-  say(`! --message has more than ${maxAnnotationLength} characters, so its middle is left out`);
+  log(`! --message has more than ${maxAnnotationLength} characters, so its middle is left out`);
   // A commit's message has its ticket in the subject, or in a trailer.
   const half = maxAnnotationLength / 2;
   return [...characters.slice(0, half - 1), '…', ...characters.slice(-half)].join('');

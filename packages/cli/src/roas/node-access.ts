@@ -16,7 +16,7 @@ export function roaContextOf(context: Context): RoaContext {
   const { stderr, environment, clock, network, isRoot, role, local } = context.machine;
   const node = {
     isUsable: async () =>
-      isRoot && role !== 'mirror' && (await localStore(local).recall()).settings !== null,
+      isRoot && role !== 'mirror' && (await localStore(local).load()).settings !== null,
     open: (name: string) => openNode(context, name),
   };
   return { ...context, stderr, environment, clock, resolve: network.resolve, node };
@@ -40,7 +40,7 @@ function openNode({ machine, options }: Context, name: string): KrillAccess {
         return work(await openNodeSource(machine));
       }
       return machine.withWorkDirectory(async (directory) => {
-        const proxy = (await localStore(machine.local).recall()).settings?.proxy;
+        const proxy = (await localStore(machine.local).load()).settings?.proxy;
         const { data, krillVersion } = await openBackup(resolveBackup(from), directory, proxy);
         // An earlier Krill has its last changes in other files, so they would be missing.
         if (byVersion(krillVersion ?? '0', '0.14') >= 0) return work(fileSource({ data }));

@@ -10,7 +10,7 @@ type Answer = SwarmMembership | 'silent' | 'refused';
 
 async function wait(...answers: readonly Answer[]) {
   const left = [...answers];
-  const said: string[] = [];
+  const output: string[] = [];
   let now = 0;
   const membership = async (timeoutMs = 0): Promise<SwarmMembership> => {
     const answer = left.length > 1 ? left.shift() : left[0];
@@ -21,10 +21,10 @@ async function wait(...answers: readonly Answer[]) {
   const clock = { now: () => now, sleep: async () => undefined };
   await awaitLeader(
     { swarm: { membership }, clock },
-    (line) => void said.push(line),
+    (line) => void output.push(line),
     async () => undefined,
   );
-  return { seconds: now / 1000, said: said.length };
+  return { seconds: now / 1000, said: output.length };
 }
 
 test.each<readonly [string, readonly Answer[], number, number]>([
@@ -34,6 +34,6 @@ test.each<readonly [string, readonly Answer[], number, number]>([
   ['one is elected', ['silent', 'silent', led], 6, 1],
   ['Docker says that there is none', ['silent', leaderless], 3, 1],
   ['Docker stays silent', ['silent'], 60, 1],
-])('a leader is awaited when %s: %j', async (_what, answers, seconds, said) => {
-  expect(await wait(...answers)).toEqual({ seconds, said });
+])('a leader is awaited when %s: %j', async (_what, answers, seconds, output) => {
+  expect(await wait(...answers)).toEqual({ seconds, said: output });
 });

@@ -11,20 +11,20 @@ const timeoutMs = 60_000;
  */
 export async function awaitLeader(
   { swarm, clock }: { readonly swarm: Pick<Swarm, 'membership'>; readonly clock: Clock },
-  say: (line: string) => void,
+  log: (line: string) => void,
   beforeWaiting: () => Promise<void>,
 ): Promise<void> {
   const endMs = clock.now() + timeoutMs;
-  let isSaid = false;
+  let isLogged = false;
   while (clock.now() < endMs) {
     const askedMs = clock.now();
     const answer = await swarm.membership(questionMs).catch(() => null);
     const isElecting =
       answer === null ? clock.now() - askedMs >= questionMs : answer.problem !== null;
-    if (isElecting && !isSaid) {
+    if (isElecting && !isLogged) {
       await beforeWaiting();
-      say('Waiting for the managers of the Docker Swarm to elect a leader …');
-      isSaid = true;
+      log('Waiting for the managers of the Docker Swarm to elect a leader …');
+      isLogged = true;
     }
     // A Swarm without a leader reports it as a problem. The requests that need a leader wait for
     // one.

@@ -31,7 +31,7 @@ export interface ClusterCommand {
   readonly mirrorScope?: CommandScope;
   readonly desired: () => Promise<Desired>;
   /** Waits for what the plan needs. It changes nothing: every change is a step of the plan. */
-  readonly before?: (desired: Desired, look: () => Promise<Observed>) => Promise<void>;
+  readonly before?: (desired: Desired, inspect: () => Promise<Observed>) => Promise<void>;
   /** Fields that --dry-run --json prints beside the plan. */
   readonly planFields?: object;
   /** Asks the command's own question, once, after the first plan was printed. */
@@ -60,11 +60,11 @@ export async function changeCluster(given: Context, command: ClusterCommand): Pr
   if (scope === undefined) throw new Error(`"${name}" has no plan for a ${role}`);
   const context =
     role === given.machine.role ? given : { ...given, machine: given.machine.inRole(role) };
-  const { machine, options, say } = context;
-  for (const warning of unlocked.certificate?.warnings ?? []) say(`! ${warning}`);
+  const { machine, options, log } = context;
+  for (const warning of unlocked.certificate?.warnings ?? []) log(`! ${warning}`);
   const check = (observed: Observed, desired: Desired): void => {
     refuse(scope.check(observed, desired));
-    for (const warning of scope.warnings?.(observed, desired) ?? []) say(`! ${warning}`);
+    for (const warning of scope.warnings?.(observed, desired) ?? []) log(`! ${warning}`);
   };
   if (options.dryRun) {
     const observed = await lookWithSecrets(context, unlocked, scope);
@@ -81,14 +81,14 @@ export async function changeCluster(given: Context, command: ClusterCommand): Pr
   try {
     // Asked again under the lock, because another command may have changed the cluster before.
     const desired = await command.desired();
-    const look = (): Promise<Observed> => lookAt(context, desired, scope);
-    await command.before?.(desired, look);
+    const inspect = (): Promise<Observed> => lookAt(context, desired, scope);
+    await command.before?.(desired, inspect);
     const firstLooks = [await lookWithSecrets(context, desired, scope)];
     let confirmed: Promise<void> | undefined;
     const { done, left } = await converge({
       scope,
       desired,
-      observe: async () => firstLooks.pop() ?? look(),
+      observe: async () => firstLooks.pop() ?? inspect(),
       check: (observed) => check(observed, desired),
       run: async (plan, observed) => {
         if (!options.json)
@@ -136,15 +136,15 @@ async function lookAt(
   { self, nodes, settings }: Desired,
   { lost, observesFinish, needsAgentsExcept }: CommandScope,
 ): Promise<Observed> {
-  const { machine, say } = context;
+  const { machine, log } = context;
   const joinSecrets = await knownJoinSecrets(context);
   const notice = setTimeout(() => {
-    if (machine.stderr.isTTY) say('looking at the servers …');
+    if (machine.stderr.isTTY) log('looking at the servers …');
   }, silentMs);
   try {
     // `recover` is the remedy for a Swarm that can never elect a leader.
     const refuseHopeless = async () => (lost ? undefined : refuseReinstalled(machine));
-    if (machine.role === 'member') await awaitLeader(machine, say, refuseHopeless);
+    if (machine.role === 'member') await awaitLeader(machine, log, refuseHopeless);
     return await observe({
       ports: machine,
       self,

@@ -1,5 +1,5 @@
 import type { Ip } from '@krillmanager/core';
-import { finding, hasPart, messageOf, NodeErrors } from '@krillmanager/core';
+import { finding, hasComponent, messageOf, NodeErrors } from '@krillmanager/core';
 import type { Desired } from '@krillmanager/plan';
 import type { Context } from './context.ts';
 
@@ -9,19 +9,19 @@ import type { Context } from './context.ts';
  * @throws NodeErrors with the nodes on which it does not run
  */
 export async function requireKrillImages(
-  { machine, say }: Context,
+  { machine, log }: Context,
   node: Ip,
   { nodes, settings: { drained = [] } }: Desired,
 ): Promise<void> {
   const status = await machine.agents.status(node);
-  if (status === null || !hasPart(status, 'krill')) return;
+  if (status === null || !hasComponent(status, 'krill')) return;
   const spares = nodes.filter((ip) => ip !== node && !drained.includes(ip));
   const checks = spares.map(async (ip) => {
     // The other checks of `drain` decide about a node that is down.
     const { swarm } = (await machine.agents.status(ip)) ?? {};
     if (swarm !== 'manager' && swarm !== 'worker') return [];
     const failure = await machine.tryKrillImage(ip).catch((error: unknown) => {
-      say(`! Krill's image was not checked on ${ip}: ${messageOf(error)}`);
+      log(`! Krill's image was not checked on ${ip}: ${messageOf(error)}`);
       return null;
     });
     if (failure === null) return [];

@@ -8,14 +8,14 @@ const seconds = 10;
  * still works.
  * @throws UserError (exit 3) at Ctrl-C
  */
-export async function countDown({ machine, options, say }: Context, warning: string) {
+export async function countDown({ machine, options, log }: Context, warning: string) {
   const { stderr, clock } = machine;
   if (options.yes || !stderr.isTTY) return;
   let isInterrupted = false;
   const stopListening = machine.onInterrupt(() => {
     isInterrupted = true;
   });
-  say(`! ${warning}`);
+  log(`! ${warning}`);
   stderr.write('Press Ctrl-C to cancel. --yes skips this wait:');
   for (let left = seconds; left > 0 && !isInterrupted; left -= 1) {
     stderr.write(` ${left}`);

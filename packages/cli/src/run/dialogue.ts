@@ -6,7 +6,7 @@ import type { Stream } from './machine.ts';
 export interface Dialogue {
   readonly options: Options;
   /** A line for people, on standard error. */
-  readonly say: (line: string) => void;
+  readonly log: (line: string) => void;
   /** The result, on standard output: one JSON object for programs, or text for people. */
   readonly print: (result: unknown, text: string) => void;
   /** @throws UserError (exit 3) unless the operator agrees */
@@ -18,7 +18,7 @@ export const dialogueOf = (
   options: Options,
 ): Dialogue => ({
   options,
-  say: (line) => void streams.stderr.write(`${line}\n`),
+  log: (line) => void streams.stderr.write(`${line}\n`),
   print: (result, text) =>
     void streams.stdout.write(options.json ? `${JSON.stringify(result)}\n` : text),
   confirm: (act) => confirm(act, options, streams.stderr),

@@ -51,7 +51,7 @@ import { askControl } from '@krillmanager/peers/ask-control';
 import { isForeign, losesLargePackets } from '@krillmanager/peers/diagnose-agent';
 import { hasGoodBrick, type StepEvent } from '@krillmanager/plan';
 import { readManifests } from '@krillmanager/restore/count-reissued';
-import { rehearseHere, tryKrillHere } from '@krillmanager/restore/rehearse-here';
+import { dryRunHere, tryKrillHere } from '@krillmanager/restore/rehearse-here';
 import { rejoinParents } from '@krillmanager/restore/rejoin-parents';
 import { sharedFiles } from '@krillmanager/storage/restore/shared-files';
 import { clusterBricks } from '@krillmanager/storage/routes/brick-routes';
@@ -86,8 +86,8 @@ export const openCommandMachine = (role?: Role): CommandMachine => ({
 
 function openParts(machine: Machine) {
   const bricks = clusterBricks(machine);
-  const presentData = async (): Promise<string> => {
-    const { settings } = await localStore(machine.local).recall();
+  const currentData = async (): Promise<string> => {
+    const { settings } = await localStore(machine.local).load();
     const isGood = settings !== null && (await hasGoodBrick(settings, machine));
     return join(await viewWithoutLinks(isGood ? paths.brick : paths.volume), onVolume.krillData);
   };
@@ -155,36 +155,36 @@ function openParts(machine: Machine) {
     roaSources: () => ({
       api: krillApi(throughNginx(machine.files, 5 * minuteMs, new Agent({ keepAlive: true }))),
       data: async () => join(await viewWithoutLinks(paths.volume), onVolume.krillData),
-      copy: presentData,
+      copy: currentData,
       served: async () => join(await viewWithoutLinks(paths.publish), 'rrdp'),
     }),
     bricks,
     survivors: survivorPorts(machine),
     /** Krill's data directory where it is quickest to read. */
-    presentData,
+    currentData,
     ...auditAdapters(machine.containers),
     ...backupAdapters(machine),
     backups: removedBackups(removalPorts(machine, machine.keys.fetchFrom)),
     backUp: (directory: string) => machine.jobs.run(backupJob, { directory }),
     krillData: openKrillData(paths.volume, machine.files, {
       shared: sharedFiles({ ...machine, bricks }),
-      readable: presentData,
+      readable: currentData,
     }),
-    otherParties: async (address: string) => findOtherParties(await presentData(), address),
+    otherParties: async (address: string) => findOtherParties(await currentData(), address),
     manifests: () =>
       withoutLinks(paths.volume, (view) => readManifests(join(view, onVolume.krillData))),
-    rehearseData: rehearseHere({ ...machine, presentData }),
+    dryRunData: dryRunHere({ ...machine, currentData }),
     tryKrillOffline: tryKrillHere(machine),
-    rejoinParents: (cas: readonly string[], say: (line: string) => void) =>
-      rejoinParents(cas, krillApi(throughNginx(machine.files, 5 * minuteMs)), say),
+    rejoinParents: (cas: readonly string[], logLine: (line: string) => void) =>
+      rejoinParents(cas, krillApi(throughNginx(machine.files, 5 * minuteMs)), logLine),
     holdKrill: async (timeoutMs: number): Promise<KrillLocks> => {
       const { check, release } = await holdKrill(timeoutMs);
       return { requireHeld: () => check().throwIfAborted(), release };
     },
 
     dryRunKrillsync,
-    orderAcme: (say: (line: string) => void) =>
-      getPublicCertificate(machine, { say }).then(() => null, messageOf),
+    orderAcme: (logLine: (line: string) => void) =>
+      getPublicCertificate(machine, { log: logLine }).then(() => null, messageOf),
     tryServing: (service: 'nginx' | 'rsyncd', desired: DesiredServing) =>
       tryServing(service, desired, machine),
     tryKrillImage: (node: Ip) => askForKrillImage(machine, node),

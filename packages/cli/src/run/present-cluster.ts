@@ -10,15 +10,15 @@ import type { CommandMachine } from './machine.ts';
  * The present cluster in this server's release, with changed settings.
  * @throws UserError if this server does not know the present settings
  */
-export async function presentCluster(
+export async function currentCluster(
   machine: CommandMachine,
   change: (settings: ClusterSettings) => ClusterSettings = (settings) => settings,
 ): Promise<Desired> {
   const release = await machine.release();
-  const present = await settingsToChange(machine);
+  const current = await settingsToChange(machine);
   // A lost token is created again, and Krill reads it only at its start.
   const lost = await getsOtherToken(undefined, machine);
-  const settings = change(lost ? withRestarted(present, ['krill']) : present);
+  const settings = change(lost ? withRestarted(current, ['krill']) : current);
   const self = ownAddressIn(settings.nodes, machine.addresses());
   return desiredCluster(settings, release, { self, slaveTimeoutSeconds: 0 });
 }

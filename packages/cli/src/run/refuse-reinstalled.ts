@@ -1,6 +1,6 @@
 import { answersOf, UserError } from '@krillmanager/core';
 import { isWaitingSlave } from '@krillmanager/plan';
-import { presentSettings } from '../configuration/present-settings.ts';
+import { currentSettings } from '../configuration/present-settings.ts';
 import type { CommandMachine } from './machine.ts';
 
 /**
@@ -9,7 +9,7 @@ import type { CommandMachine } from './machine.ts';
  * @throws UserError that advises `recover`
  */
 export async function refuseReinstalled(machine: CommandMachine): Promise<void> {
-  const { settings, readable } = await presentSettings(machine);
+  const { settings, readable } = await currentSettings(machine);
   if (settings === null || readable) return;
   const answers = await answersOf(settings.nodes, machine.agents.plainFacts);
   const newServers = [...answers].flatMap(([ip, { unverified }]) =>

@@ -15,7 +15,7 @@ export async function runPlan(
   lock: ClusterLock,
   given: Pick<Execution, 'desired' | 'joinSecrets' | 'warn'>,
 ) {
-  const { machine, options, say } = context;
+  const { machine, options, log: logLine } = context;
   const log = machine.openLog();
   const view = options.json ? null : progressView(machine.stderr);
   const emit = (event: StepEvent): void => {
@@ -41,7 +41,7 @@ export async function runPlan(
       ready: lock.renew,
     }).finally(() => view?.end());
   } catch (error) {
-    say(`  details: ${log.file}`);
+    logLine(`  details: ${log.file}`);
     throw error;
   } finally {
     stopListening();

@@ -200,8 +200,8 @@ describe('the status of a cluster', () => {
   });
 
   test('shows a note once, with the nodes that say it', () => {
-    const said = { notes: ['rsync follows'] };
-    const status = summarise(own, all({ 0: said, 2: said }));
+    const output = { notes: ['rsync follows'] };
+    const status = summarise(own, all({ 0: output, 2: output }));
     expect(status.ok).toBe(true);
     expect(statusText(status)).toContain('  ! 10.0.0.1, 10.0.0.3: rsync follows');
   });
@@ -384,10 +384,10 @@ describe('the faults of a cluster', () => {
     await fc.assert(
       fc.property(fc.tuple(change, change, change), fc.subarray(ips), (changes, drainedNodes) => {
         const status = summarise({ ...own, drainedNodes }, all({ ...changes }));
-        const isWell =
+        const isHealthy =
           [status, ...status.nodes].every(({ problems }) => problems.length === 0) &&
           status.services.every(({ running, desired }) => running === desired);
-        expect([status.ok, status.faults.length === 0]).toEqual([isWell, isWell]);
+        expect([status.ok, status.faults.length === 0]).toEqual([isHealthy, isHealthy]);
       }),
       { seed: 1, numRuns: 1000 },
     );

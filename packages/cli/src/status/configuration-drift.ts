@@ -24,10 +24,10 @@ export async function configurationDrift({
   const file = paths.configuration;
   // Only root can read both, and most nodes have no file.
   const text = await readFile(file).then(decodeText, () => null);
-  const memory = await localStore(local)
-    .recall()
+  const localState = await localStore(local)
+    .load()
     .catch(() => null);
-  const applied = memory?.settings ?? null;
+  const applied = localState?.settings ?? null;
   if (text === null || applied === null) return null;
   const keys = driftedKeys(text, applied);
   return keys?.length === 0 ? null : { file, keys };

@@ -86,11 +86,11 @@ const pages = pagesFor({
 try {
   const file = process.argv[2];
   const text = file === undefined ? null : file;
-  const present = text === null ? null : parseConfiguration({ file: { name: 'km.yaml', text } });
+  const current = text === null ? null : parseConfiguration({ file: { name: 'km.yaml', text } });
   const told = process.env['SLAVES']?.split(',').map(parseIp);
   const first = told ? afterServers : 0;
-  const answers = await askPages(pages, firstAnswers(present, told ?? []), first);
-  process.stdout.write(`others: ${answers.others.join()}\n${fileOf(answers, present, text)}`);
+  const answers = await askPages(pages, firstAnswers(current, told ?? []), first);
+  process.stdout.write(`others: ${answers.others.join()}\n${fileOf(answers, current, text)}`);
 } catch (error) {
   process.exitCode = reportError(error, { stderr: process.stderr });
 }

@@ -10,18 +10,18 @@ import {
   withTodaysDefaults,
 } from '@krillmanager/core';
 import { defaultsOnly } from '@krillmanager/plan';
-import { presentSettings, settingsToChange } from '../configuration/present-settings.ts';
+import { currentSettings, settingsToChange } from '../configuration/present-settings.ts';
 import { bringFormerBack } from '../init/former-settings.ts';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
 import type { CommandMachine } from '../run/machine.ts';
-import { presentCluster } from '../run/present-cluster.ts';
+import { currentCluster } from '../run/present-cluster.ts';
 import { requireRole } from '../run/require-role.ts';
 import { findOverlongUris, overlongUriLines } from './overlong-uris.ts';
 
 /** `upgrade --defaults`: lists what today's defaults change, asks, and applies them. */
 export async function applyDefaults(context: Context): Promise<number> {
-  const { machine, say, print } = context;
+  const { machine, log, print } = context;
   machine.requireRoot('krillmanager upgrade --defaults');
   requireRole(machine, membersOnly, 'upgrade --defaults', 'a mirror has no defaults to change');
   await awaitVolume(context);
@@ -32,7 +32,7 @@ export async function applyDefaults(context: Context): Promise<number> {
   const overlongUris = isListed('maxUriLength') ? await findOverlongUris(context) : [];
   // Not a part of the question, because --yes must not hide it.
   const lines = [...changeLines(formerDefaults), ...overlongUriLines(overlongUris, settings)];
-  if (lines.length > 0) say(`${lines.join('\n')}\n`);
+  if (lines.length > 0) log(`${lines.join('\n')}\n`);
   const warnings = [
     `the changes that are listed above: ${count(formerDefaults.length, 'default')}`,
     ...(overlongUris.length > 0
@@ -46,7 +46,7 @@ export async function applyDefaults(context: Context): Promise<number> {
   return changeCluster(context, {
     name: 'upgrade',
     scope: defaultsOnly,
-    desired: () => presentCluster(machine, withTodaysDefaults),
+    desired: () => currentCluster(machine, withTodaysDefaults),
     planFields: fields,
     confirm: async () => {
       // An earlier run has asked, and was interrupted after it had stored the answer.
@@ -68,12 +68,12 @@ export async function applyDefaults(context: Context): Promise<number> {
 }
 
 /** If a run has died during the switch to TLS, the agents complete it and remount the volume. */
-async function awaitVolume({ machine, say }: Context): Promise<void> {
-  const sayOnce = onChange(say);
+async function awaitVolume({ machine, log }: Context): Promise<void> {
+  const logOnce = onChange(log);
   const isSettled = async (): Promise<boolean> => {
-    const { settings, readable } = await presentSettings(machine);
+    const { settings, readable } = await currentSettings(machine);
     if (readable || settings === null) return true;
-    sayOnce('Waiting for the volume …');
+    logOnce('Waiting for the volume …');
     return false;
   };
   await waitAWhile(isSettled, { clock: machine.clock, timeoutMs: timeoutsMs.tlsSwitch });

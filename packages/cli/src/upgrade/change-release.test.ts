@@ -9,13 +9,16 @@ import { changeRelease, copyChecked, runInstall } from './change-release.ts';
 const change: ReleaseChange = { id: 'o', from: '1', to: '2', sha256: 'abc', state: 'trying' };
 const well = { serving: { healthy: true, ready: true }, copies: [], storage: 'ok' } as const;
 
-interface Fault {
+interface Incident {
   /** When a node with the new release is well, in seconds. */
-  readonly isWell?: (seconds: number) => boolean;
+  readonly isHealthy?: (seconds: number) => boolean;
   readonly installs?: () => Promise<void>;
 }
 
-async function run({ isWell = () => true, installs = async () => {} }: Fault, begun = change) {
+async function run(
+  { isHealthy = () => true, installs = async () => {} }: Incident,
+  begun = change,
+) {
   let [ms, release] = [0, begun.from];
   const recorded: string[] = [];
   const installed: string[] = [];
@@ -31,7 +34,7 @@ async function run({ isWell = () => true, installs = async () => {} }: Fault, be
     reinstall: install,
     agents: {
       status: async () => {
-        const storage = release === '2' && !isWell(ms / 1000) ? 'down' : 'ok';
+        const storage = release === '2' && !isHealthy(ms / 1000) ? 'down' : 'ok';
         const found = { ...well, release, storage, swarm: 'manager', problems: ['no disk'] };
         return found as unknown as NodeStatus;
       },
@@ -49,7 +52,7 @@ async function run({ isWell = () => true, installs = async () => {} }: Fault, be
 }
 
 test('a release stays if the node is well with it for a while', async () => {
-  const late = await run({ isWell: (seconds) => seconds > 60 });
+  const late = await run({ isHealthy: (seconds) => seconds > 60 });
   expect(late).toEqual({ recorded: ['done'], installed: ['2'] });
 });
 
@@ -61,7 +64,7 @@ const returned = (problem: string) => ({
 test('the release before comes back if the node is never well for long', async () => {
   const problem =
     'waited 180 s for the node to be healthy with the new release, without success: no disk';
-  expect(await run({ isWell: (seconds) => seconds % 9 < 5 })).toEqual(returned(problem));
+  expect(await run({ isHealthy: (seconds) => seconds % 9 < 5 })).toEqual(returned(problem));
 });
 
 test('the release before comes back if the new one cannot be installed', async () => {
@@ -79,7 +82,7 @@ test('a return that was interrupted goes on, and does not try the release again'
 
 test('an earlier release only has to answer', async () => {
   const begun = { ...change, sha256: null };
-  expect(await run({ isWell: () => false }, begun)).toMatchObject({ recorded: ['done'] });
+  expect(await run({ isHealthy: () => false }, begun)).toMatchObject({ recorded: ['done'] });
 });
 
 test('a failed installation gives its reason in one line', async () => {

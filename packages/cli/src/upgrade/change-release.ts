@@ -9,16 +9,16 @@ import {
   type Agents,
   type Clock,
   exitCodes,
+  isHealthy,
   isUnderWay,
-  isWell,
   lackOfUpgradeSpace,
+  loadRecord,
   messageOf,
   onVolume,
   parseIp,
   paths,
   type ReleaseChange,
   type ReleaseOrder,
-  recallRecord,
   releaseChangeSchema,
   rootOnly,
   UserError,
@@ -42,7 +42,7 @@ import {
 /** The main function of krillmanager-release.service, in the release that is to be replaced. */
 export async function runReleaseChange(): Promise<number> {
   const local = hostFiles();
-  const change = await recallRecord(local, changeFile, releaseChangeSchema);
+  const change = await loadRecord(local, changeFile, releaseChangeSchema);
   if (change !== null && isUnderWay(change)) {
     const machine = openMachine();
     await changeRelease(change, {
@@ -113,7 +113,7 @@ async function staysWell({ to, sha256 }: ReleaseOrder, { agents, clock }: Change
   let last = 'its agent does not answer';
   const isSteady = async (): Promise<boolean> => {
     const status = await agents.status(parseIp('127.0.0.1'));
-    const well = status?.release === to && (sha256 === null || isWell(status));
+    const well = status?.release === to && (sha256 === null || isHealthy(status));
     if (status !== null) last = status.problems.join('; ') || status.doing;
     wellSinceMs = well ? (wellSinceMs ?? clock.now()) : null;
     return wellSinceMs !== null && clock.now() - wellSinceMs >= wellForMs;
@@ -137,8 +137,8 @@ const installKept = (release: string): Promise<void> => runInstall(keptIn(releas
 export async function runInstall(directory: string, ...options: readonly string[]): Promise<void> {
   const argv = [join(directory, 'install'), ...options] as const;
   await runCommand(argv, { timeoutMs: installMs }).catch((cause: unknown) => {
-    const said = messageOf(cause);
-    const reason = /^✗ (.+)$/m.exec(said)?.[1] ?? said.replaceAll(/\s*\n\s*/g, '; ');
+    const output = messageOf(cause);
+    const reason = /^✗ (.+)$/m.exec(output)?.[1] ?? output.replaceAll(/\s*\n\s*/g, '; ');
     throw new UserError(reason, { cause });
   });
 }

@@ -6,7 +6,7 @@
  */
 
 import {
-  hasPart,
+  hasComponent,
   krillSpec,
   type NodeStatus,
   servingHash,
@@ -33,7 +33,7 @@ export async function fallbackFor(
   const krillHash = specHash(krillSpec(release, own.cluster?.id ?? '', settings));
   const hasEnded =
     answers.some(({ serving: { hash, healthy } }) => healthy && hash === servingHash(serving)) &&
-    answers.some((status) => hasPart(status, 'krill')) &&
+    answers.some((status) => hasComponent(status, 'krill')) &&
     (await swarm.services()).some((service) => service.specHash === krillHash);
   return hasEnded ? null : releaseBefore(own, [to], to);
 }

@@ -12,8 +12,8 @@ import { uriMaxLength } from '@krillmanager/core/validator-limits';
 import type { Context } from '../run/context.ts';
 
 /** The published URIs beyond today's limit. @throws UserError if they are not known */
-export async function findOverlongUris({ machine, say }: Context): Promise<readonly string[]> {
-  say("Checking the URIs in Krill's repository …");
+export async function findOverlongUris({ machine, log }: Context): Promise<readonly string[]> {
+  log("Checking the URIs in Krill's repository …");
   const uris = await machine.krillData.publishedObjects().catch((cause: unknown) => {
     throw new UserError(
       `Krill's repository cannot be read, so it is unknown which objects the limit for URIs would remove: ${messageOf(cause)}`,

@@ -13,9 +13,9 @@ import {
   printable,
 } from '@krillmanager/core';
 import { checkManifests, convertData, exportAtQuietMoment } from '@krillmanager/krill-data';
-import { loadedRelease, runRehearsal } from '@krillmanager/restore/rehearse-here';
+import { loadedRelease, runDryRun } from '@krillmanager/restore/rehearse-here';
 import type { Context } from '../run/context.ts';
-import { presentCluster } from '../run/present-cluster.ts';
+import { currentCluster } from '../run/present-cluster.ts';
 
 /**
  * Runs this release's Krill on a copy of the cluster's data, without a network. The release that is
@@ -26,11 +26,11 @@ export const tryNewKrill = (context: Context): Promise<string | null> =>
   context.machine.withWorkDirectory((work) => tryOnCopy(context, work)).then(() => null, messageOf);
 
 async function tryOnCopy(context: Context, work: string): Promise<void> {
-  const { machine, say } = context;
+  const { machine, log } = context;
   const { containers } = machine;
-  const { settings } = await presentCluster(machine);
+  const { settings } = await currentCluster(machine);
   const step = <T>(name: string, run: () => Promise<T>): Promise<T> => {
-    say(`  ${name} …`);
+    log(`  ${name} …`);
     return run().catch((cause: unknown) => {
       throw new Error(`${name}: ${printable(messageOf(cause))}`, { cause });
     });
@@ -55,11 +55,11 @@ async function tryOnCopy(context: Context, work: string): Promise<void> {
     convertData(copy, work, { containers, release, settings }),
   );
   const withRoa = await step('running Krill on it', async () => {
-    const found = await runRehearsal(copy, settings, release, containers, 'exercise');
+    const found = await runDryRun(copy, settings, release, containers, 'exercise');
     if (found.refusal !== null) throw new Error(found.refusal);
     return found.withRoa ?? null;
   });
-  if (withRoa === null) say('! No CA can sign a ROA in the copy, so that is not tried');
+  if (withRoa === null) log('! No CA can sign a ROA in the copy, so that is not tried');
   await step('making a backup of it', async () => {
     const volume = dirname(dirname(data));
     const after = await backUp('after', { krill: exportAtQuietMoment(data), volume });
@@ -78,7 +78,7 @@ async function tryOnCopy(context: Context, work: string): Promise<void> {
     const worse = findWorse(before.cas, after.cas, withRoa, settings);
     if (worse !== null) throw new Error(worse);
     const ca = after.cas.find(({ unchecked }) => unchecked !== null);
-    if (ca) say(`! The trial cannot validate the signatures of CA ${ca.handle}: ${ca.unchecked}`);
+    if (ca) log(`! The trial cannot validate the signatures of CA ${ca.handle}: ${ca.unchecked}`);
   });
 }
 

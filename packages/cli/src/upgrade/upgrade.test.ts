@@ -16,9 +16,9 @@ test.each<readonly [string, readonly string[], string, string | null]>([
   ['the kept one, if all is done', ['2', '2'], '2', '1'],
   ['that of the services, if they have not followed', ['2', '2'], '1', '1'],
   ['that of the services, if some servers have it', ['1', '2'], '1', '1'],
-])('the release before is %s', (_what, present, applied, expected) => {
+])('the release before is %s', (_what, current, applied, expected) => {
   const own = { installation: { by: 'archive', previous: '1' } } as const;
-  expect(releaseBefore(own, present, applied)).toBe(expected);
+  expect(releaseBefore(own, current, applied)).toBe(expected);
 });
 
 test.each([

@@ -37,10 +37,10 @@ export const emptyTls = {
 } as const;
 
 /** What is known before the first question: the present configuration, if there is one. */
-export function firstAnswers(present: Configuration | null, others: readonly Ip[]): Answers {
-  const { krill } = present ?? smallest;
-  const tls = present?.tls ?? emptyTls.acme;
-  const domains = present?.domains ?? {};
+export function firstAnswers(current: Configuration | null, others: readonly Ip[]): Answers {
+  const { krill } = current ?? smallest;
+  const tls = current?.tls ?? emptyTls.acme;
+  const domains = current?.domains ?? {};
   return {
     isAlone: others.length === 0,
     others,
@@ -49,8 +49,8 @@ export function firstAnswers(present: Configuration | null, others: readonly Ip[
     krill,
     domains,
     tls,
-    clients: present?.access.krill ?? [],
-    ownPublishers: present?.publishers?.own,
+    clients: current?.access.krill ?? [],
+    ownPublishers: current?.publishers?.own,
   };
 }
 
@@ -76,14 +76,14 @@ const smallest = parseConfiguration({
  */
 export function fileOf(
   answers: Answers,
-  present: Configuration | null,
+  current: Configuration | null,
   before: string | null,
 ): string {
   const { backup, arbiter, krill, domains, tls, clients, ownPublishers: own } = answers;
   const restored =
     backup && withNewServers(backup.configuration, { count: serverCount(answers), arbiter });
   // The command line names the nodes, and the cluster keeps them.
-  const { nodes: _, ...kept } = restored ?? present ?? smallest;
+  const { nodes: _, ...kept } = restored ?? current ?? smallest;
   const access = { ...kept.access, krill: clients };
   const isListed = own !== undefined && backup?.text == null;
   const publishers = isListed ? { ...kept.publishers, own } : kept.publishers;

@@ -17,7 +17,7 @@ beforeEach(() => {
 const others = { withParents: [], children: [], publishers: [] };
 const untried: Parameters<typeof readOrigin>[2] = {
   files: {} as VolumeFiles,
-  rehearseData: async () => ({ others, formerAddress: null, warnings: [], gone: [] }),
+  dryRunData: async () => ({ others, formerAddress: null, warnings: [], gone: [] }),
   tryKrillOffline: async ({ krill }) => (krill.settings?.['typo'] ? 'unknown field `typo`' : null),
 };
 

@@ -63,7 +63,7 @@ export interface BackupOrigin extends ServerFiles {
 export async function readOrigin(
   file: string,
   work: string,
-  machine: Pick<CommandMachine, 'files' | 'rehearseData' | 'tryKrillOffline'>,
+  machine: Pick<CommandMachine, 'files' | 'dryRunData' | 'tryKrillOffline'>,
   krillConf?: string,
 ): Promise<BackupOrigin> {
   const backup = await openBackup(file, work);
@@ -75,7 +75,7 @@ export async function readOrigin(
       : await ownOrigin(file, openSettings(JSON.parse(settings)), read);
   const wanted = { ...serviceSettings(origin.configuration), release: '', nodes: [] };
   if (conf !== null) await checkKrillConf(conf, wanted, null, machine);
-  const { others, warnings } = await machine.rehearseData(backup, work, wanted);
+  const { others, warnings } = await machine.dryRunData(backup, work, wanted);
   return {
     ...origin,
     file,

@@ -22,7 +22,7 @@ import { isTerminal } from '../ask.ts';
 import { readAppliedText } from '../configuration/applied-text.ts';
 import { differenceFrom } from '../configuration/draft.ts';
 import { withStandIns } from '../configuration/given-files.ts';
-import { presentSettings } from '../configuration/present-settings.ts';
+import { currentSettings } from '../configuration/present-settings.ts';
 import {
   isPublicName,
   readConfiguration,
@@ -56,9 +56,13 @@ export const forbiddingQuestions = (options: Options) =>
 /** Whether `init` may ask, and has no configuration. --private is none: it names no domain. */
 export async function needsWizard({ machine, options }: Context): Promise<boolean> {
   if (!isTerminal() || forbiddingQuestions(options).length > 0) return false;
-  const present = async () => (await presentSettings(machine)).settings;
+  const current = async () => (await currentSettings(machine)).settings;
   // `init` itself reports a configuration that is wrong, or was named and is missing.
-  return readConfiguration(options, { ...surroundingsOf(machine), hostName: null, present }).then(
+  return readConfiguration(options, {
+    ...surroundingsOf(machine),
+    hostName: null,
+    present: current,
+  }).then(
     (found) => found === null,
     () => false,
   );
@@ -75,34 +79,34 @@ Enter takes the answer in brackets. Esc goes back. Ctrl-C stops, and nothing is 
 `;
 
 /** Asks for all that a configuration needs, shows file and plan, and applies them. */
-export async function runWizard({ machine, options, say }: Context): Promise<number> {
+export async function runWizard({ machine, options, log }: Context): Promise<number> {
   if (!isTerminal()) {
     throw usageError('--wizard needs a terminal', `write ${paths.configuration} instead`);
   }
   const { wizard: _, config: file = paths.configuration, ...others } = options;
-  const { settings } = await presentSettings(machine);
+  const { settings } = await currentSettings(machine);
   const before = (await textIn(file)) ?? (settings && (await readAppliedText(settings, machine)));
-  const present = before === null ? null : parse(file, before);
+  const current = before === null ? null : parse(file, before);
   const members = settings?.nodes ?? [];
-  const around = await look(machine, options, members);
+  const around = await observe(machine, options, members);
   const pages = pagesFor(around);
-  const told = await toldServers(options, present, around);
-  say(fitTerminal(welcome));
+  const told = await toldServers(options, current, around);
+  log(fitTerminal(welcome));
   if (told !== null)
-    say(`✔ Servers: this server ${told.length > 0 ? `and ${told.join(', ')}` : 'only'}`);
+    log(`✔ Servers: this server ${told.length > 0 ? `and ${told.join(', ')}` : 'only'}`);
   let answers = firstAnswers(
-    present,
+    current,
     told ?? members.filter((ip) => !around.addresses.includes(ip)),
   );
   for (let first = told === null ? 0 : afterServers; ; first = -1) {
     answers = await askPages(pages, answers, first);
-    const text = fileOf(answers, present, before);
-    say(`\n${await shown(file, text)}`);
+    const text = fileOf(answers, current, before);
+    log(`\n${await shown(file, text)}`);
     for (const name of ownVariables(machine))
-      say(`! ${name} is not saved, and overrides the file: set it for each "init".`);
+      log(`! ${name} is not saved, and overrides the file: set it for each "init".`);
     const slaveIps = answers.isAlone ? 'none' : answers.others.join();
     const { backup } = answers;
-    if (backup !== null) say(fitTerminal(restoreFollows(backup, machine.clock.now())));
+    if (backup !== null) log(fitTerminal(restoreFollows(backup, machine.clock.now())));
     const files = filesOf(answers);
     const context = contextOf(machine, { ...others, slaveIps });
     const code = await applyDraft(
@@ -113,7 +117,7 @@ export async function runWizard({ machine, options, say }: Context): Promise<num
     if (code === null) continue;
     if (backup !== null) await bringData(context, backup);
     if (!options.dryRun)
-      say(`\nThe same without questions:\n  ${repeating(file, context.options, answers)}`);
+      log(`\nThe same without questions:\n  ${repeating(file, context.options, answers)}`);
     return code;
   }
 }
@@ -124,7 +128,7 @@ export async function runWizard({ machine, options, say }: Context): Promise<num
  */
 async function toldServers(
   { slaveIps }: Options,
-  present: Configuration | null,
+  current: Configuration | null,
   { addresses, serviceAddresses, addressTowards }: Surroundings,
 ): Promise<readonly Ip[] | null> {
   if (slaveIps === undefined) return null;
@@ -134,7 +138,7 @@ async function toldServers(
   if (first === undefined) return slaves;
   const nodes = [await addressTowards(first), ...slaves];
   requireOneFamily(nodes);
-  requireQuorum(nodes, present?.storage ?? {});
+  requireQuorum(nodes, current?.storage ?? {});
   return slaves;
 }
 
@@ -147,19 +151,19 @@ const restoreFollows = ({ file, madeAtMs, others }: BackupOrigin, nowMs: number)
 
 /** The cluster is stopped until then, so that clients never see it without its data. */
 async function bringData(
-  { machine, options, say }: Context,
+  { machine, options, log }: Context,
   { file }: BackupOrigin,
 ): Promise<void> {
   if (options.dryRun) return;
-  say(`\nThe cluster is ready for the data. If this stops, run "krillmanager restore ${file}".`);
+  log(`\nThe cluster is ready for the data. If this stops, run "krillmanager restore ${file}".`);
   await withTicker(contextOf(machine, { yes: true }), (context) => restoreData(context, file));
 }
 
 /** The new file, or how it differs from the present one. */
 async function shown(file: string, text: string): Promise<string> {
-  const present = await textIn(file);
-  if (present === null) return `${file}:\n\n${text}`;
-  return present === text ? `${file} stays as it is.` : differenceFrom(file, text);
+  const current = await textIn(file);
+  if (current === null) return `${file}:\n\n${text}`;
+  return current === text ? `${file} stays as it is.` : differenceFrom(file, text);
 }
 
 const repeating = (
@@ -194,7 +198,7 @@ async function newestBackups(): Promise<readonly string[]> {
     .toReversed();
 }
 
-async function look(
+async function observe(
   machine: CommandMachine,
   options: Options,
   members: readonly Ip[],

@@ -25,12 +25,12 @@ export const serialSeconds = (
 export function outgrownIntervalNotes(
   settings: Pick<ClusterSettings, 'krill'>,
   snapshotBytes: number,
-  presentSeconds: number,
+  currentSeconds: number,
 ): readonly string[] {
   const seconds = serialSeconds(settings, snapshotBytes);
   // Slow growth is not worth an interruption.
-  if (seconds < 1.5 * presentSeconds + 5) return [];
+  if (seconds < 1.5 * currentSeconds + 5) return [];
   return [
-    `the repository has grown, so its snapshots may fill the disks: Krill waits ${presentSeconds} s between serials, and should wait ${seconds} s; run "krillmanager restart krill"`,
+    `the repository has grown, so its snapshots may fill the disks: Krill waits ${currentSeconds} s between serials, and should wait ${seconds} s; run "krillmanager restart krill"`,
   ];
 }

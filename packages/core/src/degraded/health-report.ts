@@ -7,12 +7,12 @@ import type { ShutOut } from '../status/node-status.ts';
  * About the seconds for which a probe has lately been overdue. It rises by one each second, and
  * falls by a quarter. So a fault that comes and goes adds up, and a single short one does not.
  */
-export type Strain = number;
+export type DegradationScore = number;
 
 export interface BrickHealth extends BrickReport {
   /** Its process accepts connections. */
   readonly runs: boolean;
-  readonly strain: Strain;
+  readonly strain: DegradationScore;
   /** Where the other nodes can ping it. */
   readonly port?: number | undefined;
 }

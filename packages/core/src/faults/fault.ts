@@ -12,12 +12,16 @@ export interface Fault {
   readonly about?: readonly Ip[];
 }
 
-export const fault = (code: FaultCode, what: string, todo: string): Fault => ({ code, what, todo });
+export const fault = (code: FaultCode, what: string, remedy: string): Fault => ({
+  code,
+  what,
+  todo: remedy,
+});
 
 /** A problem of which only the text is known. */
 export const otherFault = (text: string): Fault =>
   fault('other', text, 'see "krillmanager logs agent" and "krillmanager logs krill"');
 
 /** The text of a fault, as in `problems`. A text of an earlier release stays as it is. */
-export const describeFault = ({ code, what, todo }: Fault): string =>
-  code === 'other' ? what : `${what}; ${todo}`;
+export const describeFault = ({ code, what, todo: remedy }: Fault): string =>
+  code === 'other' ? what : `${what}; ${remedy}`;

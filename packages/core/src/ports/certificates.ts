@@ -31,10 +31,10 @@ export interface Certificates {
   /** A certificate authority of the cluster. With its old key, all that it signed stays valid. */
   authority(commonName: string, days: number, key?: Secret): Promise<KeyPair>;
   /** A server certificate with these DNS names and addresses in its SAN. */
-  server(authority: KeyPair, names: readonly string[], days: number): Promise<KeyPair>;
+  server(tlsCa: KeyPair, names: readonly string[], days: number): Promise<KeyPair>;
   inspect(certificate: string): Promise<CertificateFacts>;
   /** A new account key for ACME (PEM), and its thumbprint (RFC 7638). */
   accountKey(): Promise<{ readonly key: Secret; readonly thumbprint: string }>;
   /** Whether this authority's key signed the certificate; false if the text is invalid. */
-  isSignedBy(authority: string, certificate: string): Promise<boolean>;
+  isSignedBy(tlsCa: string, certificate: string): Promise<boolean>;
 }

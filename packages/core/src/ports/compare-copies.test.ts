@@ -5,7 +5,7 @@ import { findDifferences } from './compare-copies.ts';
 const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3', '10.0.0.4', '10.0.0.5'].map(parseIp);
 
 /** One letter for the file of each copy; "-" if it lacks the file. */
-const look = (letters: string) =>
+const poll = (letters: string) =>
   new Map(
     [...letters].map((has, at) => [nodes[at] as never, new Map(has === '-' ? [] : [['f', has]])]),
   );
@@ -23,5 +23,5 @@ test.each([
   ['aab', 'bbc', []],
   ['a--', 'a--', []],
 ])('%s, and then %s', (first, second, differences) => {
-  expect(findDifferences(look(first), look(second))).toEqual(differences);
+  expect(findDifferences(poll(first), poll(second))).toEqual(differences);
 });

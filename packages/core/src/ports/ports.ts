@@ -44,7 +44,7 @@ export interface Ports {
   /** Takes the locks of a Krill that has stopped, or that stops within this time. */
   readonly holdKrill: (timeoutMs: number) => Promise<KrillLocks>;
   /** Lets each of these CAs join anew those parents that have no certificate for its key. */
-  readonly rejoinParents: (cas: readonly string[], say: (line: string) => void) => Promise<void>;
+  readonly rejoinParents: (cas: readonly string[], log: (line: string) => void) => Promise<void>;
   /** Makes a backup in a directory of this server, unless another one is being made. */
   readonly backUp: (directory: string) => Promise<'made' | 'busy'>;
   /** Copies a large file of this server to the volume, for root only. */
@@ -59,7 +59,7 @@ export interface Ports {
   /** Whether the ACME certificate is missing, or due for its renewal. */
   readonly isAcmeDue: () => Promise<boolean>;
   /** The agents go on trying, so a failure is no error. @returns why there is none, or null */
-  readonly orderAcme: (say: (line: string) => void) => Promise<string | null>;
+  readonly orderAcme: (log: (line: string) => void) => Promise<string | null>;
   readonly bricks: {
     /** The node keeps a copy of its former file. */
     readonly replaceFile: (repair: FileRepair) => Promise<void>;

@@ -99,12 +99,12 @@ export function storedUserRisks(keys: Keys, users: StoredUsers): readonly Risk[]
   return [
     ...overridden.map((name) => ({
       what: `the configuration's entry for the user ${name} has no effect, because "krillmanager users ${users[name] ? 'add' : 'remove'}" overrides it`,
-      todo: 'delete it from auth_users, in krill.settings and in krill.secretsFile',
+      remedy: 'delete it from auth_users, in krill.settings and in krill.secretsFile',
       isWarning: true as const,
     })),
     ...lockedOut.map((name) => ({
       what: `the user ${name} cannot log in, because auth_type is ${keys['auth_type']}`,
-      todo: `remove auth_type, or run "krillmanager users remove ${name}"`,
+      remedy: `remove auth_type, or run "krillmanager users remove ${name}"`,
       isWarning: true as const,
     })),
   ];

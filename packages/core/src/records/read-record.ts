@@ -69,7 +69,7 @@ export const readRecord = async <T>(
   );
 
 /** The same on this server's own disk. */
-export const recallRecord = async <T>(
+export const loadRecord = async <T>(
   files: Pick<HostFiles, 'read'>,
   path: string,
   schema: RecordSchema<T>,

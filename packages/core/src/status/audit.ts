@@ -140,12 +140,12 @@ const notCheckedSince = (atMs: number): string => `ROAs are not checked since ${
  */
 export function judgeAudit(record: AuditRecord, nowMs: number, awaitedSinceMs: number) {
   const { failure, summary, unchecked } = record;
-  const todo = 'run "krillmanager audit"';
+  const remedy = 'run "krillmanager audit"';
   const checkedAtMs = summary === null ? awaitedSinceMs : lastCheckMs(summary);
   const isOverdue = nowMs - checkedAtMs >= maxUncheckedMs;
   const overdueText = `${notCheckedSince(checkedAtMs)}: ${unchecked ?? 'no audit has finished'}`;
   const faults = isOverdue
-    ? [...record.faults, fault('roas-unchecked', overdueText, todo)]
+    ? [...record.faults, fault('roas-unchecked', overdueText, remedy)]
     : record.faults;
   // An audit that an outage has interrupted is repeated at once. Its error says nothing of the present.
   const awaitsRetry = uncheckedForMs(record) === 0 && nowMs - record.triedAtMs < minuteMs;
@@ -153,7 +153,7 @@ export function judgeAudit(record: AuditRecord, nowMs: number, awaitedSinceMs: n
     const what = `${notCheckedSince(failure.sinceMs)}: ${failure.why}`;
     return nowMs - failure.sinceMs < 3 * auditEveryMs
       ? { faults, note: what }
-      : { faults: [...faults, fault('audit-fails', what, todo)], note: null };
+      : { faults: [...faults, fault('audit-fails', what, remedy)], note: null };
   }
   if (unchecked === null || isOverdue) return { faults, note: null };
   const sinceMs = Date.parse(summary?.uncheckedSince ?? '');

@@ -4,7 +4,13 @@ import { type Fault, fault } from '../faults/fault.ts';
 import type { FaultCode } from '../faults/fault-codes.ts';
 import type { FaultAt } from '../faults/fold-faults.ts';
 import { hasBarredBrick } from './copy-state.ts';
-import { type Answers, exceptShutOut, hasFault, hasPart, type NodeStatus } from './node-status.ts';
+import {
+  type Answers,
+  exceptShutOut,
+  hasComponent,
+  hasFault,
+  type NodeStatus,
+} from './node-status.ts';
 
 /** The faults that show only in the answers of all nodes together. */
 export const clusterFaults = (
@@ -37,7 +43,7 @@ function lostQuorum(own: NodeStatus, answers: Answers, silent: readonly Ip[]): F
   const missing = silent.length + newServers.length;
   const sound = all.filter((status) => !hasFault(status, ...volumeLost)).length;
   const isRefused = all.some((status) => hasFault(status, 'volume-copies-missing'));
-  const runsKrill = all.some((status) => hasPart(status, 'krill'));
+  const runsKrill = all.some((status) => hasComponent(status, 'krill'));
   const isLost =
     sound === 0
       ? isRefused || (all.length > 0 && missing * 2 > own.nodes.length)
@@ -93,8 +99,8 @@ function outsideSwarm(answers: Answers): Fault | null {
     .map(([ip]) => ip);
   if (about.length === 0 || !all.some(([, { swarm }]) => swarm === 'manager')) return null;
   const what = 'this node is not in the Swarm, so Krill cannot run here';
-  const todo = 'its agent rejoins by itself. If it stays so, see "krillmanager logs agent"';
-  return { ...fault('swarm-fails', what, todo), about };
+  const remedy = 'its agent rejoins by itself. If it stays so, see "krillmanager logs agent"';
+  return { ...fault('swarm-fails', what, remedy), about };
 }
 
 function wayOut({ arbiter }: NodeStatus, answers: Answers): string {
@@ -126,23 +132,23 @@ function unfinishedChange(
   const all = nodes.map((ip) => answers.get(ip));
   if (all.some((each) => each?.swarm !== 'manager' && each?.swarm !== 'worker')) return null;
   const managers = all.filter((each) => each?.swarm === 'manager').length;
-  const todo = 'unless a command still runs, run "krillmanager init" on a manager';
+  const remedy = 'unless a command still runs, run "krillmanager init" on a manager';
   if (managers > 0 && managers < managersWanted) {
     const what = `the Swarm has ${count(managers, 'manager')}, and should have ${managersWanted}`;
-    return fault('init-unfinished', what, todo);
+    return fault('init-unfinished', what, remedy);
   }
   const differ = (of: (status: NodeStatus) => unknown): boolean =>
     new Set([...exceptShutOut(answers).values()].map(of)).size > 1;
   // Different releases are reported as such.
   if (!differ(({ serving }) => serving.hash) || differ(({ release }) => release)) return null;
-  return fault('init-unfinished', 'a change of the services has not reached all nodes', todo);
+  return fault('init-unfinished', 'a change of the services has not reached all nodes', remedy);
 }
 
 /** Names the file, the newest backup, and the command. Null if no damage is known. */
 function damagedData(answers: Answers): Fault | null {
   const all = [...answers.values()];
   // A node reports damage for a while after Krill has left it. A running Krill knows better.
-  const running = all.filter((status) => hasPart(status, 'krill'));
+  const running = all.filter((status) => hasComponent(status, 'krill'));
   const damage = (running.length > 0 ? running : all).find((each) => each.krillDamage)?.krillDamage;
   if (damage === undefined) return null;
   const [newest] = all
@@ -196,10 +202,10 @@ export function serviceFaults(
     return [{ ...fault('service-surplus', what, `if it stays so, see ${logs}`), node: null }];
   }
   if (name === 'krill') return [{ ...missingKrill(answers, mayRunKrill), node: null }];
-  const todo = `if it stays so, see "krillmanager logs agent" and ${logs}`;
+  const remedy = `if it stays so, see "krillmanager logs agent" and ${logs}`;
   return [...answers]
-    .filter(([, status]) => !hasPart(status, name))
-    .map(([node]) => ({ ...fault('service-missing', `${name} does not run`, todo), node }));
+    .filter(([, status]) => !hasComponent(status, name))
+    .map(([node]) => ({ ...fault('service-missing', `${name} does not run`, remedy), node }));
 }
 
 function missingKrill(answers: Answers, mayRunKrill: readonly Ip[]): Fault {

@@ -13,7 +13,7 @@ import {
   type Answers,
   describeRefusal,
   faultsOf,
-  hasPart,
+  hasComponent,
   type NodeStatus,
 } from './node-status.ts';
 import { withPlainErrors } from './plain-errors.ts';
@@ -138,7 +138,7 @@ export const isInHeadline = ({ code }: Fault): boolean =>
 /** A node reports a refusal for some seconds longer. If Krill answers anywhere, it is outdated. */
 function withoutOldRefusals(own: NodeStatus, found: Answers): Answers {
   const isRunning = [...answersOfCluster(own, found).values()].some((status) =>
-    hasPart(status, 'krill'),
+    hasComponent(status, 'krill'),
   );
   if (!isRunning) return found;
   return new Map(
@@ -169,7 +169,7 @@ const inPlainWords = (answers: Answers): Answers =>
 export function setupProgressIn(answers: Answers): SetupProgress {
   const { ca = null, publishers } =
     [...answers.values()].find(
-      (status) => (status.ca ?? status.publishers) !== undefined && hasPart(status, 'krill'),
+      (status) => (status.ca ?? status.publishers) !== undefined && hasComponent(status, 'krill'),
     ) ?? {};
   return { ca, ...(publishers !== undefined && { publishers }) };
 }
@@ -203,7 +203,7 @@ function newestBackup({ nodes }: NodeStatus, answers: Answers) {
 }
 
 const runs = (status: NodeStatus | undefined, name: string): boolean =>
-  hasPart(status, name) || (name === 'krill' && status?.runsUnlistedKrill === true);
+  hasComponent(status, name) || (name === 'krill' && status?.runsUnlistedKrill === true);
 
 function servicesOf(own: NodeStatus, answers: Answers, nodes: number) {
   const service = (name: string, desired: number) => ({

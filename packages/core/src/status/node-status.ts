@@ -108,7 +108,7 @@ export const statusSchema = recordOf(() => ({
     ready: flag,
   }),
   /** The product's containers on this node. */
-  parts: partOf<PartStatus>({ name: text, running: flag, healthy: flag }).array(),
+  parts: partOf<ComponentStatus>({ name: text, running: flag, healthy: flag }).array(),
   /** Why Krill does not start although Swarm placed it here; absent if nothing prevents it. */
   krillRefusal: extra<KrillRefusal>(),
   /** Another program listens on Krill's port here. */
@@ -192,7 +192,7 @@ export interface CertificateSource {
   readonly expiresAt?: string;
 }
 
-export interface PartStatus {
+export interface ComponentStatus {
   readonly name: string;
   readonly id: string;
   readonly running: boolean;
@@ -204,11 +204,11 @@ export interface PartStatus {
 export type Domains = ServiceSettings['domains'];
 
 /** Whether a service runs on the node and is healthy; false if no agent answers. */
-export const hasPart = (status: NodeStatus | null | undefined, name: string): boolean =>
+export const hasComponent = (status: NodeStatus | null | undefined, name: string): boolean =>
   status?.parts.some((part) => part.name === name && part.running && part.healthy) ?? false;
 
 /** The node serves, and has Docker, the volume and the Swarm. A stopped node serves nothing. */
-export const isWell = ({ serving, stopped, copies, storage, swarm }: NodeStatus): boolean =>
+export const isHealthy = ({ serving, stopped, copies, storage, swarm }: NodeStatus): boolean =>
   (stopped === true || (serving.healthy && serving.ready)) &&
   copies !== undefined &&
   ['ok', 'healing', 'client'].includes(storage) &&

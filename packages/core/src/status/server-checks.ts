@@ -124,7 +124,7 @@ const checkUsablePaths: Check<Fault> = (server) =>
   checkPaths(
     'no-link',
     'execute',
-  )(server).map(({ what, todo }) => fault('path-unusable', what, todo));
+  )(server).map(({ what, todo: remedy }) => fault('path-unusable', what, remedy));
 
 /** A file that cannot be written does no harm while it has the names of all nodes. A mirror needs none. */
 const checkHostsFile =
@@ -168,8 +168,8 @@ const checkGlusterd: Check<Advice> = ({ name, facts }) => {
 
 const checkBrick: Check<Advice> = ({ name, facts: { brick = 'absent' }, brickUse }) => {
   if (brickUse === undefined || brick === 'absent' || brick === 'empty') return [];
-  const advise = (state: string, todo: string) => [
-    { what: `${paths.brick} on ${name} ${state}`, todo },
+  const advise = (state: string, remedy: string) => [
+    { what: `${paths.brick} on ${name} ${state}`, todo: remedy },
   ];
   if (brick === 'broken') {
     return advise(
@@ -179,11 +179,11 @@ const checkBrick: Check<Advice> = ({ name, facts: { brick = 'absent' }, brickUse
   }
   // GlusterFS would mix the directory's contents with the volume, even those of an earlier brick.
   if (brickUse === 'new') {
-    const todo =
+    const remedy =
       brick === 'used'
         ? `it is an old brick, and may be the last copy of Krill's keys: see "An old brick" in docs/install.md. Rename it to brick.old, do not delete it, and run this command again`
         : 'it has other data: move that elsewhere, and run this command again';
-    return advise('is not empty', todo);
+    return advise('is not empty', remedy);
   }
   if (brick === 'used') return [];
   return advise(
@@ -202,8 +202,9 @@ const checkMemory =
     if (krillHost !== host || memoryBytes === undefined) return [];
     if (memoryBytes >= minMemoryShare * limits.krillMiB * mebibyte) return [];
     const what = `${name} has ${Math.round(memoryBytes / mebibyte)} MiB of memory, and Krill may take ${limits.krillMiB} MiB`;
-    const todo = 'add memory, or lower the limit of Krill: "limits.krillMiB" in the configuration';
-    return [{ what, todo }];
+    const remedy =
+      'add memory, or lower the limit of Krill: "limits.krillMiB" in the configuration';
+    return [{ what, todo: remedy }];
   };
 
 const maxSkewMs = 2000;
@@ -249,5 +250,5 @@ export const checkForStatus = (server: CheckedServer) => ({
   faults: serverChecks.flatMap((row) => (row.status === 'fault' ? row.check(server) : [])),
   notes: serverChecks
     .flatMap((row) => (row.status === 'note' ? row.check(server) : []))
-    .map(({ what, todo }) => `${what}; ${todo}`),
+    .map(({ what, todo: remedy }) => `${what}; ${remedy}`),
 });

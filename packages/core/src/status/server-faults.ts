@@ -35,8 +35,8 @@ export function dockerFaults(
     [docker?.rootDir.startsWith('/var/snap/'), `${runs} the confinement of a snap`, noSnap],
     [docker?.usernsRemap, `${runs} userns-remap`, noRemap],
   ] as const;
-  return refused.flatMap(([found, what, todo]) =>
-    found ? [fault('docker-unsupported', what, todo)] : [],
+  return refused.flatMap(([found, what, remedy]) =>
+    found ? [fault('docker-unsupported', what, remedy)] : [],
   );
 }
 

@@ -323,10 +323,10 @@ describe('open-cluster-ports', () => {
 
   test('only prints with --dry-run, as commands that do the same', async () => {
     await lab.exec('h1', ['nft', 'delete', 'table', 'inet', 'krillmanager']);
-    const { code, said } = await command('--dry-run');
+    const { code, said: output } = await command('--dry-run');
     expect(code).toBe(0);
     expect((await lab.exec('h1', ['nft', 'list', 'tables'])).includes('krillmanager')).toBe(false);
-    await lab.sh('h1', said);
+    await lab.sh('h1', output);
     await lab.exec('h1', ['nft', 'list', 'table', 'inet', 'krillmanager']);
   });
 
@@ -337,8 +337,8 @@ describe('open-cluster-ports', () => {
        printf '#!/bin/sh\\necho "$@" >> /run/ufw-said\\n' > /usr/local/sbin/ufw; chmod +x /usr/local/sbin/ufw`,
     );
     expect(await command('--peers', '10.0.0.9')).toMatchObject({ code: 0 });
-    const said = await lab.exec('h1', ['cat', '/run/ufw-said']);
-    expect(said).toContain('allow proto tcp from 10.0.0.9 to any port 24007:24008\n');
+    const output = await lab.exec('h1', ['cat', '/run/ufw-said']);
+    expect(output).toContain('allow proto tcp from 10.0.0.9 to any port 24007:24008\n');
     await lab.sh('h1', 'rm -r /etc/ufw; iptables -P INPUT DROP');
     const closed = await command();
     await lab.sh('h1', 'iptables -P INPUT ACCEPT');

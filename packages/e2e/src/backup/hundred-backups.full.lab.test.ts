@@ -9,7 +9,7 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { makeBackup } from '@krillmanager/backup/archive/make-backup';
 import { minuteMs } from '@krillmanager/core';
 import { writeExport } from '@krillmanager/krill-data';
-import { standStillOf } from '@krillmanager/supervisor/export/stand-still';
+import { freezeOf } from '@krillmanager/supervisor/export/stand-still';
 import { isFull } from '@krillmanager/testkit/counts';
 import { quickKeys } from '@krillmanager/testkit/quick-keys/quick-keys';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
@@ -93,9 +93,7 @@ async function backUp(file: string): Promise<void> {
       now: new Date(),
       progress: () => undefined,
     }),
-    writeExport(join(work, 'data'), standStillOf({ pid, freeze, thaw }), copy).then(() =>
-      copy.end(),
-    ),
+    writeExport(join(work, 'data'), freezeOf({ pid, freeze, thaw }), copy).then(() => copy.end()),
   ]);
   expect(made.objects).toBeGreaterThan(registry.cas * registry.roas);
 }

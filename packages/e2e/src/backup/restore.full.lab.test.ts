@@ -155,15 +155,16 @@ test('on new servers, clients go on with the token, authority and anchor that th
   const [token, before] = [await cluster.adminToken(), await published('h1')];
   await backUp('h1', '/root/last.tgz');
   const archive = await lab.sh('h1', 'base64 /root/last.tgz');
-  const [authority, tal] = ['ca.pem', 'testbed.tal'].map(
-    (name) => `${place.dir}/shared/${name}`,
-  ) as [string, string];
-  const known = [authority, tal].map((file) => [file, readFileSync(file)] as const);
+  const [tlsCa, tal] = ['ca.pem', 'testbed.tal'].map((name) => `${place.dir}/shared/${name}`) as [
+    string,
+    string,
+  ];
+  const known = [tlsCa, tal].map((file) => [file, readFileSync(file)] as const);
   await cluster.prepare(hosts, smallTestbed.configuration);
   await cluster.init();
   await lab.sh('h1', 'base64 -d >/root/last.tgz', { stdin: archive });
-  const said = await lab.exec('h1', restoreArgv('/root/last.tgz'), { timeoutMs: 10 * minuteMs });
-  expect(said).toContain(`${before.length} of ${before.length} ROAs valid`);
+  const output = await lab.exec('h1', restoreArgv('/root/last.tgz'), { timeoutMs: 10 * minuteMs });
+  expect(output).toContain(`${before.length} of ${before.length} ROAs valid`);
   await cluster.trust('h1');
   for (const [file, content] of known) expect(readFileSync(file)).toEqual(content);
   expect(await cluster.adminToken()).toBe(token);

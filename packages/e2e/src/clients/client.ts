@@ -11,8 +11,8 @@ export interface ContinuousClient {
 const defaultTimeoutMs = 3000;
 
 /** Fetches the notification over HTTPS, each time on a new connection. */
-export function fetchContinuously(ip: string, authority: string): ContinuousClient {
-  const ca = readFileSync(authority);
+export function fetchContinuously(ip: string, tlsCa: string): ContinuousClient {
+  const ca = readFileSync(tlsCa);
   return askContinuously(`https ${ip}`, () => fetchNotification(ip, ca));
 }
 
@@ -45,18 +45,18 @@ function askContinuously(what: string, ask: () => Promise<string>): ContinuousCl
 /** @throws Error unless the daemon sends its greeting, its modules and the end of the list. */
 export function listModules(ip: string, timeoutMs = defaultTimeoutMs): Promise<string> {
   return new Promise((resolve, reject) => {
-    let said = '';
+    let output = '';
     const socket = connect({ host: ip, port: 873, timeout: timeoutMs });
     socket.once('data', () => socket.write('@RSYNCD: 31.0\n#list\n'));
     socket.on('data', (chunk) => {
-      said += chunk.toString('latin1');
+      output += chunk.toString('latin1');
     });
     socket.on('timeout', () => socket.destroy(new Error('timeout')));
     socket.on('error', reject);
     socket.on('close', () =>
-      said.includes('repo') && said.includes('@RSYNCD: EXIT')
-        ? resolve(said)
-        : reject(new Error(`closed after ${JSON.stringify(said)}`)),
+      output.includes('repo') && output.includes('@RSYNCD: EXIT')
+        ? resolve(output)
+        : reject(new Error(`closed after ${JSON.stringify(output)}`)),
     );
   });
 }

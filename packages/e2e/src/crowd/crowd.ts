@@ -47,8 +47,11 @@ export class Crowd {
       { length: count },
       (_, at): Client => ({ localAddress: this.#addresses[at % addresses] ?? '' }),
     );
-    const authority = readFileSync(this.#cluster.authority, 'utf8');
+    const tlsCa = readFileSync(this.#cluster.authority, 'utf8');
     const uri = `https://rrdp.lab${largeSnapshot}`;
-    return this.downloads.start({ uri, ip: this.#cluster.ip(host), authority, isHttp2 }, clients);
+    return this.downloads.start(
+      { uri, ip: this.#cluster.ip(host), authority: tlsCa, isHttp2 },
+      clients,
+    );
   }
 }

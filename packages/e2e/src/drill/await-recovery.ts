@@ -3,15 +3,15 @@ import { messageOf, minuteMs } from '@krillmanager/core';
 import type { LabHost } from '@krillmanager/testkit/lab';
 import type { Cluster } from '../harness/cluster.ts';
 import { withoutAbsent } from './faults/absence.ts';
-import type { Fault } from './faults/faults.ts';
+import type { DrillFault } from './faults/faults.ts';
 import type { Layout } from './layout.ts';
 import { type FollowReadmission, isAnyDegraded, type RunRemedy } from './readmissions.ts';
 import { problemsIn, remediesIn, remedyTimer } from './remedies.ts';
 
 const usualMinutes = 8;
-const lookEveryMs = 1500;
+const pollIntervalMs = 1500;
 
-export type Aftermath = Pick<Fault, 'remains' | 'takesMinutes'>;
+export type Aftermath = Pick<DrillFault, 'remains' | 'takesMinutes'>;
 
 export interface Recovery {
   readonly cluster: Cluster;
@@ -39,8 +39,8 @@ export async function awaitRecovery(
       .then((status) => (absent ? withoutAbsent(status, cluster.ip(absent)) : status))
       .catch(messageOf);
   const nextRemedy = remedyTimer();
-  for (let look = 0; ; look += 1) {
-    const host = hosts[look % hosts.length] ?? 'h1';
+  for (let poll = 0; ; poll += 1) {
+    const host = hosts[poll % hosts.length] ?? 'h1';
     const status = await readStatus(host);
     const unseen = await Promise.all(struck.map(({ remains }) => remains?.(cluster, layout) ?? []));
     const problems = [...problemsIn(status), ...unseen.flat()];
@@ -59,7 +59,7 @@ export async function awaitRecovery(
       const ip = due.ip ?? manager?.ip;
       await runRemedy(ip ? cluster.hostOf(ip) : host, due.line, problems);
     }
-    await sleep(lookEveryMs);
+    await sleep(pollIntervalMs);
   }
 }
 
@@ -69,7 +69,7 @@ export async function awaitReadmission(
   host: LabHost,
 ): Promise<readonly string[]> {
   const isOverdue = recoveryDeadline([], Date.now());
-  for (; ; await sleep(lookEveryMs)) {
+  for (; ; await sleep(pollIntervalMs)) {
     const status = await cluster.status(host).catch(messageOf);
     const hasAnswered = typeof status !== 'string';
     const backoffMs = hasAnswered ? await followReadmission(status, Date.now()) : null;

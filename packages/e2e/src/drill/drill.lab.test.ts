@@ -18,7 +18,7 @@ const place = { dir: '/var/tmp/krillmanager-lab-faults', net: '10.70.0', net6: '
 const cluster = new Cluster(place);
 const { lab } = cluster;
 const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
-const say = (line: string): void => void process.stdout.write(`${line}\n`);
+const log = (line: string): void => void process.stdout.write(`${line}\n`);
 
 jest.setTimeout(15 * minuteMs);
 
@@ -34,9 +34,9 @@ test(
     const drill = await Drill.open(cluster, hosts, seed, new History('test'));
     // Each of the others takes longer than the short drill.
     const among = allFaults.filter(({ isAlone }) => isFull || !isAlone);
-    const plan = { seed, minutes: counts.drillMinutes, minChanges: 11, among, say };
+    const plan = { seed, minutes: counts.drillMinutes, minChanges: 11, among, log };
     const result = await runDrill(drill, plan).finally(() => drill.close());
-    say(describeDrill(result));
+    log(describeDrill(result));
     expect(result.violations).toEqual([]);
     expect(result.writes.accepted).toBeGreaterThan(10);
   },

@@ -15,7 +15,7 @@ import { Reader } from './clients/reader.ts';
 import { Validators } from './clients/validators.ts';
 import { Writer } from './clients/writer.ts';
 import { forbidsReturn, recordRepairs } from './faults/absence.ts';
-import type { Fault } from './faults/faults.ts';
+import type { DrillFault } from './faults/faults.ts';
 import { type Stage, strikeBriefly, strikeLasting } from './faults/strike-faults.ts';
 import type { History, Violation } from './history.ts';
 import { readSwarm } from './layout.ts';
@@ -121,11 +121,11 @@ export class Drill {
     return [...this.#readers.values()].reduce((sum, { requests }) => sum + requests, 0);
   }
 
-  get #present(): readonly [LabHost, ...LabHost[]] {
+  get #current(): readonly [LabHost, ...LabHost[]] {
     return this.#hosts.filter((host) => host !== this.absent) as [LabHost, ...LabHost[]];
   }
 
-  #apiOf(host = this.#present[0]): KrillApi {
+  #apiOf(host = this.#current[0]): KrillApi {
     return this.#apis.get(host) as KrillApi;
   }
 
@@ -134,8 +134,8 @@ export class Drill {
   }
 
   /** Lets the faults strike and end. Then the cluster has to become healthy, with all its ROAs. */
-  async round(faults: readonly Fault[], number = 1): Promise<Round> {
-    const [cluster, hosts, { seed, id, hasArbiter }] = [this.#cluster, this.#present, this.#setup];
+  async round(faults: readonly DrillFault[], number = 1): Promise<Round> {
+    const [cluster, hosts, { seed, id, hasArbiter }] = [this.#cluster, this.#current, this.#setup];
     const { absent } = this;
     // The host that is about to become absent may lead.
     const { leader, managers } = await readSwarm(cluster, this.#hosts);

@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals';
 import type { LabHost } from '@krillmanager/testkit/lab';
 import { allFaults, faultsNamed, suitsShape } from './faults/deal-faults.ts';
-import type { Fault, Scene } from './faults/faults.ts';
+import type { DrillFault, Scene } from './faults/faults.ts';
 import { type Layout, targetsFirst } from './layout.ts';
 
 const layout: Layout = { hasArbiter: false, managers: ['h2', 'h3', 'h4'] };
 const order: readonly LabHost[] = ['h5', 'h5', 'h1', 'h4', 'h2', 'h3'];
-const faultNamed = (name: string) => faultsNamed(name)[0] as Fault;
+const faultNamed = (name: string) => faultsNamed(name)[0] as DrillFault;
 
 test.each([
   ['power-two', false, 'h5,h1'],

@@ -71,7 +71,7 @@ function readOptions() {
   return { ...values, nodes, minutes, seed, round, among, areChosen: only !== null };
 }
 
-const say = (line: string): void => void process.stderr.write(`${line}\n`);
+const log = (line: string): void => void process.stderr.write(`${line}\n`);
 
 async function main(options: ReturnType<typeof readOptions>): Promise<number> {
   const { nodes, seed, arbiter, round, keep } = options;
@@ -80,11 +80,11 @@ async function main(options: ReturnType<typeof readOptions>): Promise<number> {
   cluster.release = options.release ?? null;
   const hosts = Array.from({ length: nodes }, (_, at): LabHost => `h${at + 1}`);
   if (!keep || (await cluster.lab.status()).hosts.length === 0) {
-    say(`Forming a cluster of ${nodes} in ${dir}, for seed ${seed} …`);
+    log(`Forming a cluster of ${nodes} in ${dir}, for seed ${seed} …`);
     const storage = arbiter ? `storage: { arbiter: ${cluster.ip(arbiterHost)} }\n` : '';
     await cluster.form(hosts, `${smallTestbed.configuration}${storage}`);
   } else if (options.absent) await cluster.lab.up(nodes);
-  say('Waiting until the cluster is healthy, with complete bricks …');
+  log('Waiting until the cluster is healthy, with complete bricks …');
   const status = await cluster.awaitWhole();
   if (status.nodes.length !== nodes || (await cluster.hasArbiter()) !== (arbiter === true))
     throw new Error(`the cluster in ${dir} has another shape: leave out --keep to replace it`);
@@ -95,15 +95,15 @@ async function main(options: ReturnType<typeof readOptions>): Promise<number> {
   const mirrors: readonly LabHost[] = options.mirror ? [`h${nodes + 1}`] : [];
   await cluster.lab.up(nodes + mirrors.length);
   const drill = await Drill.open(cluster, hosts, seed, history, { mirrors, absent });
-  say(`The drill begins. Each round gets a line when it ends. The history is in ${history.file}`);
+  log(`The drill begins. Each round gets a line when it ends. The history is in ${history.file}`);
   const early = new AbortController();
   process.once('SIGTERM', () => early.abort());
-  const result = await runDrill(drill, { ...options, say, stop: early.signal }).finally(() =>
+  const result = await runDrill(drill, { ...options, log, stop: early.signal }).finally(() =>
     drill.close(),
   );
   process.stdout.write(options.json ? `${JSON.stringify(result)}\n` : describeDrill(result));
   if (result.ok && !keep) await cluster.lab.down();
-  else say(`  The lab is up: LAB_DIR=${dir} scripts/lab status`);
+  else log(`  The lab is up: LAB_DIR=${dir} scripts/lab status`);
   return result.ok ? 0 : 1;
 }
 
@@ -113,6 +113,6 @@ try {
   if (options.help) process.stdout.write(usage);
   else process.exitCode = await main(options);
 } catch (error) {
-  say(`✗ ${messageOf(error)}${options ? '' : '\n  see "scripts/drill --help"'}`);
+  log(`✗ ${messageOf(error)}${options ? '' : '\n  see "scripts/drill --help"'}`);
   process.exitCode = options ? 1 : 2;
 }

@@ -27,14 +27,14 @@ test.each<readonly [string, number, readonly Happening[]]>([
 async function follow(past: readonly Happening[], codes: readonly string[]) {
   const entries = [...past];
   const commands: string[] = [];
-  const look = followReadmissions(
+  const poll = followReadmissions(
     { hostOf: (ip) => `h${Number(ip.at(-1))}` },
     { entries, record: (entry) => entries.push(entry) },
     async (host, line) => commands.push(`${host}: ${line}`) > 0,
   );
   const nodes = ['manager', 'worker', 'manager'].map((swarm, at) => ({ ip: `::${at + 1}`, swarm }));
   for (const [at, code] of codes.entries())
-    await look({ nodes, faults: [{ code, nodes: ['::1'] }] } as unknown as StatusJson, at * 15_000);
+    await poll({ nodes, faults: [{ code, nodes: ['::1'] }] } as unknown as StatusJson, at * 15_000);
   return [...commands, ...entries.slice(past.length)];
 }
 

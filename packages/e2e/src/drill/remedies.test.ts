@@ -17,8 +17,8 @@ test.each([
   ['init-unfinished', `run "${removal}"`, true, []],
   ['volume-no-quorum', 'run "krillmanager recover" on 10.0.0.2', true, []],
   ['node-shut-out', 'run "krillmanager undrain 10.0.0.2"', false, []],
-])('%s says: %s (a node is absent: %s)', (code, todo, hasAbsent, remedies) => {
-  const faults = [{ code, nodes: ['10.0.0.2'], what: 'a fault', todo }];
+])('%s says: %s (a node is absent: %s)', (code, remedy, hasAbsent, remedies) => {
+  const faults = [{ code, nodes: ['10.0.0.2'], what: 'a fault', todo: remedy }];
   const status = { ok: false, copiesWhole: true, nodes: [], faults } as unknown as StatusJson;
   expect(remediesIn(status, hasAbsent)).toEqual(remedies);
 });

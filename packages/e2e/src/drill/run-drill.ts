@@ -4,7 +4,7 @@ import { describeWaits } from './checks/check-progress.ts';
 import type { Drill, Round } from './drill.ts';
 import { comeback, departure, weightsBesideAbsence } from './faults/absence.ts';
 import { type Choice, dealFaults, faultsFor, openingRounds } from './faults/deal-faults.ts';
-import type { Fault } from './faults/faults.ts';
+import type { DrillFault } from './faults/faults.ts';
 import type { Violation } from './history.ts';
 import { isDecision } from './remedies.ts';
 
@@ -16,14 +16,14 @@ export interface DrillPlan extends Choice {
   readonly minChanges?: number;
   /** Only this round runs. The first one is 1. */
   readonly round?: number | undefined;
-  readonly say: (line: string) => void;
+  readonly log: (line: string) => void;
   /** No round begins after it, and the last checks follow. */
   readonly stop?: AbortSignal;
 }
 
 export type DrillResult = Awaited<ReturnType<typeof runDrill>>;
 
-function* allRounds(plan: DrillPlan): Iterable<readonly Fault[]> {
+function* allRounds(plan: DrillPlan): Iterable<readonly DrillFault[]> {
   yield* openingRounds(plan);
   const weights = plan.absent ? weightsBesideAbsence : {};
   yield* dealFaults(faultsFor(plan), seeded(`faults ${plan.seed}`), weights);
@@ -40,17 +40,17 @@ export function* roundsOf(plan: DrillPlan) {
 
 /** Runs rounds until the time is over, or until a rule is broken. */
 export async function runDrill(drill: Drill, plan: DrillPlan) {
-  const { seed, minutes, minChanges = 0, say, stop } = plan;
+  const { seed, minutes, minChanges = 0, log, stop } = plan;
   const countOf = (outcome: string): number =>
     drill.history.entries.filter((each) => each.kind === 'write' && each.outcome === outcome)
       .length;
   const endMs = Date.now() + minutes * minuteMs;
   const rounds: Round[] = [];
-  const play = async (faults: readonly Fault[], number = 0): Promise<void> => {
+  const play = async (faults: readonly DrillFault[], number = 0): Promise<void> => {
     const round = await drill.round(faults, number);
     rounds.push(round);
     const title = number === 0 ? faults[0]?.host : `round ${number}`;
-    say(`${new Date().toISOString().slice(11, 19)} ${title}, ${describeRound(faults, round)}`);
+    log(`${new Date().toISOString().slice(11, 19)} ${title}, ${describeRound(faults, round)}`);
   };
   const { absent } = drill;
   if (absent) await play([departure(absent)]);
@@ -90,7 +90,10 @@ export async function runDrill(drill: Drill, plan: DrillPlan) {
   };
 }
 
-function describeRound(faults: readonly Fault[], { wellAfterMs, cures, waits }: Round): string {
+function describeRound(
+  faults: readonly DrillFault[],
+  { wellAfterMs, cures, waits }: Round,
+): string {
   const names = faults.map(
     ({ name, isSequel }, at) => `${isSequel ? ', then ' : at > 0 ? ' + ' : ''}${name}`,
   );

@@ -24,10 +24,10 @@ export async function addMirror(cluster: Cluster, host: LabHost, origins: readon
     lab.sh(host, `mkdir -p /etc/krillmanager; cat >${file}; sync -f /etc`, { stdin });
   await write('/etc/krillmanager/origin.pem', readFileSync(cluster.authority));
   await write(paths.configuration, configuration);
-  const said = await lab.exec(host, ['krillmanager', 'init'], { timeoutMs: 600_000 });
+  const output = await lab.exec(host, ['krillmanager', 'init'], { timeoutMs: 600_000 });
   appendFileSync(
     cluster.authority,
     await lab.exec(host, ['cat', `${paths.serving}/tls/authority.pem`]),
   );
-  return said;
+  return output;
 }

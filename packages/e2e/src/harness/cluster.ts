@@ -141,10 +141,10 @@ export class Cluster {
   /** The status as the given host sees it. The output is read whatever the exit code is. */
   async status(host: LabHost): Promise<StatusJson> {
     const { stdout, stderr } = await this.lab.tryExec(host, ['krillmanager', 'status', '--json']);
-    const said = stdout === '' ? {} : (JSON.parse(stdout) as Partial<StatusJson>);
+    const output = stdout === '' ? {} : (JSON.parse(stdout) as Partial<StatusJson>);
     // Without a status, the output contains the reason.
-    if (said.nodes === undefined) throw new Error(`status on ${host}: ${stdout}${stderr}`);
-    return said as StatusJson;
+    if (output.nodes === undefined) throw new Error(`status on ${host}: ${stdout}${stderr}`);
+    return output as StatusJson;
   }
 
   /**
@@ -152,9 +152,9 @@ export class Cluster {
    * processes.
    */
   async awaitHealthy(host: LabHost = 'h1', timeoutMs = 180_000): Promise<StatusJson> {
-    const isWell = ({ ok }: StatusJson): boolean => ok;
+    const isHealthy = ({ ok }: StatusJson): boolean => ok;
     try {
-      return await eventually(() => this.status(host), isWell, timeoutMs, complaintsOf);
+      return await eventually(() => this.status(host), isHealthy, timeoutMs, complaintsOf);
     } catch (error) {
       throw new Error(`${(error as Error).message}; hangs: ${await this.#hanging()}`);
     }
@@ -290,7 +290,7 @@ export class Cluster {
     const script = `cd /var/lib/krillmanager/publish
       serial=$(grep -o 'serial="[0-9]*"' rrdp/notification.xml | head -1 | tr -dc 0-9)
       case $(readlink rsync/current)_ in *_serial_"$serial"_*) echo same ;; esac`;
-    const isSame = (said: string): boolean => said.trim() === 'same';
+    const isSame = (output: string): boolean => output.trim() === 'same';
     await eventually(() => this.lab.sh(host, script), isSame, rsyncFollowsMs);
   }
 

@@ -54,7 +54,7 @@ export const noKrill: Outage = {
   end: (cluster) =>
     eventually(
       () => scaleKrill(cluster, 1),
-      (said) => said !== '',
+      (output) => output !== '',
       timeoutMs,
     ),
 };

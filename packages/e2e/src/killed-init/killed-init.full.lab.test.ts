@@ -89,7 +89,7 @@ async function formWithKills(
   between: () => Promise<void> = async () => undefined,
 ): Promise<Formed> {
   const met: Moment[] = [];
-  let said = '';
+  let output = '';
   const verdict: Verdict = (event) => {
     const now = moments.find(
       (moment) =>
@@ -101,8 +101,8 @@ async function formWithKills(
   };
   for (;;) {
     const { killed, code, stdout, stderr } = await killableInit(cluster, verdict);
-    said += `${stdout}${stderr}`;
-    if (code === 0) return { met, said };
+    output += `${stdout}${stderr}`;
+    if (code === 0) return { met, said: output };
     if (!killed) {
       throw new Error(`after kills ${met.map(inWords).join(', ')}: exit code ${code}\n${stderr}`);
     }
@@ -176,10 +176,10 @@ describe(`a cluster whose init was killed ${some.map(inWords).join(', ')}`, () =
   beforeAll(async () => {
     await restoreDisks(cluster);
     await watchProcesses(cluster);
-    const { met, said } = await formWithKills(some, async () => {
+    const { met, said: output } = await formWithKills(some, async () => {
       formation.material ??= await seeJoinMaterial(cluster);
     });
-    formation.said = said;
+    formation.said = output;
     expect(met).toEqual(some);
   }, 10 * minuteMs);
 

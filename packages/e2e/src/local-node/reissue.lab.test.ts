@@ -89,10 +89,10 @@ test.each([2, 48, 2400])(
     roa('add', 80_000 + hours);
     const reissuer = newReissuer();
     clockIs('unsynchronised');
-    await reissuer.look();
+    await reissuer.poll();
     expect(reissuer.findings.faults).toMatchObject([{ code: 'clock-behind' }]);
     clockIs('synchronised');
-    await reissuer.look();
+    await reissuer.poll();
     await validatorsAgree();
     expect(reissuer.findings).toEqual({ faults: [], notes: [] });
     expect(await readSchedulersTime(krill().data)).toBeLessThan(Date.now() + 1000);

@@ -38,15 +38,15 @@ async function publishTwiceInOneSecond(): Promise<void> {
 
 test('a manifest with the date of the one before gets a successor', async () => {
   const standIn = new StandIn(node.supervision(), never);
-  await standIn.look();
+  await standIn.poll();
   await publishTwiceInOneSecond();
   const repeated = revision();
-  for (const _ of ['it may go on', 'the burst is over']) await standIn.look();
+  for (const _ of ['it may go on', 'the burst is over']) await standIn.poll();
   await awaitServed();
   const next = revision();
   expect(next.number).toBe(repeated.number + 1);
   expect(next.this_update.slice(0, 19) > repeated.this_update.slice(0, 19)).toBe(true);
-  for (const _ of ['the successor', 'nothing new']) await standIn.look();
+  for (const _ of ['the successor', 'nothing new']) await standIn.poll();
   expect(revision()).toEqual(next);
   expect(standIn.findings).toEqual({ faults: [], notes: [expect.stringContaining('which-krill')] });
   await node.validatorsAgree();
@@ -58,6 +58,6 @@ test('the locks of unknown CAs are removed', async () => {
   for (let at = 0; at < 1100; at += 1)
     await expect(krill().api.ca(`unknown-${at}`)).rejects.toThrow('ca-unknown');
   expect(locks().length).toBeGreaterThan(1100);
-  await new StandIn(node.supervision(), never).look();
+  await new StandIn(node.supervision(), never).poll();
   expect(locks()).toEqual(before);
 });

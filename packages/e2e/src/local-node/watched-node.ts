@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect } from '@jest/globals';
 import { type ClockState, hourMs, minuteMs } from '@krillmanager/core';
 import { prepareData } from '@krillmanager/krill-data';
 import { krillCapabilities } from '@krillmanager/supervisor/krill/krill-capabilities';
-import { type Places, placesBelow } from '@krillmanager/supervisor/paths';
+import { type KrillPaths, krillPathsBelow } from '@krillmanager/supervisor/paths';
 import { clockOffsetMs } from '@krillmanager/supervisor/reissue/clock';
 import { reissueCas } from '@krillmanager/supervisor/reissue/reissue-cas';
 import { recordColdStart } from '@krillmanager/supervisor/reissue/reissue-record';
@@ -21,7 +21,7 @@ export function watchedNode(which?: 'unpatched') {
   const never = new AbortController().signal;
   let node: Awaited<ReturnType<typeof startLocalNode>>;
   let krill: typeof node.krill;
-  let places: Places;
+  let paths: KrillPaths;
   let validators: readonly RelyingParty[];
   const krillc = (line: string): string => krill.krillc(...line.split(' '));
   const roa = (verb: 'add' | 'remove', as: number) =>
@@ -36,7 +36,7 @@ export function watchedNode(which?: 'unpatched') {
       reissue: `${dir}/reissue`,
       reissueOrder: `${dir}/order`,
     };
-    places = { ...placesBelow(dir), ...records, data: krill.data };
+    paths = { ...krillPathsBelow(dir), ...records, data: krill.data };
     validators = newValidators();
     await validatorsAgree();
   });
@@ -85,14 +85,14 @@ export function watchedNode(which?: 'unpatched') {
   }
 
   const clockIs = (state: ClockState) =>
-    writeFileSync(places.clock, JSON.stringify({ state, offsetMs: clockOffsetMs() }));
+    writeFileSync(paths.clock, JSON.stringify({ state, offsetMs: clockOffsetMs() }));
   const supervision = () => ({
-    places,
+    paths,
     api: krill.api,
     can: krillCapabilities(),
     renewalMs: 8 * hourMs,
     publishes: true,
-    say: () => undefined,
+    log: () => undefined,
   });
   const newReissuer = () =>
     new Reissuer({ ...supervision(), reissue: reissueCas(supervision(), never) }, never);
@@ -121,10 +121,10 @@ export function watchedNode(which?: 'unpatched') {
     clockIs('synchronised');
     await restart({}, async () => {
       execFileSync('sh', ['-c', revert]);
-      await recordColdStart(places, 'of a revert', never);
+      await recordColdStart(paths, 'of a revert', never);
     });
     roa('add', 65_111);
-    await newReissuer().look();
+    await newReissuer().poll();
     await awaitServed();
     const wanted = await configured();
     for (const each of [...ahead, ...validators]) expect((await each.run()).vrps).toEqual(wanted);

@@ -7,7 +7,7 @@ import { seeded } from '@krillmanager/testkit/random';
 import { testIfFull } from '@krillmanager/testkit/test-if-full';
 import { eventually } from '@krillmanager/testkit/until';
 import { faultsNamed } from '../drill/faults/deal-faults.ts';
-import type { Fault } from '../drill/faults/faults.ts';
+import type { DrillFault } from '../drill/faults/faults.ts';
 import { History } from '../drill/history.ts';
 import { Cluster } from '../harness/cluster.ts';
 import { scaleKrill } from '../harness/outages.ts';
@@ -97,7 +97,7 @@ async function alertsEnd(): Promise<void> {
 }
 
 /** Strikes the host that runs Krill. @returns what ends the fault */
-async function strike(fault: Fault) {
+async function strike(fault: DrillFault) {
   const krill = cluster.hostOf((await cluster.awaitHealthy('h1', 4 * minute)).krill.node ?? '');
   const mend = await fault.strike({
     cluster,

@@ -65,7 +65,7 @@ const roaSources = () => ({
   served: async () => '',
 });
 const check = () =>
-  checkRoutesJob.run(undefined, { machine: { roaSources }, say: () => undefined });
+  checkRoutesJob.run(undefined, { machine: { roaSources }, log: () => undefined });
 const tasks = tryTasks(routeTasks, {
   isChosen: () => true,
   jobs: jobDoes(checkRoutesJob, check),
@@ -76,7 +76,7 @@ const tasks = tryTasks(routeTasks, {
 });
 
 async function notesAfterAnHour() {
-  const view = { memory: { ...settledView.memory, settings } };
+  const view = { localState: { ...settledView.localState, settings } };
   for (const ms of [0, hourMs, minuteMs]) await tasks.after(ms, view);
   return tasks.notes;
 }
@@ -104,7 +104,7 @@ const agent = () =>
       disks: () => [],
       copies: () => null,
       usage: async () => [],
-      requests: { look: async () => undefined, metrics: () => [] },
+      requests: { poll: async () => undefined, metrics: () => [] },
       tasks: tasks.metrics,
       krill: async () => ({ status: 503, body: {} }),
       clock: Date,

@@ -60,7 +60,7 @@ async function bricksAreRight(master: LabHost, hosts: readonly LabHost[]): Promi
   if (hosts.length === 1) return;
   // Repeated, because Krill may be writing at this moment.
   const heal = () => lab.sh(master, 'gluster volume heal krillmanager info summary');
-  const none = (said: string) => said.match(/^Total Number of entries: 0$/gm)?.length === 3;
+  const none = (output: string) => output.match(/^Total Number of entries: 0$/gm)?.length === 3;
   await eventually(heal, none, minuteMs);
 }
 

@@ -50,9 +50,9 @@ afterAll(() => {
 });
 
 test('the published key verifies the checksums, and these the four files', () => {
-  const said = sh(`gpg --dearmor <apt/krillmanager.asc >key.gpg; cd ${root}dist
+  const output = sh(`gpg --dearmor <apt/krillmanager.asc >key.gpg; cd ${root}dist
     gpgv --keyring ${dir}/key.gpg SHA256SUMS.asc SHA256SUMS; sha256sum --check SHA256SUMS`);
-  expect(said.match(/: OK$/gm)).toHaveLength(4);
+  expect(output.match(/: OK$/gm)).toHaveLength(4);
 });
 
 test('the SBOM has all kinds of parts, and nothing of the machine that built it', () => {

@@ -47,7 +47,7 @@ test.each([
     SSL_CERT_FILE=$PWD/authority.pem unshare --mount sh -c 'mount --bind hosts /etc/hosts; exec "$@"' sh \
       rpki-client -c ${option} -t $PWD/ta.tal -d cache out >log 2>&1
     grep fallback log || grep -c '^AS[0-9]' out/csv`;
-  const isAll = (said: string) => Number(said) === smallTestbed.cas * smallTestbed.roas;
+  const isAll = (output: string) => Number(output) === smallTestbed.cas * smallTestbed.roas;
   for (const host of hosts) await eventually(() => lab.sh(host, script), isAll, 3 * minuteMs);
 });
 

@@ -28,8 +28,8 @@ export async function footprintOf(lab: Lab, host: LabHost): Promise<Footprint> {
     `ps -eo rss= | awk '{ kib += $1 } END { print int(kib / 1000) }'`,
     `find ${places.volume}/krill -type f 2>/dev/null | wc -l`,
   ].join('\n');
-  const said = await lab.sh(host, script);
-  const [served, servedFiles, volume, volumeFiles, logs, logFiles, memory, krill] = said
+  const output = await lab.sh(host, script);
+  const [served, servedFiles, volume, volumeFiles, logs, logFiles, memory, krill] = output
     .trim()
     .split('\n')
     .map(Number);

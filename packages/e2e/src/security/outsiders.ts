@@ -33,11 +33,11 @@ export async function keyCrossesCable(cluster: Cluster, host: LabHost, ca: strin
   await cluster.krillc(host, 'add', '--ca', ca);
   const newest = `$(ls -t ${volume}/krill/data/keys/* | head -1)`;
   // Krill keeps a key in base64. A packet may end anywhere in it, so several pieces are searched.
-  const said = await lab.sh(
+  const output = await lab.sh(
     host,
     `systemctl stop wire
     grep -oE '[A-Za-z0-9+/]{40}' "${newest}" | tail -n +3 >/root/pieces; test -s /root/pieces
     grep -caFf /root/pieces /root/wire || true; rm /root/wire /root/pieces`,
   );
-  return Number(said) > 0;
+  return Number(output) > 0;
 }

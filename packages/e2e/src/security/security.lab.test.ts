@@ -113,7 +113,7 @@ describe('a new cluster', () => {
   test('shows rsyncd and krillsync no key', async () => {
     for (const name of ['rsyncd', 'krillsync']) {
       const search = `grep -rlsE 'PRIVATE KEY|private_key' /serving /publish /krill /barrier /logs; echo searched`;
-      const said = await lab.exec('h2', [
+      const output = await lab.exec('h2', [
         'docker',
         'exec',
         `krillmanager-${name}`,
@@ -121,7 +121,7 @@ describe('a new cluster', () => {
         '-c',
         search,
       ]);
-      expect([name, said]).toEqual([name, 'searched\n']);
+      expect([name, output]).toEqual([name, 'searched\n']);
     }
   });
 

@@ -75,7 +75,7 @@ function awaitStatus(host: LabHost, text: string): Promise<string> {
     const node = (await cluster.status(peer)).nodes.find(({ ip }) => ip === cluster.ip(host));
     return [node?.problems, node?.notes].join();
   };
-  return eventually(report, (said) => said.includes(text), 4 * minuteMs);
+  return eventually(report, (output) => output.includes(text), 4 * minuteMs);
 }
 
 beforeAll(async () => {

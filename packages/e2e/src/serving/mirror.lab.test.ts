@@ -37,8 +37,8 @@ async function publish(): Promise<void> {
 }
 
 test('init makes a mirror, although one origin is dead, and then has nothing to do', async () => {
-  const said = await addMirror(cluster, mirror, [`${place.net}.9`, cluster.ip(node)]);
-  expect(said).toContain('The mirror is ready');
+  const output = await addMirror(cluster, mirror, [`${place.net}.9`, cluster.ip(node)]);
+  expect(output).toContain('The mirror is ready');
   expect(await onMirror('krillmanager init --dry-run')).toBe('nothing to do\n');
   expect(await cluster.awaitHealthy(mirror)).toMatchObject({
     nodes: [{ role: 'mirror', serial: await serialOn(node) }],

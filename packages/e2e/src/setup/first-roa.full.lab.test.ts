@@ -54,18 +54,18 @@ test('a new server and its registry lead to a valid ROA, as the manual says', as
   // Both servers have certificates of authorities that the other one does not know.
   await lab.sh(child, 'cat > answer.xml', { stdin: answer });
   await lab.sh(child, 'krillc parents add --ca example --parent registry --response answer.xml');
-  await eventually(next, (said) => said.includes('krillc roas update --ca example'), 60_000);
+  await eventually(next, (output) => output.includes('krillc roas update --ca example'), 60_000);
 
   await lab.sh(child, 'krillc roas update --ca example --add "10.0.0.0/16 => 64496"');
-  await eventually(next, (said) => said === '', 60_000);
+  await eventually(next, (output) => output === '', 60_000);
   expect(await init(child)).not.toContain('Next');
 
   const serving = '/var/lib/krillmanager/serving';
   const anchor = await lab.exec(parent, ['cat', `${serving}/ta/ta.tal`]);
-  const authority = await lab.exec(parent, ['cat', `${serving}/tls/authority.pem`]);
+  const tlsCa = await lab.exec(parent, ['cat', `${serving}/tls/authority.pem`]);
   await lab.sh(child, 'cat > /tmp/ta.tal', { stdin: anchor });
   await lab.sh(child, `cat - ${serving}/tls/authority.pem > /tmp/authorities.pem`, {
-    stdin: authority,
+    stdin: tlsCa,
   });
   const validated = `install -d -o _rpki-client /tmp/cache /tmp/out
     SSL_CERT_FILE=/tmp/authorities.pem rpki-client -v -t /tmp/ta.tal -d /tmp/cache /tmp/out >&2

@@ -143,8 +143,8 @@ test('a plain Krill publishes there as the manual says, and rpki-client gets its
     () => true,
     timeoutMs,
   );
-  const authority = await lab.exec('h1', ['cat', `${paths.serving}/tls/authority.pem`]);
-  await atCustomer('cat >authority.pem; chmod 644 authority.pem rir.tal ta/ta.cer', authority);
+  const tlsCa = await lab.exec('h1', ['cat', `${paths.serving}/tls/authority.pem`]);
+  await atCustomer('cat >authority.pem; chmod 644 authority.pem rir.tal ta/ta.cer', tlsCa);
 
   await atCustomer('krillc add --ca customer');
   const request = await atCustomer('krillc repo request --ca customer');

@@ -10,16 +10,16 @@ import { checkClock, markClockUnverified } from '@krillmanager/agent/tasks/serve
 import { allNodesWereDown } from '@krillmanager/core';
 import { hostFiles, monotonicMs, readTimeSync, systemClock } from '@krillmanager/host';
 import { krillApi, overSocket } from '@krillmanager/krill-api';
-import { placesBelow } from '@krillmanager/supervisor/paths';
+import { krillPathsBelow } from '@krillmanager/supervisor/paths';
 import { supervise } from '@krillmanager/supervisor/supervise';
 import { scheduler } from '@krillmanager/tasks';
 
-const lookEveryMs = 10_000;
-const places = placesBelow('/');
-const say = (line: string): void => void process.stderr.write(`${line}\n`);
-for (const file of [places.clock, places.troubles]) mkdirSync(dirname(file), { recursive: true });
+const pollIntervalMs = 10_000;
+const paths = krillPathsBelow('/');
+const log = (line: string): void => void process.stderr.write(`${line}\n`);
+for (const file of [paths.clock, paths.troubles]) mkdirSync(dirname(file), { recursive: true });
 // What the agent of a single server reports after its boot.
-writeFileSync(places.witnesses, JSON.stringify({ askedAtMs: 0, doubt: allNodesWereDown }));
+writeFileSync(paths.witnesses, JSON.stringify({ askedAtMs: 0, doubt: allNodesWereDown }));
 
 const ports = {
   readTimeSync,
@@ -29,18 +29,18 @@ const ports = {
   ...agentReadings(),
 };
 await markClockUnverified(ports);
-const tasks = scheduler([checkClock(ports)], { ...ports, isChosen: () => true, warn: say });
-setInterval(() => tasks.look({ role: 'member' } as View), lookEveryMs);
+const tasks = scheduler([checkClock(ports)], { ...ports, isChosen: () => true, warn: log });
+setInterval(() => tasks.poll({ role: 'member' } as View), pollIntervalMs);
 
 process.exit(
   await supervise({
-    places,
+    paths,
     clusterId: 'vm',
-    say,
+    log,
     signal: new AbortController().signal,
     isVolume: async () => true,
-    api: krillApi(overSocket(places.socket)),
+    api: krillApi(overSocket(paths.socket)),
     majoritySeen: () => 'alone',
-    lookEveryMs,
+    pollIntervalMs,
   }),
 );

@@ -3,7 +3,7 @@ import { chmodSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { clockAwaitedMs, parseIp } from '@krillmanager/core';
-import { placesBelow } from '@krillmanager/supervisor/paths';
+import { krillPathsBelow } from '@krillmanager/supervisor/paths';
 import { krillBuild } from '@krillmanager/supervisor/testing/krill-build';
 import { settingsWith } from '@krillmanager/supervisor/testing/local-krill';
 import { quickKeys } from '@krillmanager/testkit/quick-keys/quick-keys';
@@ -19,7 +19,7 @@ import { removeVm, soon, timeoutMs, vm } from './vm.ts';
 
 jest.setTimeout(2 * timeoutMs);
 
-const [ip, dir, places] = ['127.94.0.1', temporaryDirectory(), placesBelow('/')];
+const [ip, dir, paths] = ['127.94.0.1', temporaryDirectory(), krillPathsBelow('/')];
 const nginx = new LocalNginx(ip, dir);
 const settings = {
   ...settingsWith({ cas: 2, roas: 1 }),
@@ -55,18 +55,18 @@ const service = (name: string, command: string): string => `
 
 const setUp = `set -e
   systemctl disable --now docker.socket docker containerd glusterd
-  mkdir -p ${places.data} ${places.trustAnchor} ${places.krill}/guard
-  echo '{"id":"vm","epoch":1}' >${places.sentinel}
-  echo '${JSON.stringify(settings)}' >${places.settings}
-  echo '{"id":"1"}' >${places.permit}
-  echo secret >${places.token}
+  mkdir -p ${paths.data} ${paths.trustAnchor} ${paths.krill}/guard
+  echo '{"id":"vm","epoch":1}' >${paths.sentinel}
+  echo '${JSON.stringify(settings)}' >${paths.settings}
+  echo '{"id":"1"}' >${paths.permit}
+  echo secret >${paths.token}
   cat >/root/ntp.py
   ${service('krill', `env ${patches} LD_PRELOAD=/usr/local/bin/quick-keys.so node /usr/local/bin/guest-node.mjs`)}
-  ${service('krillsync', `krillsync https://rrdp.lab/rrdp/notification.xml --source-uri-base=${places.data}/repo/rrdp/ --state-dir=/publish/state --rrdp-dir=/publish/rrdp --rsync-dir=/publish/rsync --rsync-skip-bad --watch`)}`;
+  ${service('krillsync', `krillsync https://rrdp.lab/rrdp/notification.xml --source-uri-base=${paths.data}/repo/rrdp/ --state-dir=/publish/state --rrdp-dir=/publish/rrdp --rsync-dir=/publish/rsync --rsync-skip-bad --watch`)}`;
 
-const krillc = `KRILL_CLI_SERVER=unix://${places.socket} krillc`;
+const krillc = `KRILL_CLI_SERVER=unix://${paths.socket} krillc`;
 const reports = (file: string, text: string) => soon(`cat ${file}`, (all) => all.includes(text));
-const manifest = () => vm('exec', `grep -m1 '"number"' ${places.data}/ca_objects/benchmark-1.json`);
+const manifest = () => vm('exec', `grep -m1 '"number"' ${paths.data}/ca_objects/benchmark-1.json`);
 const addRoa = (as: number) =>
   vm('exec', `${krillc} roas update --ca benchmark-0 --add '10.0.0.0/24 => ${as}'`);
 
@@ -103,7 +103,7 @@ async function bootAt(time: string): Promise<void> {
   await vm('exec', 'sync');
   await vm('kill');
   await vm('boot', time);
-  await reports(places.troubles, 'It waits for a synchronised clock');
+  await reports(paths.troubles, 'It waits for a synchronised clock');
   // On a busy machine, the boot alone may take that long.
   const upSeconds = Number.parseFloat(await vm('exec', 'cat /proc/uptime'));
   expect(1000 * upSeconds).toBeGreaterThan(clockAwaitedMs);
@@ -112,7 +112,7 @@ async function bootAt(time: string): Promise<void> {
 async function correctClock(): Promise<void> {
   const serve = `systemd-run python3 /root/ntp.py ${Date.now() / 1000}`;
   await vm('exec', `${serve} && sleep 5 && systemctl restart systemd-timesyncd`);
-  await reports(places.troubles, '"problems":[],"notes":[]');
+  await reports(paths.troubles, '"problems":[],"notes":[]');
 }
 
 beforeAll(async () => {
@@ -123,20 +123,20 @@ beforeAll(async () => {
   await vm('boot');
   await soon('true');
   await vm('exec', setUp, timeServer);
-  await reports(places.state, '"initialised"');
+  await reports(paths.state, '"initialised"');
   await vm(
     'exec',
     'echo NTP=127.0.0.1 >>/etc/systemd/timesyncd.conf; systemctl enable systemd-timesyncd',
   );
   const names = Object.values(settings.domains);
   await nginx.start(settings, await servingCertificates(names));
-  await nginx.write('ta/ta.tal', await vm('exec', `cat ${places.trustAnchor}/ta.tal`));
-  const anchor = await vm('exec', `cat ${places.trustAnchor}/ta.cer.b64`);
+  await nginx.write('ta/ta.tal', await vm('exec', `cat ${paths.trustAnchor}/ta.tal`));
+  const anchor = await vm('exec', `cat ${paths.trustAnchor}/ta.cer.b64`);
   writeFileSync(`${nginx.serving}/ta/ta.cer`, anchor, 'base64');
-  const [authority, tal] = [`${nginx.serving}/tls/authority.pem`, `${nginx.serving}/ta/ta.tal`];
+  const [tlsCa, tal] = [`${nginx.serving}/tls/authority.pem`, `${nginx.serving}/ta/ta.tal`];
   chmodSync(dir, 0o755);
   validators = (['rpki-client', 'routinator'] as const).map(
-    (name) => new RelyingParty(name, 'rrdp', { ip, names, authority, tal }),
+    (name) => new RelyingParty(name, 'rrdp', { ip, names, authority: tlsCa, tal }),
   );
   await validatorsAgree();
 });
@@ -165,7 +165,7 @@ test('after a boot 100 days ahead, and one with the right time, all becomes vali
   // Otherwise timesyncd would move the clock ahead again at the boot.
   await vm('exec', 'systemctl stop systemd-timesyncd; rm /var/lib/systemd/timesync/clock');
   await bootAt('now');
-  await reports(places.troubles, "behind Krill's data");
+  await reports(paths.troubles, "behind Krill's data");
   await correctClock();
   await addRoa(65_103);
   await validatorsAgree();

@@ -44,7 +44,7 @@ const api = `curl -fsSk -H "Authorization: Bearer ${token}" https://krill.lab/ap
 
 async function expectWell(roas: number): Promise<void> {
   await soon('krillmanager status');
-  await soon(countRoas, (said) => Number(said) === roas);
+  await soon(countRoas, (output) => Number(output) === roas);
 }
 
 beforeAll(async () => {

@@ -23,7 +23,7 @@ export async function vm(
 }
 
 /** Repeats a script until it succeeds. Each attempt costs the emulated processor seconds. */
-export const soon = (script: string, satisfies: (said: string) => boolean = () => true) =>
+export const soon = (script: string, satisfies: (output: string) => boolean = () => true) =>
   eventually(() => sleep(10_000).then(() => vm('exec', script)), satisfies, timeoutMs);
 
 export async function removeVm(): Promise<void> {

@@ -7,8 +7,8 @@ import Provider from 'oidc-provider';
 /** A real provider of OpenID Connect. It takes any password, and the name up to "@" is the role. */
 export async function startLoginProvider(ip: string, secret: string) {
   const certificates = opensslCertificates();
-  const authority = await certificates.authority('Logins', 10);
-  const { certificate, key } = await certificates.server(authority, [ip], 10);
+  const tlsCa = await certificates.authority('Logins', 10);
+  const { certificate, key } = await certificates.server(tlsCa, [ip], 10);
   const url = `https://${ip}:13443`;
   // It warns of each default that is meant for tests.
   const warn = jest.spyOn(console, 'warn').mockImplementation(() => undefined);
@@ -32,7 +32,7 @@ export async function startLoginProvider(ip: string, secret: string) {
   await once(server.listen(13_443, ip), 'listening');
   return {
     url,
-    authority: authority.certificate,
+    authority: tlsCa.certificate,
     stop: () => server.close().closeAllConnections(),
   };
 }

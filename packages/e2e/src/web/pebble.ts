@@ -49,10 +49,10 @@ export class Pebble {
     const at = (name: string): string => join(this.#dir, name);
     if (this.authority === '') {
       const certificates = opensslCertificates({ scratch: this.#dir });
-      const authority = await certificates.authority('Directory', 10);
-      const { certificate, key } = await certificates.server(authority, [this.ip], 10);
-      this.authority = authority.certificate;
-      await writeFile(at('authority.pem'), authority.certificate);
+      const tlsCa = await certificates.authority('Directory', 10);
+      const { certificate, key } = await certificates.server(tlsCa, [this.ip], 10);
+      this.authority = tlsCa.certificate;
+      await writeFile(at('authority.pem'), tlsCa.certificate);
       await writeFile(at('server.pem'), certificate);
       await writeFile(at('server.key'), key.reveal());
     }
@@ -97,8 +97,8 @@ export class Pebble {
     const response = { suggestedWindow: { start, end } };
     const body = JSON.stringify({ certificate, ariResponse: JSON.stringify(response) });
     const uri = `https://${this.ip}:${managementPort}/set-renewal-info/`;
-    const { status, body: said } = await this.#ask(uri, ['--data', body]);
-    if (status !== 200) throw new Error(`pebble: ${status} ${said}`);
+    const { status, body: output } = await this.#ask(uri, ['--data', body]);
+    if (status !== 200) throw new Error(`pebble: ${status} ${output}`);
   }
 
   #ask(uri: string, curl: readonly string[] = []) {

@@ -100,7 +100,7 @@ const obtain = (options: Partial<Parameters<typeof obtainCertificate>[1]> = {}) 
     acmeLock: () => ({ tryLock: async () => ({ held: true, release: async () => undefined }) }),
     scratch: dir,
   };
-  return obtainCertificate(acme, { say: () => undefined, ...options });
+  return obtainCertificate(acme, { log: () => undefined, ...options });
 };
 const served = () => tree.get(onVolume.certificate) ?? '';
 const change = (more: Partial<ClusterSettings>) =>
@@ -130,11 +130,11 @@ describe('a certificate of a public authority', () => {
     const days = ((issued?.renewAtMs ?? 0) - Date.now()) / (24 * hourMs);
     expect(days).toBeGreaterThan(55);
     expect(days).toBeLessThan(65);
-    const present = served();
+    const current = served();
     expect(await obtain()).toBe('valid');
     laterMs = 66 * 24 * hourMs;
     expect(await obtain()).toBe('issued');
-    expect(served()).not.toBe(present);
+    expect(served()).not.toBe(current);
   });
 
   test('is taken up by NGINX while clients ask, and no request fails', async () => {
@@ -144,8 +144,8 @@ describe('a certificate of a public authority', () => {
     await writeFile(newOne, root);
     // Over HTTP/2, an old worker tells a client to ask again, and curl takes that for a failure.
     const curl = ['--http1.1'];
-    const ask = (authority: string) =>
-      fetched(`https://rrdp.lab:${ports.https}/`, { ip: first ?? '', authority, curl });
+    const ask = (tlsCa: string) =>
+      fetched(`https://rrdp.lab:${ports.https}/`, { ip: first ?? '', authority: tlsCa, curl });
     const failures: string[] = [];
     let isDone = false;
     const client = (async () => {
@@ -163,12 +163,12 @@ describe('a certificate of a public authority', () => {
 
   test('is renewed when its authority says so', async () => {
     await obtain();
-    const present = served();
-    await pebble.suggestRenewal(present, new Date(Date.now() - 2 * hourMs), new Date());
+    const current = served();
+    await pebble.suggestRenewal(current, new Date(Date.now() - 2 * hourMs), new Date());
     expect(await obtain()).toBe('valid');
     laterMs = 7 * hourMs;
     expect(await obtain()).toBe('issued');
-    expect(served()).not.toBe(present);
+    expect(served()).not.toBe(current);
   });
 
   test('is not ordered if a node would fail the validation, and the node is named', async () => {

@@ -105,14 +105,14 @@ const tooMany = /^503 This server has too many requests for Krill/;
 const away = /^503 Krill is not running/;
 
 test('requests wait for Krill, and reach it once. A probe does not wait', async () => {
-  const authority = join(nginx.serving, 'tls/authority.pem');
+  const tlsCa = join(nginx.serving, 'tls/authority.pem');
   const answers = Promise.all([
     ask('GET /ui'),
     ask('DELETE /api/v1/cas/a'),
     answerOf(open('POST /rfc8181/a').end(Buffer.alloc(3_000_000))),
     fetched(`https://${name}:${settings.ports.https}/rfc6492/a`, {
       ip,
-      authority,
+      authority: tlsCa,
       curl: ['--http2', '--data', 'abc'],
     }).then(({ body }) => body),
   ]);

@@ -30,8 +30,8 @@ beforeAll(async () => {
   listener = spawn(process.execPath, ['-e', busyListener], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
-  const [said] = listener.stdout === null ? [] : await once(listener.stdout, 'data');
-  port = String(said).trim();
+  const [output] = listener.stdout === null ? [] : await once(listener.stdout, 'data');
+  port = String(output).trim();
   writeFileSync(join(dir, 'listener.pid'), `${listener.pid}\n`);
   writeFileSync(join(dir, 'healthcheck'), readFileSync(script, 'utf8').replace('/run/', `${dir}/`));
 });

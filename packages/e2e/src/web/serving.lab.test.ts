@@ -31,7 +31,7 @@ const [h1, h2] = [new ServingNode(lab, 'h1'), new ServingNode(lab, 'h2')];
 const nodes = [h1, h2];
 const publication = new Publication(lab, nodes);
 const scratch = temporaryDirectory();
-const authority = join(scratch, 'ca.pem');
+const tlsCa = join(scratch, 'ca.pem');
 const notification = 'https://rrdp.lab/rrdp/notification.xml';
 
 let settings: ClusterSettings;
@@ -45,7 +45,7 @@ beforeAll(async () => {
   await lab.down();
   await lab.up(nodes.length);
   certificates = await servingCertificates(['krill.lab', 'rrdp.lab', 'rsync.lab']);
-  writeFileSync(authority, certificates.authority);
+  writeFileSync(tlsCa, certificates.authority);
   await Promise.all(nodes.map((node) => node.install()));
   await publication.next(20);
   await publication.next(3);
@@ -77,7 +77,7 @@ afterAll(async () => {
 }, minuteMs);
 
 const ask = (uri: string, asked: Partial<Asked> = {}): Promise<Answer> =>
-  fetched(uri, { ip: h1.ip, authority, ...asked });
+  fetched(uri, { ip: h1.ip, authority: tlsCa, ...asked });
 const serials = (): Promise<readonly number[]> =>
   Promise.all(
     nodes.map(async ({ ip }) =>
@@ -254,7 +254,16 @@ describe('what relying parties get over RRDP', () => {
   });
 });
 
-const scene = (): Scene => ({ h1, h2, lab, ask, authority, settings, certificates, publication });
+const scene = (): Scene => ({
+  h1,
+  h2,
+  lab,
+  ask,
+  authority: tlsCa,
+  settings,
+  certificates,
+  publication,
+});
 describe("Krill's paths", () => krillFrontDoor(scene));
 describe('connections', () => wireManners(scene));
 describe('requests', () => requestLimit(scene));

@@ -11,10 +11,10 @@ const { https, balancers } = usualSettings.ports;
 /** Tests silent connections, and connections with a PROXY protocol header. */
 export function wireManners(scene: () => Scene): void {
   test('one that sends no request is ended within 20 s', async () => {
-    const { h1, authority } = scene();
+    const { h1, authority: tlsCa } = scene();
     const began = Date.now();
-    const silent = await secured(createConnection(https, h1.ip), authority);
-    const slow = await secured(createConnection(https, h1.ip), authority);
+    const silent = await secured(createConnection(https, h1.ip), tlsCa);
+    const slow = await secured(createConnection(https, h1.ip), tlsCa);
     slow.write('GET /rrdp/notification.xml HTTP/1.1\r\nHost: rrdp.lab\r\nX-Slow: ');
     const drip = setInterval(() => slow.write('x'), 1000);
     await Promise.all([silent, slow].map(closed));
@@ -23,10 +23,10 @@ export function wireManners(scene: () => Scene): void {
   });
 
   test("a balancer's word for who asks is believed, on its own port", async () => {
-    const { h1, authority } = scene();
+    const { h1, authority: tlsCa } = scene();
     const socket = createConnection(balancers, h1.ip);
     socket.write('PROXY TCP4 203.0.113.7 203.0.113.1 4711 443\r\n');
-    expect(await firstLine(await secured(socket, authority))).toContain(' 200 ');
+    expect(await firstLine(await secured(socket, tlsCa))).toContain(' 200 ');
     expect(await h1.logs('nginx')).toContain('203.0.113.7 [');
   });
 
@@ -38,10 +38,10 @@ export function wireManners(scene: () => Scene): void {
   });
 
   test('a word for somebody else is no request on the usual port', async () => {
-    const { h1, authority } = scene();
+    const { h1, authority: tlsCa } = scene();
     const socket = createConnection(https, h1.ip);
     socket.write('PROXY TCP4 203.0.113.8 203.0.113.1 4711 443\r\n');
-    await expect(secured(socket, authority)).rejects.toThrow();
+    await expect(secured(socket, tlsCa)).rejects.toThrow();
     expect(await h1.logs('nginx')).not.toContain('203.0.113.8 [');
   });
 }
@@ -51,8 +51,8 @@ const closed = (socket: TLSSocket): Promise<void> =>
     socket.resume().on('close', () => resolve());
   });
 
-async function secured(socket: Socket, authority: string): Promise<TLSSocket> {
-  const secure = connect({ socket, servername: 'rrdp.lab', ca: readFileSync(authority) });
+async function secured(socket: Socket, tlsCa: string): Promise<TLSSocket> {
+  const secure = connect({ socket, servername: 'rrdp.lab', ca: readFileSync(tlsCa) });
   await once(secure, 'secureConnect');
   secure.on('error', () => undefined);
   return secure;

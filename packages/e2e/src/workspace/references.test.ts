@@ -89,8 +89,8 @@ const released = read('packages/e2e/src/workspace/released-links.txt')
   .map(([page = '', ...ids]) => ({ page, ids }));
 
 test.each(released)('$page still has the anchors that were released', ({ page, ids }) => {
-  const present = anchors(page);
-  expect(ids.filter((id) => !present.includes(id))).toEqual([]);
+  const current = anchors(page);
+  expect(ids.filter((id) => !current.includes(id))).toEqual([]);
 });
 
 test.each(movedPages)('each anchor of %s leads on, and no page links to it', (moved) => {

@@ -113,11 +113,11 @@ test('a new leader keeps its label while Krill may be starting there', async () 
 test('a label that init removes during the look is not set again', async () => {
   const swarm = new Swarm(['ok', 'lost-volume', 'ok']);
   swarm.beforeChange = () => swarm.labels.delete(`n-${ips[1]}`);
-  const said: string[] = [];
-  const keeper = labelKeeper({ swarm, volume }, (line) => said.push(line));
+  const output: string[] = [];
+  const keeper = labelKeeper({ swarm, volume }, (line) => output.push(line));
   for (let second = 0; second <= 40; second += 2) await keeper(seen([]), second * 1000);
   expect(ips.map((ip) => swarm.labels.get(`n-${ip}`) ?? null)).toEqual(['ok', null, 'ok']);
-  expect(said).toEqual([]);
+  expect(output).toEqual([]);
 });
 
 test.each<[string, number | null | 'stopped', readonly number[], Labels]>([
@@ -172,11 +172,11 @@ test('both ends of a failing link lose the label at once, and the leader gets it
 
 test("Krill's node loses its label last, and again if Swarm has left Krill there", async () => {
   const swarm = Object.assign(new Swarm(['ok', 'ok', 'ok']), { krillOn: 0 });
-  const said: string[] = [];
-  const keeper = labelKeeper({ swarm, volume }, (line) => said.push(line));
+  const output: string[] = [];
+  const keeper = labelKeeper({ swarm, volume }, (line) => output.push(line));
   const cut = seen([]).map((node, at) => ({ ...node, isDegraded: at !== 1 }));
   for (const nowMs of [0, 10_000]) await keeper(cut, nowMs);
-  expect(said).toEqual([2, 0, 0].map((at) => `Krill may not run on ${ips[at]}: degraded`));
+  expect(output).toEqual([2, 0, 0].map((at) => `Krill may not run on ${ips[at]}: degraded`));
 });
 
 /** @returns a function that lets time pass with these nodes' images damaged, and gives the labels */

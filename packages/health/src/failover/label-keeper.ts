@@ -45,7 +45,7 @@ export type LabelKeeper = ReturnType<typeof labelKeeper>;
  */
 export function labelKeeper(
   { swarm, volume }: LabelPorts,
-  say: (line: string, action: 'krill-evict' | 'krill-admit' | null) => void,
+  log: (line: string, action: 'krill-evict' | 'krill-admit' | null) => void,
   reportDrained: (nodes: readonly Ip[]) => void = () => undefined,
 ) {
   const steadyFitnessOf = steadyFitness();
@@ -99,7 +99,7 @@ export function labelKeeper(
       if (!(await swarm.changeLabel(id, krillLabel, from, to))) continue;
       const line = to === 'ok' ? `Krill may run on ${ip}` : `Krill may not run on ${ip}: ${to}`;
       const action = isFit(to) ? 'krill-admit' : 'krill-evict';
-      say(line, isFit(from) === isFit(to) ? null : action);
+      log(line, isFit(from) === isFit(to) ? null : action);
     }
     lastInput = input;
     // `status` has to be right as soon as a drain ends.

@@ -22,16 +22,16 @@ const [first, second, stranger] = ['127.0.0.1', '127.0.0.2', '127.0.0.3'].map(pa
 ];
 const state = { volume: true, majority: false, manager: true };
 let scratch: string;
-let authority: KeyPair;
+let tlsCa: KeyPair;
 let identities: readonly Identity[];
 let server: ClusterPort;
 let port: number;
 
 beforeAll(async () => {
   scratch = temporaryDirectory();
-  authority = await opensslCertificates({ scratch }).authority('Krill Manager', 3650);
+  tlsCa = await opensslCertificates({ scratch }).authority('Krill Manager', 3650);
   identities = await Promise.all(
-    [first, second, stranger].map((ip) => identityOf(ip, authority, scratch)),
+    [first, second, stranger].map((ip) => identityOf(ip, tlsCa, scratch)),
   );
   server = await openAt(first, identities[0] as Identity);
   port = server.port;
@@ -74,22 +74,22 @@ describe('the cluster port', () => {
   });
 
   test.each<[string, () => Promise<RequestOptions>]>([
-    ['who shows nothing', async () => ({ host: first, port, ca: authority.certificate })],
+    ['who shows nothing', async () => ({ host: first, port, ca: tlsCa.certificate })],
     ["another node's certificate", async () => from(second, identities[0])],
     [
       'the certificate of another authority',
       async () => {
         const other = await opensslCertificates({ scratch }).authority('Krill Manager', 3650);
         const identity = await identityOf(second, other, scratch);
-        return from(second, { ...identity, authority: authority.certificate });
+        return from(second, { ...identity, authority: tlsCa.certificate });
       },
     ],
     [
       "the public server's certificate",
       async () => {
         const names = ['krill.lab', second];
-        const pair = await opensslCertificates({ scratch }).server(authority, names, 90);
-        return from(second, { ...pair, authority: authority.certificate });
+        const pair = await opensslCertificates({ scratch }).server(tlsCa, names, 90);
+        return from(second, { ...pair, authority: tlsCa.certificate });
       },
     ],
   ])('does not answer %s', async (_who, options) => {
@@ -98,11 +98,11 @@ describe('the cluster port', () => {
 
   test('a server with the certificate of another node gets no request', async () => {
     const impostors = [
-      await opensslCertificates({ scratch }).server(authority, [second], 90),
+      await opensslCertificates({ scratch }).server(tlsCa, [second], 90),
       identities[2] as Identity,
     ];
     for (const pair of impostors) {
-      const at = await openAt(second, { ...pair, authority: authority.certificate });
+      const at = await openAt(second, { ...pair, authority: tlsCa.certificate });
       const { port: there } = at;
       const identity = identities[0] as Identity;
       expect(await ask(dial({ self: first, peer: second, port: there, identity }))).toBe(
@@ -115,7 +115,7 @@ describe('the cluster port', () => {
 
 describe('heartbeats', () => {
   test('see a node while it runs and after it is back; a gap restarts the count', async () => {
-    const said: string[] = [];
+    const output: string[] = [];
     const records: MajorityRecord[] = [];
     let other = await openAt(first, identities[0] as Identity);
     const { port: there } = other;
@@ -136,7 +136,7 @@ describe('heartbeats', () => {
         nowMs += 500;
         records.push(record);
       },
-      say: (line) => said.push(line),
+      log: (line) => output.push(line),
     });
     heartbeats.setOthers([first]);
     await waitUntil(() => heartbeats.seesMajority() && records.length > 3);
@@ -144,15 +144,15 @@ describe('heartbeats', () => {
     expect(peerTable.heartbeats.of(first)?.value.skewMs).toBe(0);
     expect(new Set(records.map(({ since }) => since)).size).toBe(1);
     other.close();
-    await waitUntil(() => !heartbeats.seesMajority() && said.length === 2);
+    await waitUntil(() => !heartbeats.seesMajority() && output.length === 2);
     expect(heartbeats.isCutOff()).toBe(false);
     nowMs += 15_000;
     expect(heartbeats.isCutOff()).toBe(true);
     other = await openAt(first, identities[0] as Identity, there);
-    await waitUntil(() => heartbeats.seesMajority() && said.length === 3);
+    await waitUntil(() => heartbeats.seesMajority() && output.length === 3);
     expect(heartbeats.isCutOff()).toBe(false);
     expect(records.at(-1)?.since).toBeGreaterThan(records[0]?.seenAt ?? 0);
-    expect(said.map((line) => line.split(':')[0])).toEqual([
+    expect(output.map((line) => line.split(':')[0])).toEqual([
       '127.0.0.1 is seen',
       '127.0.0.1 is not seen any more',
       '127.0.0.1 is seen',

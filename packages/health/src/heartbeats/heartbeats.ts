@@ -35,12 +35,12 @@ interface HeartbeatOptions {
   readonly layout: () => Layout;
   /** Called at every beat that shows a majority with a newer time. */
   readonly majority: (record: MajorityRecord) => void;
-  readonly say: (line: string) => void;
+  readonly log: (line: string) => void;
 }
 
 /** Asks every other node twice a second whether it is alive. */
 export function startHeartbeats(options: HeartbeatOptions) {
-  const { peerTable, way, monotonicMs, layout, majority, say } = options;
+  const { peerTable, way, monotonicMs, layout, majority, log } = options;
   const pulses = new Map<Ip, Pulse>();
   const livePeers = new Set<Ip>();
   const startedAtMs = monotonicMs();
@@ -56,9 +56,9 @@ export function startHeartbeats(options: HeartbeatOptions) {
     }
     for (const [ip, { problem }] of pulses) {
       const isLive = isSeen(peerTable, ip, now);
-      if (isLive && !livePeers.has(ip)) say(`${ip} is seen`);
+      if (isLive && !livePeers.has(ip)) log(`${ip} is seen`);
       if (isLive) livePeers.add(ip);
-      else if (livePeers.delete(ip)) say(`${ip} is not seen any more: ${problem()}`);
+      else if (livePeers.delete(ip)) log(`${ip} is not seen any more: ${problem()}`);
     }
   };
   const timer = setInterval(beat, beatEveryMs);

@@ -2,14 +2,14 @@ import { expect, test } from '@jest/globals';
 import { lagTracker, majorityOfCluster, majorityOfReported } from './lag.ts';
 
 const at = (serial: number, session = 's') => ({ session, serial });
-type Look = readonly [
+type Poll = readonly [
   second: number,
   own: number,
   others: readonly number[],
   behindFor: number | null,
 ];
 
-test.each<[string, readonly Look[]]>([
+test.each<[string, readonly Poll[]]>([
   ['all serve the same', [[0, 5, [5, 5], null]]],
   ['the others are behind, too', [[0, 5, [5, 4], null]]],
   ['no other answers', [[0, 5, [], null]]],
@@ -36,9 +36,9 @@ test.each<[string, readonly Look[]]>([
       [20, 6, [7, 7], 0],
     ],
   ],
-])('a node is behind when %s', (_what, looks) => {
+])('a node is behind when %s', (_what, polls) => {
   const tracker = lagTracker();
-  for (const [second, own, others, behindFor] of looks) {
+  for (const [second, own, others, behindFor] of polls) {
     const serving = others.map((serial) => at(serial));
     const lag = tracker(at(own), serving, { rule: majorityOfCluster(3), nowMs: second * 1000 });
     expect(lag && lag.forMs / 1000).toEqual(behindFor);

@@ -13,7 +13,7 @@ import { membershipWatch } from './membership-watch.ts';
 
 const [a, b, c, d] = [1, 2, 3, 4].map((at) => parseIp(`10.0.0.${at}`)) as [Ip, Ip, Ip, Ip];
 const cluster = { id: 'c1', epoch: 1 };
-const memory = { cluster, settings: { nodes: [a, b, c] } as unknown as ClusterSettings };
+const localState = { cluster, settings: { nodes: [a, b, c] } as unknown as ClusterSettings };
 type Answers = Record<Ip, Membership | Unverified<Membership>>;
 
 const lists = (nodes: readonly Ip[], more = {}): Membership => ({
@@ -42,15 +42,15 @@ function watchOfB(answers: Answers, { isOutdated = false, connected = [] as Ip[]
     monotonicMs: () => state.nowMs,
     isOutdated: () => isOutdated,
   });
-  const after = async (ms: number, look = {}) => {
+  const after = async (ms: number, poll = {}) => {
     state.nowMs += ms;
     return (
       await watch.check({
-        memory,
+        localState,
         addresses: [b],
         seesVolume: false,
         krillBlockedBy: null,
-        ...look,
+        ...poll,
       })
     ).is;
   };
@@ -87,7 +87,7 @@ test.each<[string, Answers, string]>([
 
 test('the peers are polled every ten seconds, not at every tick', async () => {
   const { after, state } = watchOfB({});
-  for (let looks = 0; looks < 10; looks += 1) await after(2000);
+  for (let polls = 0; polls < 10; polls += 1) await after(2000);
   expect(state.questions).toBe(4);
 });
 
@@ -151,6 +151,6 @@ test.each<[string, Answers, string]>([
   ['the members disagree', { [a]: recovered([a, b, c]), [c]: recovered([a, c]) }, 'unchanged'],
 ])('b has stopped serving because of epoch 2, and %s', async (_what, answers, standing) => {
   const former = { cluster: { ...cluster, epoch: 2 }, nodes: [a, b, c] };
-  const left = { memory: { cluster: null, settings: null, former }, seesVolume: true };
+  const left = { localState: { cluster: null, settings: null, former }, seesVolume: true };
   expect(await watchOfB(answers).after(0, left)).toBe(standing);
 });

@@ -20,7 +20,7 @@ import {
   type PeerQueries,
   type StoragePool,
 } from '@krillmanager/core';
-import type { Memory } from '@krillmanager/host';
+import type { LocalState } from '@krillmanager/host';
 import type { PeerTable } from '../peer-table.ts';
 import {
   type Answer,
@@ -59,7 +59,7 @@ interface Observation {
    * The agent's state on the local disk. `former` is set while the node is suspended after a
    * removal.
    */
-  readonly memory: Pick<Memory, 'cluster' | 'settings' | 'former'>;
+  readonly localState: Pick<LocalState, 'cluster' | 'settings' | 'former'>;
   readonly addresses: readonly Ip[];
   readonly seesVolume: boolean;
   /**
@@ -69,10 +69,10 @@ interface Observation {
 }
 
 /** The cluster that this node belongs to, or was suspended from. Null if there is none. */
-function storedMembership({ memory, addresses }: Observation) {
-  const { cluster, nodes = [] } = memory.former ?? {
-    cluster: memory.cluster,
-    nodes: memory.settings?.nodes,
+function storedMembership({ localState, addresses }: Observation) {
+  const { cluster, nodes = [] } = localState.former ?? {
+    cluster: localState.cluster,
+    nodes: localState.settings?.nodes,
   };
   const self = nodes.find((ip) => addresses.includes(ip));
   if (cluster === null || self === undefined) return null;
@@ -121,10 +121,10 @@ export function membershipWatch(ports: WatchPorts) {
   const determineStanding = async (
     own: OwnMembership,
     peers: readonly Ip[],
-    { memory, seesVolume, krillBlockedBy }: Observation,
+    { localState, seesVolume, krillBlockedBy }: Observation,
   ): Promise<Standing> => {
     const { answers, claims } = await pollPeers(peers, seesVolume);
-    if (memory.former) return isListed(own, answers) ? { is: 'listed' } : unchanged;
+    if (localState.former) return isListed(own, answers) ? { is: 'listed' } : unchanged;
     // This node counts as removed if no peer of the newest epoch lists it, and one of them has
     // newer knowledge: a higher epoch, or a list that it read after this node lost the volume.
     const removal = findRemoval(own, answers);
@@ -143,9 +143,9 @@ export function membershipWatch(ports: WatchPorts) {
 
   /** Call it at every observation of the node. Between polls, it returns the last result. */
   const check = async (node: Observation): Promise<Standing> => {
-    const { memory, seesVolume, krillBlockedBy } = node;
+    const { localState, seesVolume, krillBlockedBy } = node;
     const ownCluster = storedMembership(node);
-    const isSuspended = memory.former !== undefined;
+    const isSuspended = localState.former !== undefined;
     const isCertainMember = seesVolume && !isOutdated() && krillBlockedBy === null && !isSuspended;
     if (isCertainMember || ownCluster === null) {
       uncertainSinceMs = null;

@@ -30,14 +30,14 @@ import type { LinkPorts } from './measure/measure-links.ts';
 import { measureNode } from './measure/measure-node.ts';
 import { tickMs } from './measure/strain.ts';
 import { shutOutVoter } from './shut-out-voter.ts';
-import { failingStrain } from './thresholds.ts';
+import { failingScore } from './thresholds.ts';
 
 export interface HealthPorts extends HandOverPorts, Pick<LinkPorts, 'way' | 'hears' | 'peerTable'> {
   readonly brick: OwnBrick;
   readonly actions: Actions & { readonly isPauseAssumed: () => boolean };
   readonly setDiskStalled: (isStalled: boolean) => void;
   /** Ends the pause of the agent's loop. */
-  readonly lookSoon: () => void;
+  readonly observeSoon: () => void;
 }
 
 /** The leader's loop sets the labels, and after a shut-out the Swarm may first have to elect one. */
@@ -117,7 +117,8 @@ export function watchHealth(ports: HealthPorts, self: Ip, firstSettings: Cluster
     const isNews = decision.unfit.join() !== (before?.unfit.join() ?? '');
     if (isNews) unfitChangedAtMs = monotonicMs();
     const awaitsLeader = isManager && !isLeader && decision.shutOut?.kind === 'node';
-    if (isNews || (awaitsLeader && monotonicMs() - unfitChangedAtMs < electionMs)) ports.lookSoon();
+    if (isNews || (awaitsLeader && monotonicMs() - unfitChangedAtMs < electionMs))
+      ports.observeSoon();
   };
 
   const brickOf = (ip: Ip) => {
@@ -131,7 +132,7 @@ export function watchHealth(ports: HealthPorts, self: Ip, firstSettings: Cluster
   const timer = setInterval(() => {
     // If the agent itself is starved, late answers say nothing about disk or brick.
     if (monotonicMs() - tickedAtMs < 1.5 * tickMs) node.tick();
-    ports.setDiskStalled((node.health().disks[0]?.strain ?? 0) >= failingStrain / 2);
+    ports.setDiskStalled((node.health().disks[0]?.strain ?? 0) >= failingScore / 2);
     tickedAtMs = monotonicMs();
     const before = voter.decision();
     voter.tick();

@@ -1,7 +1,7 @@
-/** From this `Strain` on, a disk, a brick or a link fails. A backup's freeze of 5 s reaches half of it. */
-export const failingStrain = 8;
+/** From this `DegradationScore` on, a disk, a brick or a link fails. A backup's freeze of 5 s reaches half of it. */
+export const failingScore = 8;
 /** Up to this strain, it counts as healthy. */
-export const calmStrain = 2;
+export const healthyScore = 2;
 
 /** A disk also fails if its synced writes take this long. A ROA needs dozens of them in turn. A spinning disk takes a tenth. */
 export const slowWriteMs = 300;

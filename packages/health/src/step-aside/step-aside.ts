@@ -158,9 +158,9 @@ function asideFaults(reason: string, firewallError: string | null): readonly Fau
     'repair that: it admits them again when it is current',
   );
   if (firewallError === null) return [asideFault];
-  const todo = 'see whether "nft list ruleset" works here, or take this server out of the DNS';
+  const remedy = 'see whether "nft list ruleset" works here, or take this server out of the DNS';
   return [
     asideFault,
-    fault('firewall-fails', `the firewall here does not refuse clients: ${firewallError}`, todo),
+    fault('firewall-fails', `the firewall here does not refuse clients: ${firewallError}`, remedy),
   ];
 }

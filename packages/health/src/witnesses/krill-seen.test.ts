@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { NodeStatus, PartStatus } from '@krillmanager/core';
+import type { ComponentStatus, NodeStatus } from '@krillmanager/core';
 import { glusterdPort, usualSettings } from '@krillmanager/core';
 import { tryTasks } from '../testing/try-tasks.ts';
 import { recordKrillSeen } from './krill-seen.ts';
@@ -7,7 +7,7 @@ import { recordKrillSeen } from './krill-seen.ts';
 test('a node that stays up forgets Krill after a long loss of the volume, but not at a failover', async () => {
   const files = new Set<string>();
   let isPortOpen = false;
-  let parts: PartStatus[] = [];
+  let parts: ComponentStatus[] = [];
   const { after } = tryTasks(recordKrillSeen, {
     answers: async () => isPortOpen,
     askPeer: async () => null,
@@ -69,7 +69,7 @@ test.each([
     });
     const view = {
       addresses: ['2'],
-      memory: { settings: { ...usualSettings, krill: {}, nodes: ['0', '1', '2'] } },
+      localState: { settings: { ...usualSettings, krill: {}, nodes: ['0', '1', '2'] } },
     };
     await after(0, view);
     expect(files.size).toBe(1);

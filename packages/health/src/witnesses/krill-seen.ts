@@ -2,7 +2,7 @@ import {
   agentReports,
   glusterdPort,
   hasClockJumped,
-  hasPart,
+  hasComponent,
   type Ip,
   isUnverified,
   krillPortOf,
@@ -42,7 +42,7 @@ export const noteRevert = ({
 }: Pick<HealthTaskPorts, 'krillSighting' | 'setKrillSighting'>): void =>
   setKrillSighting({ is: krillSighting().is, hasFoundRevert: true });
 
-export async function recallKrillSeen({
+export async function loadKrillSeen({
   local,
   setKrillSighting,
 }: Pick<HealthTaskPorts, 'local' | 'setKrillSighting'>): Promise<void> {
@@ -84,7 +84,8 @@ export function recordKrillSeen(ports: HealthTaskPorts): readonly Task[] {
       const offsetMs = clockOffsetMs();
       // Another program may have Krill's port.
       const runsKrill = async (ip: Ip): Promise<boolean> =>
-        (await answers(ip, krillPortOf(settings))) && hasPart(await agents.status(ip), 'krill');
+        (await answers(ip, krillPortOf(settings))) &&
+        hasComponent(await agents.status(ip), 'krill');
       const runsKrillByNode = await Promise.all(settings.nodes.map(runsKrill));
       if (!runsKrillByNode.includes(true)) return;
       await local.write(file, '', readableToAll);

@@ -9,7 +9,7 @@ import {
   usualSettings,
 } from '@krillmanager/core';
 import { tryTasks } from '../testing/try-tasks.ts';
-import { noteRevert, recallKrillSeen, recordKrillSeen, reportSighting } from './krill-seen.ts';
+import { loadKrillSeen, noteRevert, recordKrillSeen, reportSighting } from './krill-seen.ts';
 import { askWitnesses } from './witnesses.ts';
 
 /** Servers with the agent's real tasks. Each has its own clocks, and loses its reports at a boot. */
@@ -45,20 +45,20 @@ async function clusterOf(...names: readonly string[]) {
         remove: async (path) => void server.files.delete(path),
       },
     });
-    await recallKrillSeen(agent.ports);
+    await loadKrillSeen(agent.ports);
     return { server, agent };
   };
   type Node = Awaited<ReturnType<typeof startAgent>>;
   const nodes = new Map<string, Node>();
   const node = (name: string): Node => nodes.get(name) as Node;
-  const memory = { settings: { ...usualSettings, krill: {}, nodes: names } };
+  const localState = { settings: { ...usualSettings, krill: {}, nodes: names } };
   /** Time passes, and then each agent looks at its node. */
   const pass = async (ms = 10_000): Promise<void> => {
     world.nowMs += ms;
     for (const { server } of nodes.values()) server.upMs += ms;
     for (const [name, { server, agent }] of nodes) {
-      const view = { addresses: [name], memory, ...(!world.hasVolume && { volume: null }) };
-      if (server.isUp) await agent.look(view);
+      const view = { addresses: [name], localState, ...(!world.hasVolume && { volume: null }) };
+      if (server.isUp) await agent.poll(view);
     }
   };
   /** With or without a revert of their disks: nothing tells the two apart. */

@@ -63,7 +63,7 @@ async function askPeers(ports: HealthTaskPorts, view: NodeView): Promise<string 
   const { nodes } = settingsOf(view);
   const peers = nodes.filter((ip) => !view.addresses.includes(ip));
   const ownObjection = ports.krillSighting().is === 'lost' ? hasLostVolume : hasBooted;
-  const objections = await Promise.all(peers.map((ip) => findObjection(ports, ip)));
+  const objections = await Promise.all(peers.map((ip) => findFailoverLimitation(ports, ip)));
   if ([ownObjection, ...objections].every((each) => each === hasBooted)) return allNodesWereDown;
   const facts = peers.flatMap((ip, at) => (objections[at] ? [`${ip} ${objections[at]}`] : []));
   if (allowsRevert(1, nodes.length)) facts.push('the cluster has fewer than three nodes');
@@ -71,7 +71,7 @@ async function askPeers(ports: HealthTaskPorts, view: NodeView): Promise<string 
 }
 
 /** Why this peer is no witness; null if it is one. */
-async function findObjection(
+async function findFailoverLimitation(
   { answers, askPeer, clock }: HealthTaskPorts,
   ip: Ip,
 ): Promise<string | null> {

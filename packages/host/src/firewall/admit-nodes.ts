@@ -21,6 +21,10 @@ export async function admitNodes(files: HostFiles, nodes: readonly Ip[]): Promis
   if (record.keepOpen) return;
   const scope = [...new Set([...peersOf(record), ...nodes])].sort();
   await addLetIn(files, scope);
-  const wish = { ports: usualSettings.ports, gone: [], isOwnTableOnly: record.isDefault === true };
-  await applyClusterPorts(await planClusterPorts(scope, wish));
+  const request = {
+    ports: usualSettings.ports,
+    gone: [],
+    isOwnTableOnly: record.isDefault === true,
+  };
+  await applyClusterPorts(await planClusterPorts(scope, request));
 }

@@ -68,7 +68,7 @@ export const writeLetIn = (files: Files, scope: Scope): Promise<void> =>
 export const addLetIn = async (files: Files, peers: readonly Ip[]): Promise<void> =>
   writeLetIn(files, [...new Set([...(await readLetIn(files)), ...peers])]);
 
-export interface FirewallWish {
+export interface FirewallRequest {
   readonly ports: ServedPorts;
   /** Load balancers and monitoring systems, which may reach the port for PROXY protocol. */
   readonly networks?: readonly string[];

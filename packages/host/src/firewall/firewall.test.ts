@@ -5,7 +5,7 @@ import { closingChains, firewalldCommands, ufwCommands, ufwEnabled } from './ope
 
 const peers = ['10.0.0.2', 'fd55::3'].map(parseIp);
 const gone = [parseIp('10.0.0.8')];
-const wish = { ports: usualSettings.ports, gone };
+const request = { ports: usualSettings.ports, gone };
 const lines = (text: string) => text.split('\n').map((line) => line.trim());
 
 describe('the ruleset', () => {
@@ -56,8 +56,8 @@ test('the port for PROXY protocol is open to nodes, balancers and monitoring onl
 
 describe('ufw', () => {
   test('opens by its own commands', () => {
-    expect(ufwCommands('world', wish)).toContainEqual(['ufw', 'allow', '49152:49251/tcp']);
-    const narrowed = ufwCommands(peers, wish).map((argv) => argv.join(' '));
+    expect(ufwCommands('world', request)).toContainEqual(['ufw', 'allow', '49152:49251/tcp']);
+    const narrowed = ufwCommands(peers, request).map((argv) => argv.join(' '));
     expect(narrowed).toContain('ufw allow 873/tcp');
     expect(narrowed).toContain('ufw allow proto udp from fd55::3 to any port 7946');
     expect(narrowed).toContain('ufw --force delete allow 24007:24008/tcp');
@@ -78,10 +78,10 @@ describe('ufw', () => {
 });
 
 test('firewalld opens by its own commands, and is reloaded at the end', () => {
-  const world = firewalldCommands('world', wish).map((argv) => argv.join(' '));
+  const world = firewalldCommands('world', request).map((argv) => argv.join(' '));
   expect(world).toContain('firewall-cmd --permanent --quiet --add-port=49152-49251/tcp');
   expect(world.at(-1)).toBe('firewall-cmd --reload');
-  const narrowed = firewalldCommands(peers, wish).map((argv) => argv.at(-1));
+  const narrowed = firewalldCommands(peers, request).map((argv) => argv.at(-1));
   expect(narrowed).toContain(
     '--add-rich-rule=rule family="ipv6" source address="fd55::3" port port="4789" protocol="udp" accept',
   );

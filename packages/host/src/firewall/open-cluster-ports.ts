@@ -13,7 +13,7 @@ import { orWhenMissing } from '../files/read-text.ts';
 import type { Argv } from '../programs/start-program.ts';
 import { runCommand } from '../run.ts';
 import { systemdUnits } from '../system/systemd-units.ts';
-import type { FirewallWish } from './firewall-record.ts';
+import type { FirewallRequest } from './firewall-record.ts';
 import { admittedShare } from './foreign/admitted-share.ts';
 import type { Packet } from './foreign/match-packet.ts';
 import { type ForeignFirewalls, readForeignFirewalls } from './foreign/read-firewalls.ts';
@@ -29,11 +29,14 @@ export interface FirewallPlan {
   readonly closed: readonly string[];
 }
 
-export async function planClusterPorts(scope: Scope, wish: FirewallWish): Promise<FirewallPlan> {
-  const ruleset = nftRuleset(scope, wish.ports, wish.networks, wish.former);
-  if (wish.isOwnTableOnly) return { ruleset, commands: [], closed: [] };
-  const commands = await commandsHere(scope, wish);
-  const closed = commands.length > 0 ? [] : await stillClosed(await closedHere(), scope, wish);
+export async function planClusterPorts(
+  scope: Scope,
+  request: FirewallRequest,
+): Promise<FirewallPlan> {
+  const ruleset = nftRuleset(scope, request.ports, request.networks, request.former);
+  if (request.isOwnTableOnly) return { ruleset, commands: [], closed: [] };
+  const commands = await commandsHere(scope, request);
+  const closed = commands.length > 0 ? [] : await stillClosed(await closedHere(), scope, request);
   return { ruleset, commands, closed };
 }
 
@@ -53,12 +56,12 @@ export async function applyClusterPorts({ ruleset, commands }: FirewallPlan): Pr
   for (const command of commands) await runCommand(command);
 }
 
-async function commandsHere(scope: Scope, wish: FirewallWish): Promise<readonly Argv[]> {
+async function commandsHere(scope: Scope, request: FirewallRequest): Promise<readonly Argv[]> {
   const ufw = await orWhenMissing('', readFile('/etc/ufw/ufw.conf', 'utf8'));
-  if (ufwEnabled(ufw)) return ufwCommands(scope, wish);
+  if (ufwEnabled(ufw)) return ufwCommands(scope, request);
   // Without systemd, firewalld does not run either.
   const hasFirewalld = await systemdUnits().isActive('firewalld.service');
-  return hasFirewalld ? firewalldCommands(scope, wish) : [];
+  return hasFirewalld ? firewalldCommands(scope, request) : [];
 }
 
 async function closedHere(): Promise<readonly string[]> {
@@ -73,7 +76,7 @@ async function closedHere(): Promise<readonly string[]> {
 }
 
 /** Leaves out the chains in which the operator has opened all ports. */
-async function stillClosed(titles: readonly string[], scope: Scope, { ports }: FirewallWish) {
+async function stillClosed(titles: readonly string[], scope: Scope, { ports }: FirewallRequest) {
   const firewalls = titles.length === 0 ? null : await readForeignFirewalls().catch(() => null);
   const opened = firewalls === null ? [] : chainsThatAdmit(firewalls, scope, ports);
   return titles.filter((title) => !opened.includes(title));
@@ -82,7 +85,7 @@ async function stillClosed(titles: readonly string[], scope: Scope, { ports }: F
 export function chainsThatAdmit(
   { chains, server: to }: ForeignFirewalls,
   scope: Scope,
-  ports: FirewallWish['ports'],
+  ports: FirewallRequest['ports'],
 ): readonly string[] {
   const peers = scope === 'world' ? [] : scope.filter((ip) => !to.addresses.includes(ip));
   const clients = to.addresses.map((ip) => ({ family: familyOf(ip), from: { allBut: peers } }));
@@ -107,7 +110,7 @@ type Change = (port: PortRange, peer?: Ip) => Argv;
 /** The same rules for a firewall that denies all other traffic. All changes can be repeated. */
 function changes(
   scope: Scope,
-  { ports, gone, former = [] }: FirewallWish,
+  { ports, gone, former = [] }: FirewallRequest,
   { add, remove }: { readonly add: Change; readonly remove: Change },
 ): readonly Argv[] {
   const between = serverPorts(ports);
@@ -126,13 +129,13 @@ function changes(
 }
 
 /** For ufw. If a rule to delete does not exist, ufw reports that with exit code 0. */
-export function ufwCommands(scope: Scope, wish: FirewallWish): readonly Argv[] {
+export function ufwCommands(scope: Scope, request: FirewallRequest): readonly Argv[] {
   const rule = (port: PortRange, peer?: Ip): readonly string[] => {
     const range = rangeText(port, ':');
     if (peer === undefined) return ['allow', `${range}/${port.protocol}`];
     return ['allow', 'proto', port.protocol, 'from', peer, 'to', 'any', 'port', range];
   };
-  return changes(scope, wish, {
+  return changes(scope, request, {
     add: (port, peer) => ['ufw', ...rule(port, peer)],
     remove: (port, peer) => ['ufw', '--force', 'delete', ...rule(port, peer)],
   });
@@ -142,7 +145,7 @@ export function ufwCommands(scope: Scope, wish: FirewallWish): readonly Argv[] {
 export const ufwEnabled = (conf: string): boolean => /^\s*ENABLED\s*=\s*["']?yes/im.test(conf);
 
 /** For firewalld, in its default zone. */
-export function firewalldCommands(scope: Scope, wish: FirewallWish): readonly Argv[] {
+export function firewalldCommands(scope: Scope, request: FirewallRequest): readonly Argv[] {
   const change =
     (verb: 'add' | 'remove'): Change =>
     (port, peer) => {
@@ -154,7 +157,7 @@ export function firewalldCommands(scope: Scope, wish: FirewallWish): readonly Ar
           : `rich-rule=rule family="${familyOf(peer)}" source address="${peer}" port port="${range}" protocol="${protocol}" accept`;
       return ['firewall-cmd', '--permanent', '--quiet', `--${verb}-${option}`];
     };
-  const all = changes(scope, wish, { add: change('add'), remove: change('remove') });
+  const all = changes(scope, request, { add: change('add'), remove: change('remove') });
   return [...all, ['firewall-cmd', '--reload']];
 }
 

@@ -14,7 +14,7 @@ const unpacked = join(
   'krillmanager/firewalls/root',
 );
 const peers = ['10.0.0.2', 'fd55::3'].map(parseIp);
-const wish = { ports: usualSettings.ports, gone: [parseIp('10.0.0.8')] };
+const request = { ports: usualSettings.ports, gone: [parseIp('10.0.0.8')] };
 let root: string;
 
 beforeEach(() => {
@@ -44,7 +44,7 @@ describe("ufw's own dry run takes every command", () => {
   ])(
     'that opens to %s',
     async (_whom, scope) => {
-      for (const [, ...argv] of ufwCommands(scope, wish)) {
+      for (const [, ...argv] of ufwCommands(scope, request)) {
         expect({ argv, ...(await dryRun(argv)) }).toMatchObject({ argv, exitCode: 0 });
       }
     },
@@ -68,7 +68,7 @@ describe('firewalld takes every change, once and again', () => {
       ...argv,
     ]);
   const changes = (scope: Parameters<typeof firewalldCommands>[0]) =>
-    firewalldCommands(scope, wish)
+    firewalldCommands(scope, request)
       .map((argv) => argv.at(-1) ?? '')
       .filter((change) => change !== '--reload');
 

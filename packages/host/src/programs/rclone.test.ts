@@ -2,11 +2,11 @@ import { expect, test } from '@jest/globals';
 import { below, lastWords } from './rclone.ts';
 
 test('an error has the last words of rclone, without secrets of a URL', () => {
-  const said = `ERROR : a: Failed to copy: x
+  const output = `ERROR : a: Failed to copy: x
 Failed to copy: RequestError: send request failed
 caused by: Put "https://me:secret@s3.example.net/b/a.tgz?X-Amz-Signature=secret": no such host
 `;
-  expect(lastWords(said)).toBe(
+  expect(lastWords(output)).toBe(
     'Failed to copy: RequestError: send request failed caused by: Put "https://s3.example.net/b/a.tgz": no such host',
   );
   expect(lastWords('Error: unknown flag\n')).toBe('Error: unknown flag');

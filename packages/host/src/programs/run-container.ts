@@ -11,9 +11,9 @@ export async function runContainer(
   input: string | null = null,
 ) {
   const output: Uint8Array[] = [];
-  let said = '';
+  let printed = '';
   const note = (chunk: Uint8Array): void => {
-    said = (said + Buffer.from(chunk).toString()).slice(-maxOutputChars);
+    printed = (printed + Buffer.from(chunk).toString()).slice(-maxOutputChars);
   };
   const code = await containers.runOnce(spec, {
     stdin: input === null ? null : Readable.from([Buffer.from(input)]),
@@ -23,7 +23,7 @@ export async function runContainer(
     },
     stderr: note,
   });
-  return { code, stdout: Buffer.concat(output), said };
+  return { code, stdout: Buffer.concat(output), said: printed };
 }
 
 const maxOutputChars = 100_000;

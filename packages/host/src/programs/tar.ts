@@ -36,9 +36,9 @@ export async function runTar(
   const running = Promise.all([text(tar.stderr), tar, unsent, take(tar.stdout)]);
   const result = await (timeoutMs === undefined ? running : within(timeoutMs, running));
   if (result === null) throw abandon(['tar'], Number(timeoutMs), tar);
-  const [said, exit, inputError] = result;
+  const [printed, exit, inputError] = result;
   if (![0, ...accept].includes(exit.exitCode ?? -1))
-    throw new UserError(`tar: ${said.trim() || describeExit(exit)}`);
+    throw new UserError(`tar: ${printed.trim() || describeExit(exit)}`);
   if (inputError !== null) throw inputError;
-  return said;
+  return printed;
 }

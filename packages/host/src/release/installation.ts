@@ -1,6 +1,6 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { field, type Installation, paths, recallRecord, recordOf } from '@krillmanager/core';
+import { field, type Installation, loadRecord, paths, recordOf } from '@krillmanager/core';
 import { hostFiles } from '../files/host-files.ts';
 import { orWhenMissing } from '../files/read-text.ts';
 
@@ -26,6 +26,6 @@ export async function installationOf(
     if (directory !== null) times.set(name, directory.mtimeMs);
   }
   const [previous = null] = [...times].toSorted((a, b) => b[1] - a[1]).map(([name]) => name);
-  const found = await recallRecord(hostFiles(), join(ofPackage, 'release.json'), packageSchema);
+  const found = await loadRecord(hostFiles(), join(ofPackage, 'release.json'), packageSchema);
   return { by: found?.release === release ? 'package' : 'archive', previous };
 }

@@ -5,8 +5,8 @@ import { keepMemorySmall } from './memory-keeper.ts';
 const unneeded = () => new WeakRef(Array.from({ length: 1000 }, () => ({ of: 'no use' })));
 
 /** Whether the object is collected within this many looks. */
-async function goes(what: WeakRef<object>, looks: number): Promise<boolean> {
-  for (; looks > 0 && what.deref() !== undefined; looks -= 1) await sleep(20);
+async function goes(what: WeakRef<object>, polls: number): Promise<boolean> {
+  for (; polls > 0 && what.deref() !== undefined; polls -= 1) await sleep(20);
   return what.deref() === undefined;
 }
 

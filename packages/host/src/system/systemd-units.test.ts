@@ -28,14 +28,14 @@ const started = (id: string) => symlink(id, join(links, 'invocation:a.mount'));
 const ended = () => rm(join(links, 'invocation:a.mount'));
 
 test('systemd is asked once a start', async () => {
-  const look = since();
+  const poll = since();
   await started('first');
-  expect([await look(), await look()]).toEqual([990_000, 990_000]);
+  expect([await poll(), await poll()]).toEqual([990_000, 990_000]);
   expect(asked).toBe(1);
   await ended();
   await started('second');
   now.activeMs = 55_000;
-  expect(await look()).toBe(995_000);
+  expect(await poll()).toBe(995_000);
   expect(asked).toBe(2);
 });
 
@@ -45,9 +45,9 @@ test('not active', async () => {
 });
 
 test('the clock that was ahead at boot is set: so is the time of the start', async () => {
-  const look = since();
+  const poll = since();
   await started('first');
-  await look();
+  await poll();
   now.ms -= 500_000;
-  expect(await look()).toBe(490_000);
+  expect(await poll()).toBe(490_000);
 });

@@ -14,7 +14,7 @@ interface Directory {
   readonly files: ReadonlyMap<string, string>;
 }
 
-export interface Look {
+export interface Scan {
   /** All files, by path below the root. */
   readonly files: readonly string[];
   /** Those that are new or replaced since the last scan. */
@@ -28,12 +28,12 @@ export interface Look {
 export function changedFiles(
   data: string,
   skipped: ReadonlySet<string> = new Set(),
-): () => Promise<Look> {
+): () => Promise<Scan> {
   let seen: ReadonlyMap<string, Directory> = new Map();
   return async () => {
     const now = new Map<string, Directory>();
     const visit = async (path: string): Promise<void> => {
-      const found = await lookInto(data, path, seen.get(path), skipped);
+      const found = await scanDirectory(data, path, seen.get(path), skipped);
       if (found === null) return;
       now.set(path, found);
       await Promise.all(found.directories.map(visit));
@@ -49,7 +49,7 @@ export function changedFiles(
   };
 }
 
-async function lookInto(
+async function scanDirectory(
   data: string,
   path: string,
   before: Directory | undefined,

@@ -18,22 +18,18 @@ export interface ExportList {
 }
 
 /** Krill stands still until `release`, which returns false if it went on earlier. */
-export type StandStill = () => Promise<{ readonly release: () => boolean }>;
+export type Freeze = () => Promise<{ readonly release: () => boolean }>;
 
 /**
  * Writes an export of Krill's data, as of one moment: tar archives, one after the other. A later file
  * replaces an earlier one. Krill works while most of its files are read. It stands still only while
  * the last changes are read.
  */
-export async function writeExport(
-  data: string,
-  standStill: StandStill,
-  to: Writable,
-): Promise<ExportList> {
-  const { look, send } = changesOf(data, to);
+export async function writeExport(data: string, freeze: Freeze, to: Writable): Promise<ExportList> {
+  const { scan, send } = changesOf(data, to);
   // The second scan finds what changed during the long first one.
-  for (const _ of ['all files', 'changed files']) await send((await look()).changed);
-  const { last, ...list } = await readLastChanges(data, look, standStill);
+  for (const _ of ['all files', 'changed files']) await send((await scan()).changed);
+  const { last, ...list } = await readLastChanges(data, scan, freeze);
   await pipeline(last, to, { end: false });
   await writeList(list, to);
   return list;
@@ -43,7 +39,7 @@ function changesOf(data: string, to: Writable, skipped?: ReadonlySet<string>) {
   const findChanged = changedFiles(data, skipped);
   // If a read fails, tar fills the file with zeros or leaves it out. So it is read again.
   let unread: ReadonlySet<string> = new Set();
-  const look: typeof findChanged = async () => {
+  const scan: typeof findChanged = async () => {
     const { files, changed } = await findChanged();
     const again = files.filter((file) => unread.has(file));
     return { files, changed: [...new Set([...changed, ...again])] };
@@ -51,7 +47,7 @@ function changesOf(data: string, to: Writable, skipped?: ReadonlySet<string>) {
   const send = async (files: readonly string[]): Promise<void> => {
     unread = await archive(data, files, (tar) => pipeline(tar, to, { end: false }), krillWorks);
   };
-  return { look, send };
+  return { scan, send };
 }
 
 const maxChecks = 100;
@@ -63,11 +59,11 @@ const maxChecks = 100;
  */
 export function exportAtQuietMoment(data: string, skipped?: ReadonlySet<string>): Readable {
   const to = new PassThrough();
-  const { look, send } = changesOf(data, to, skipped);
+  const { scan, send } = changesOf(data, to, skipped);
   const write = async (): Promise<void> => {
     let before = -1;
-    for (let looks = 0; looks < maxChecks; looks += 1) {
-      const { files, changed } = await look();
+    for (let polls = 0; polls < maxChecks; polls += 1) {
+      const { files, changed } = await scan();
       if (changed.length === 0 && files.length === before)
         return writeList({ files, stoodStillMs: 0 }, to);
       before = files.length;
@@ -87,16 +83,16 @@ export function exportAtQuietMoment(data: string, skipped?: ReadonlySet<string>)
 /** They are kept in memory, because a slow reader must not keep Krill waiting. */
 async function readLastChanges(
   data: string,
-  look: ReturnType<typeof changedFiles>,
-  standStill: StandStill,
+  scan: ReturnType<typeof changedFiles>,
+  freeze: Freeze,
 ) {
   const startedAt = performance.now();
-  const { release } = await standStill();
+  const { release } = await freeze();
   let stoodStill = false;
   const last: Buffer[] = [];
   const files = await (async () => {
     try {
-      const found = await look();
+      const found = await scan();
       await archive(data, found.changed, async (tar) => void last.push(...(await tar.toArray())));
       return found.files;
     } finally {
@@ -134,6 +130,6 @@ async function archive(
   // A new file may get the inode of one that tar has read. tar would store it as a link to that one.
   const create = ['--create', '--hard-dereference'];
   const argv = [...create, `--directory=${directory}`, ...options, ...listed];
-  const said = await runTar(argv, { input, take, accept });
-  return new Set(said.match(/(?<=^tar: ).+?(?=: )/gm));
+  const output = await runTar(argv, { input, take, accept });
+  return new Set(output.match(/(?<=^tar: ).+?(?=: )/gm));
 }

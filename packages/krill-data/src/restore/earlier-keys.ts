@@ -11,7 +11,7 @@ const retired: readonly (readonly [keys: RegExp, why: string])[] = [
   [/^(always_recover_data|data_dir_use_lock|auth_private_attributes)$/, 'Krill no longer has it'],
 ];
 
-export const presentName = (key: string): string => renamed.get(key) ?? key;
+export const currentName = (key: string): string => renamed.get(key) ?? key;
 
 /** Null if this is no retired key. Policies with rules stay, so that `userRisks` refuses them. */
 export function whyRetired(key: string, value: unknown): string | null {

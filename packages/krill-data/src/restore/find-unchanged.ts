@@ -14,11 +14,11 @@ const alwaysCopied = [layout.caObjects, layout.repository, layout.tasks];
 export async function findUnchanged(
   data: string,
   files: readonly string[],
-  present: Listing,
+  current: Listing,
 ): Promise<Listing> {
   const unchanged = new Map<string, string>();
   for (const file of files) {
-    const entry = present.get(file);
+    const entry = current.get(file);
     if (entry === undefined || alwaysCopied.some((directory) => file.startsWith(`${directory}/`)))
       continue;
     if (entry.endsWith(` ${await hashFile(join(data, file))}`)) unchanged.set(file, entry);

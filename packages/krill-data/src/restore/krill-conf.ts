@@ -1,6 +1,6 @@
 import { isKrillSecret, translateUsers, usageError, whyClusterOwns } from '@krillmanager/core';
 import { parse, stringify, TomlError } from 'smol-toml';
-import { presentName, switchesBgpOff, whyRetired } from './earlier-keys.ts';
+import { currentName, switchesBgpOff, whyRetired } from './earlier-keys.ts';
 
 type Table = Record<string, unknown>;
 
@@ -39,7 +39,7 @@ export function readKrillConf(text: string, file: string): KrillConf {
     });
   const taken = entries
     .filter(([key]) => whyNoSetting(key) === null)
-    .map(([key, value]) => [presentName(key), value]);
+    .map(([key, value]) => [currentName(key), value]);
   const [open, secret] = split(Object.fromEntries(taken), []) as [Table, Table | undefined];
   const signers: readonly Table[] = Array.isArray(open['signers']) ? open['signers'] : [];
   const elsewhere = signers.filter((signer) => 'keys_storage_uri' in signer);

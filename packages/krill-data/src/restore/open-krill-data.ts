@@ -35,34 +35,34 @@ export function openKrillData(
   files: VolumeFiles,
   { owner = { uid: krillUid, gid: krillUid }, shared, readable }: Options = {},
 ): KrillData {
-  const present = (view: string): string => join(view, onVolume.krillData);
+  const current = (view: string): string => join(view, onVolume.krillData);
   const restored = (view: string): string => join(view, onVolume.krillRestored);
-  const readPresent = async <T>(read: (data: string) => Promise<T>): Promise<T> =>
-    readable ? read(await readable()) : withoutLinks(volume, (view) => read(present(view)));
+  const readCurrent = async <T>(read: (data: string) => Promise<T>): Promise<T> =>
+    readable ? read(await readable()) : withoutLinks(volume, (view) => read(current(view)));
   return {
     publishingTasks: (nowMs) => listPublishingTasks(files, nowMs),
-    publishedObjects: async () => (await readPresent(readRepository))?.objects ?? new Set(),
+    publishedObjects: async () => (await readCurrent(readRepository))?.objects ?? new Set(),
     stage: async ({ data, madeAtMs }, times, progress) => {
-      await readPresent((latest) => raiseManifests(data, latest, { madeAtMs, ...times }));
+      await readCurrent((latest) => raiseManifests(data, latest, { madeAtMs, ...times }));
       await beginSession(data);
       await askParentsSoon(data, times.nowMs);
       await withoutLinks(volume, (view) => putData(data, restored(view), owner, progress, shared));
     },
     outdateChanged: (sinceMs) =>
-      withoutLinks(volume, (view) => outdateChanged(restored(view), present(view), sinceMs)),
+      withoutLinks(volume, (view) => outdateChanged(restored(view), current(view), sinceMs)),
     raiseFormer: (former, times) =>
       // There is no other copy of these files.
       withoutLinks(volume, (view) =>
         raiseManifests(
           join(view, former),
-          present(view),
+          current(view),
           { ...times, madeAtMs: times.nowMs },
           (path, content) => writeAtomically(path, content, { ...owner, mode: 0o600 }),
         ),
       ),
     readSecret: async ({ secrets }, path) =>
       secrets === undefined ? null : orWhenMissing(null, readText(join(secrets, path))),
-    version: () => withoutLinks(volume, (view) => readKrillVersion(present(view))),
+    version: () => withoutLinks(volume, (view) => readKrillVersion(current(view))),
     putTrustAnchor: async ({ trustAnchor }) => {
       for (const name of await orWhenMissing([], filesBelow(trustAnchor))) {
         const text = await readText(join(trustAnchor, name));

@@ -27,9 +27,9 @@ export async function findOtherParties(data: string, address: string): Promise<O
 export async function findGone(
   data: string,
   others: OtherParties,
-  present: string,
+  current: string,
 ): Promise<readonly string[]> {
-  const now = await findDependents(present).catch(() => null);
+  const now = await findDependents(current).catch(() => null);
   // A deleted CA leaves its publisher and its entry at the parent, which then look like those of a stranger.
   const cas = await listCas(data);
   const gone = (['children', 'publishers'] as const).flatMap((kind) =>

@@ -35,11 +35,11 @@ export async function putData(
     const files = await filesToRestore(data);
     progress(0, files.length, 'comparing');
     // If the bricks cannot be listed or linked, all files are copied.
-    const [present] = await Promise.all([
+    const [current] = await Promise.all([
       shared.list().catch((): Listing => new Map()),
       makeDirectories(files, to, owner),
     ]);
-    const unchanged = await findUnchanged(data, files, present);
+    const unchanged = await findUnchanged(data, files, current);
     if (unchanged.size > 0) progress(0, unchanged.size, 'linking');
     const linked =
       unchanged.size === 0

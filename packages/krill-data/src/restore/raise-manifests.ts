@@ -39,7 +39,7 @@ interface Times {
  */
 export async function raiseManifests(
   data: string,
-  present: string,
+  current: string,
   { madeAtMs, nowMs, issuedBeforeMs }: Times,
   write: (path: string, content: Buffer) => Promise<void> = writeFile,
 ): Promise<void> {
@@ -54,7 +54,7 @@ export async function raiseManifests(
   let frontPlace = 0;
   let backPlace = (await filesIn(data, layout.caObjects)).length - 1;
   for await (const { file, revisions, content } of manifestsOfCas(data)) {
-    const latest = await presentRevisions(present, file);
+    const latest = await currentRevisions(current, file);
     const served = numbersOf(latest);
     const isServed = served.join() === numbersOf(revisions).join();
     const place = isServed ? backPlace-- : frontPlace++;
@@ -88,20 +88,20 @@ export async function checkManifests(data: string): Promise<void> {
  * Lets Krill issue manifests of the CAs that issued one while the data was copied.
  * @param present Krill's data; Krill has stopped
  */
-export async function outdateChanged(data: string, present: string, sinceMs: number) {
+export async function outdateChanged(data: string, current: string, sinceMs: number) {
   const restored = await filesIn(data, layout.caObjects);
-  for (const file of await filesIn(present, layout.caObjects).catch(() => [])) {
-    const changedMs = (await stat(join(present, file)).catch(() => null))?.mtimeMs ?? sinceMs;
+  for (const file of await filesIn(current, layout.caObjects).catch(() => [])) {
+    const changedMs = (await stat(join(current, file)).catch(() => null))?.mtimeMs ?? sinceMs;
     if (changedMs < sinceMs - clocksDifferMs || !restored.includes(file)) continue;
     const { revisions, content } = await readCa(data, file);
     setNextUpdate(revisions, sinceMs);
-    followDates(revisions, await presentRevisions(present, file));
+    followDates(revisions, await currentRevisions(current, file));
     await writeFile(join(data, file), content(), { flush: true });
   }
 }
 
-const presentRevisions = async (present: string, file: string): Promise<readonly Revision[]> =>
-  (await readCa(present, file).catch(() => null))?.revisions ?? [];
+const currentRevisions = async (current: string, file: string): Promise<readonly Revision[]> =>
+  (await readCa(current, file).catch(() => null))?.revisions ?? [];
 
 const numbersOf = (revisions: readonly Revision[]): number[] =>
   revisions.map(({ number }) => number).toSorted();

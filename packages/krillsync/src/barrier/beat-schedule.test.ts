@@ -68,15 +68,15 @@ test('while its hint stands still, a node lists the directory only every 15 s', 
   const awaitedAt = (second: number, hint: number, isWaiting = false) =>
     nodes.a.exchange({ ...order, isWaiting }, ['b', 'c'], now() + 1000 * second, hint).awaited
       ?.serial;
-  const lookUntil = (from: number, to: number) =>
+  const pollUntil = (from: number, to: number) =>
     Array.from({ length: to - from + 1 }, (_, index) => awaitedAt(from + index, 7));
   const setAwaited = (serial: number) => {
     rmSync(join(dir, `awaited~${session}~${serial - 1}`), { force: true });
     writeFileSync(join(dir, `awaited~${session}~${serial}`), '');
   };
-  lookUntil(0, 3);
+  pollUntil(0, 3);
   setAwaited(1);
-  expect(lookUntil(4, 18).indexOf(1)).toBe(14);
+  expect(pollUntil(4, 18).indexOf(1)).toBe(14);
   setAwaited(2);
   expect([awaitedAt(19, 7), awaitedAt(20, 7, true)]).toEqual([1, 2]);
   setAwaited(3);

@@ -4,7 +4,7 @@ import { messageOf } from '../krillsync-error.ts';
 import { peerBeatMs, peerEagerPollMs, peerPollMs } from '../limits.ts';
 import { hintedPolls, readHint } from '../poll-hints.ts';
 import { type BeatMode, beatSchedule, readPeerList } from './beat-schedule.ts';
-import { type Look, type Marker, MarkerDirectory } from './marker-directory.ts';
+import { type Marker, MarkerDirectory, type Scan } from './marker-directory.ts';
 
 /** A line to the child: the content of our marker, and whether a version waits for other nodes. */
 export interface Order {
@@ -13,7 +13,7 @@ export interface Order {
 }
 
 /** A line from the child after each check of the directory. */
-export type Report = Look | { readonly failed: string };
+export type Report = Scan | { readonly failed: string };
 
 /** Gives a function that writes our marker if that is due, and reads all. `now` is monotonic. */
 export function markerKeeper(dir: string) {
@@ -23,35 +23,35 @@ export function markerKeeper(dir: string) {
   let mode: BeatMode = 'ask';
   let written = { content: '', at: -Infinity };
   const polls = hintedPolls();
-  let lastLook: Look | undefined;
+  let lastScan: Scan | undefined;
   const writeIfDue = (marker: Order['marker'], now: number): void => {
     const content = JSON.stringify([marker, mode === 'ask']);
     const beats = mode !== 'rest' || !directory.hasOwn();
     if (content === written.content && !(beats && now - written.at >= peerBeatMs * 0.9)) return;
     counter += 1;
-    lastLook = undefined;
+    lastScan = undefined;
     directory.write({ ...marker, counter, ...(mode !== 'ask' && { needsNoBeats: true }) });
     written = { content, at: now };
   };
-  const read = (listed: Look['listed'], now: number, hint: number | undefined): Look => {
-    lastLook = undefined;
-    lastLook = directory.read(now, listed);
+  const read = (listed: Scan['listed'], now: number, hint: number | undefined): Scan => {
+    lastScan = undefined;
+    lastScan = directory.read(now, listed);
     polls.polled(hint, now);
-    return lastLook;
+    return lastScan;
   };
   return (
     { marker, isWaiting }: Order,
-    listed: Look['listed'],
+    listed: Scan['listed'],
     now: number,
     hint?: number,
-  ): Look => {
+  ): Scan => {
     writeIfDue(marker, now);
     const isQuiet = mode === 'rest' && !isWaiting && !polls.isDue(hint, now);
-    const look = (isQuiet && lastLook) || read(listed, now, hint);
-    mode = schedule({ name: marker.name, markers: look.markers, listed, isWaiting }, now);
+    const poll = (isQuiet && lastScan) || read(listed, now, hint);
+    mode = schedule({ name: marker.name, markers: poll.markers, listed, isWaiting }, now);
     // A question and its answer both have to arrive while this node still counts as alive.
     writeIfDue(marker, now);
-    return { ...look, listed };
+    return { ...poll, listed };
   };
 }
 
@@ -71,7 +71,7 @@ export async function runMarkerChild(
   const tell = (report: Report) => output.write(`${JSON.stringify(report)}\n`);
   let timer: NodeJS.Timeout | undefined;
   let orderedAt = 0;
-  const look = (order: Order) => {
+  const poll = (order: Order) => {
     clearTimeout(timer);
     try {
       const listed = peersFile === undefined ? undefined : readPeerList(peersFile);
@@ -82,11 +82,11 @@ export async function runMarkerChild(
     }
     // Healthy nodes have a small serial almost at the same time.
     const waitingMs = performance.now() - orderedAt < peerBeatMs ? peerEagerPollMs : peerPollMs;
-    timer = setTimeout(look, order.isWaiting ? waitingMs : peerBeatMs, order);
+    timer = setTimeout(poll, order.isWaiting ? waitingMs : peerBeatMs, order);
   };
   for await (const line of createInterface({ input })) {
     orderedAt = performance.now();
-    look(JSON.parse(line));
+    poll(JSON.parse(line));
   }
   clearTimeout(timer);
 }

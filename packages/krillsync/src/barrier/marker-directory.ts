@@ -64,7 +64,7 @@ function parseAwaited(file: string): Version | undefined {
   return isAwaited ? { session, serial: Number(serial) } : undefined;
 }
 
-export interface Look {
+export interface Scan {
   readonly markers: readonly Marker[];
   /** The nodes that are alive by the peer list. */
   readonly listed?: readonly string[] | undefined;
@@ -116,7 +116,7 @@ export class MarkerDirectory {
    * appeared last counts.
    * @param listed live nodes, whose markers stay however old they are
    */
-  read(now: number, listed: readonly string[] = []): Look {
+  read(now: number, listed: readonly string[] = []): Scan {
     const files = readdirSync(this.#dir);
     this.#see(files, now);
     this.#hasOwn = files.includes(this.#own ?? '');

@@ -44,7 +44,7 @@ export class MarkerProcess implements MarkerExchange {
     this.#start();
   }
 
-  say(marker: Order['marker']): void {
+  announce(marker: Order['marker']): void {
     this.#give({ marker, isWaiting: this.#order?.isWaiting ?? false });
   }
 

@@ -18,8 +18,8 @@ describe("a marker's name", () => {
     marker('h1', 3),
     { ...marker('node-1.example.net', 0), time: 0 },
     { name: 'h2', counter: 5, staged: null, time: 0 },
-  ])('contains all values: %j', (said) => {
-    expect(parseMarkerFile(markerFile(said))).toEqual(said);
+  ])('contains all values: %j', (output) => {
+    expect(parseMarkerFile(markerFile(output))).toEqual(output);
   });
 
   test.each([
@@ -115,12 +115,12 @@ describe('the shared directory', () => {
 
   test('reports another server with the same name, after it is sure', () => {
     const [a, clone] = [new MarkerDirectory(dir), new MarkerDirectory(dir)];
-    const looks = [1, 2, 3, 4, 5].map((beat) => {
+    const polls = [1, 2, 3, 4, 5].map((beat) => {
       a.write(marker('a', beat));
       clone.write(marker('a', 1000 + beat));
       return a.read(beat).sharedName;
     });
-    expect(looks).toEqual([undefined, undefined, 'a', 'a', 'a']);
+    expect(polls).toEqual([undefined, undefined, 'a', 'a', 'a']);
     a.write(marker('b', 6));
     clone.write(marker('a', 1006));
     expect(a.read(6).sharedName).toBeUndefined();

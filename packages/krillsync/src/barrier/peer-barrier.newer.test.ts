@@ -70,7 +70,7 @@ describe('a newer version on another node', () => {
     const began = time.now();
     let outcome = a.stage(1, async () => true);
     for (let serial = 2; outcome.time === undefined && serial < 100; serial += 1) {
-      b.exchange.say({ name: 'b', staged: { session, serial }, time: 0 });
+      b.exchange.announce({ name: 'b', staged: { session, serial }, time: 0 });
       await time.pass(200);
       if (outcome.error !== undefined) outcome = a.stage(serial - 1, async () => true);
     }

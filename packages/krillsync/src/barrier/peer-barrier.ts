@@ -4,16 +4,16 @@ import { Superseded } from '../krillsync-error.ts';
 import { peerEagerPollMs, peerLiveMs, peerPollMs } from '../limits.ts';
 import type { Version } from '../rrdp/rrdp-root.ts';
 import type { Barrier, BarrierReport, Proposal, Wait } from './barrier.ts';
-import type { Look, Marker } from './marker-directory.ts';
+import type { Marker, Scan } from './marker-directory.ts';
 import { peerBoard } from './peer-board.ts';
 
 /** Exchanges markers: each node writes its own and reads all. It may be silent for any time. */
 export interface MarkerExchange {
-  say(marker: Omit<Marker, 'counter'>): void;
+  announce(marker: Omit<Marker, 'counter'>): void;
   /** Looks more often while a version waits. */
   hurry(isWaiting: boolean): void;
   /** Called after each check. `sharedName` is our name if another server also uses it. */
-  heard: (markers: readonly Marker[], sharedName?: string, listed?: Look['listed']) => void;
+  heard: (markers: readonly Marker[], sharedName?: string, listed?: Scan['listed']) => void;
   /** The accepted version of the last check. */
   readonly accepted?: HeldVersion | undefined;
   /** The awaited version of the last check. */
@@ -46,7 +46,7 @@ export interface PeerBarrierOptions {
 export class PeerBarrier implements Barrier {
   readonly #options: PeerBarrierOptions;
   readonly #board = peerBoard(peerLiveMs);
-  #said: Omit<Marker, 'counter'>;
+  #announced: Omit<Marker, 'counter'>;
   #heardAt = -Infinity;
   #alone = 0;
   #superseded = 0;
@@ -59,19 +59,19 @@ export class PeerBarrier implements Barrier {
     const { exchange, name, clock } = options;
     exchange.heard = (markers, sharedName, listed) => {
       this.#heardAt = clock.now();
-      if (sharedName === this.#said.name) this.#rename();
-      const others = markers.filter((marker) => marker.name !== this.#said.name);
+      if (sharedName === this.#announced.name) this.#rename();
+      const others = markers.filter((marker) => marker.name !== this.#announced.name);
       this.#board.saw(others, clock.now(), listed);
     };
-    this.#said = { name, staged: null, time: 0 };
-    exchange.say(this.#said);
+    this.#announced = { name, staged: null, time: 0 };
+    exchange.announce(this.#announced);
   }
 
   async staged(ours: Proposal, wait: Wait): Promise<number> {
     const { exchange, clock, timeoutMs } = this.#options;
     // One more second, so that the time still holds when all nodes have heard of it.
     const proposal = { ...ours, time: Math.max(ours.time, wait.earliest() + 1) };
-    this.#say(proposal);
+    this.#announce(proposal);
     if (clock.now() - this.#since >= 2 * timeoutMs) this.#since = clock.now();
     exchange.hurry(true);
     try {
@@ -90,12 +90,12 @@ export class PeerBarrier implements Barrier {
   }
 
   shown(proposal: Proposal): void {
-    this.#say(proposal);
+    this.#announce(proposal);
   }
 
   report(): BarrierReport {
     const peers = this.#board.live(this.#options.clock.now()).length;
-    const name = this.#isDeaf() ? undefined : this.#said.name;
+    const name = this.#isDeaf() ? undefined : this.#announced.name;
     return { name, peers, alone: this.#alone, superseded: this.#superseded, waited: this.#waited };
   }
 
@@ -108,7 +108,7 @@ export class PeerBarrier implements Barrier {
   }
 
   news(): string {
-    const { staged, time } = this.#said;
+    const { staged, time } = this.#announced;
     const isLater = staged !== null && this.agreedTime({ ...staged, time }) > time;
     return JSON.stringify([this.accepted(), this.awaited(), isLater && time]);
   }
@@ -138,20 +138,20 @@ export class PeerBarrier implements Barrier {
     }
   }
 
-  #say({ session, serial, time }: Proposal): void {
-    this.#said = { ...this.#said, staged: { session, serial }, time };
-    this.#options.exchange.say(this.#said);
+  #announce({ session, serial, time }: Proposal): void {
+    this.#announced = { ...this.#announced, staged: { session, serial }, time };
+    this.#options.exchange.announce(this.#announced);
   }
 
   /** Changes our name, because two servers with the same name would never wait for each other. */
   #rename(): void {
     const { exchange, log, newName } = this.#options;
-    const { name: shared } = this.#said;
+    const { name: shared } = this.#announced;
     const name = newName();
     const copied = 'after a copy of the state directory, or with the same --barrier-name';
     log.warn(`another server has the name ${shared} at the barrier, ${copied}`, { newName: name });
-    this.#said = { ...this.#said, name };
-    exchange.say(this.#said);
+    this.#announced = { ...this.#announced, name };
+    exchange.announce(this.#announced);
   }
 
   /** If no marker was read for some time, no other node is known to be alive. */
@@ -175,14 +175,14 @@ async function withTimeout(
   clock: BarrierClock,
   stop: AbortSignal,
 ): Promise<boolean> {
-  const over = new AbortController();
-  const signal = AbortSignal.any([stop, over.signal]);
+  const stopper = new AbortController();
+  const signal = AbortSignal.any([stop, stopper.signal]);
   const late = clock.sleep(ms, signal).then(() => false);
   try {
     return await Promise.race([answer, late]);
   } catch {
     return false;
   } finally {
-    over.abort();
+    stopper.abort();
   }
 }

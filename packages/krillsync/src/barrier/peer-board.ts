@@ -60,12 +60,12 @@ export function peerBoard(liveMs: number) {
       for (const name of names) behind.set(name, last);
     },
     /** The latest time that any node with this version has for it. Times are seconds since 1970. */
-    agreedTime({ session, serial, time }: Proposal, present: number): number {
+    agreedTime({ session, serial, time }: Proposal, current: number): number {
       const others = [...peers.values()]
         .filter(({ marker }) => isSame(marker.staged, { session, serial }))
         .map(({ marker }) => marker.time)
         // A time far in the future is ignored, because the other node's clock may be wrong.
-        .filter((theirs) => theirs - Math.max(time, present) <= timeMaxAhead);
+        .filter((theirs) => theirs - Math.max(time, current) <= timeMaxAhead);
       return Math.max(time, ...others);
     },
   };

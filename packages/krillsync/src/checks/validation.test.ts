@@ -43,11 +43,11 @@ describe('--pre-validate', () => {
 
   test("gives each script the new files where krill-sync's scripts look, before anything is shown", async () => {
     const log = join(scene.sourceDir, 'log');
-    const look = script('look', `cd ${staging()} && echo $# $(find . -type f | sort) >> ${log}`);
+    const poll = script('look', `cd ${staging()} && echo $# $(find . -type f | sort) >> ${log}`);
     const same = script('same', `cmp "$KRILLSYNC_SNAPSHOT" ${staging()}/*/1/*/snapshot.xml`);
     const ca = script('ca', `echo $KRILLSYNC_SERIAL $(ls "$KRILLSYNC_TREE") >> ${log}`);
     const [first = ''] = repository.paths;
-    const all = [look, same, ca].flatMap((path) => ['--pre-validate', path]);
+    const all = [poll, same, ca].flatMap((path) => ['--pre-validate', path]);
     const options = [...all, '--tal-reject-invalid'];
     expect(await run(...options)).toMatchObject({ code: 0, err: '' });
     expect(await run(...options)).toMatchObject({ code: 0, err: '' });

@@ -4,7 +4,7 @@ import { accept } from '../checks/hold-files.ts';
 import { repair, type VerifyResult, verify } from '../checks/verify.ts';
 import { whyUnhealthy } from '../daemon/health.ts';
 import { makeDirectories } from '../durable.ts';
-import { faultOf, KrillsyncError, messageOf } from '../krillsync-error.ts';
+import { KrillsyncError, kindOf, messageOf } from '../krillsync-error.ts';
 import type { Setup } from '../setup.ts';
 import { catchUpTree } from '../update/catch-up-tree.ts';
 import { lockStateDirectory } from '../update/lock.ts';
@@ -50,7 +50,7 @@ export async function runKrillsync(argv: readonly string[], io: KrillsyncIo): Pr
 
 const failure = (error: unknown) => ({
   result: 'failed',
-  fault: faultOf(error),
+  fault: kindOf(error),
   error: messageOf(error),
   reason: error instanceof KrillsyncError ? error.reason : undefined,
 });
@@ -129,7 +129,7 @@ async function runLocked(task: 'once' | 'watch' | 'repair', options: Options, io
 async function updateOnce(options: Options, io: KrillsyncIo): Promise<number> {
   const result = await withSetup(options, io, async (setup) => {
     const updateResult = await update(setup).catch(async (error: unknown) => {
-      if (faultOf(error) === 'source') await catchUpTree(setup);
+      if (kindOf(error) === 'source') await catchUpTree(setup);
       throw error;
     });
     await compressIf(options.gzip, setup);

@@ -20,7 +20,7 @@ test('runs from below node_modules, where npm puts the sources', () => {
   // npm installs the root's dependencies there.
   symlinkSync(resolve('node_modules'), join(installed, 'node_modules'));
   const program = join(installed, 'bin/krillsync.js');
-  const said = execFileSync(process.execPath, [program, '--version'], { env: environment });
+  const output = execFileSync(process.execPath, [program, '--version'], { env: environment });
   rmSync(scratch, { recursive: true });
-  expect(said.toString()).toMatch(/^\d+\.\d+\.\d+\n$/);
+  expect(output.toString()).toMatch(/^\d+\.\d+\.\d+\n$/);
 });

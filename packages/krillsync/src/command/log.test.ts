@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { levelOf, textLog } from './log.ts';
 
-const said = (verbosity: number): readonly string[] => {
+const output = (verbosity: number): readonly string[] => {
   const lines: string[] = [];
   const log = textLog({ write: (text) => lines.push(text) }, levelOf(verbosity));
   for (const level of ['error', 'warn', 'info', 'debug'] as const) log[level](level);
@@ -16,7 +16,7 @@ test.each<{ verbosity: number; levels: readonly string[] }>`
   ${1}      | ${['error', 'warn', 'info']}
   ${6}      | ${['error', 'warn', 'info', 'debug']}
 `('$verbosity times -v says $levels', ({ verbosity, levels }) => {
-  expect(said(verbosity)).toEqual(levels);
+  expect(output(verbosity)).toEqual(levels);
 });
 
 test('text from a source stays in its line, without control characters', () => {

@@ -38,7 +38,7 @@ export async function daemon(options: Options, io: KrillsyncIo): Promise<number>
     await watch(setup, {
       ...metrics,
       pollMs: pollMsOf(options),
-      onLookAgain: (ask) => process.on('SIGHUP', ask),
+      onCheckAgain: (ask) => process.on('SIGHUP', ask),
       updated: (result, seconds) => {
         showStatus(`serving session ${result.session} serial ${result.serial}`);
         metrics.updated(result, seconds);

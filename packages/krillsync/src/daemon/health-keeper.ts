@@ -1,5 +1,5 @@
 import { makeDirectories } from '../durable.ts';
-import { type Fault, messageOf } from '../krillsync-error.ts';
+import { type ErrorKind, messageOf } from '../krillsync-error.ts';
 import type { Validity } from '../objects/next-update.ts';
 import type { Version } from '../rrdp/rrdp-root.ts';
 import type { Setup } from '../setup.ts';
@@ -65,7 +65,7 @@ export function healthKeeper(setup: Setup) {
     if (isNew || error !== null) report();
   };
 
-  const noteFailure = (fault: Fault, message: string): void => {
+  const noteFailure = (fault: ErrorKind, message: string): void => {
     if (message === health.error) return;
     log[fault === 'local' ? 'error' : 'warn'](message, { fault });
     const errorSince = health.errorSince ?? isoNow();

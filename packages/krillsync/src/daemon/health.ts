@@ -1,7 +1,7 @@
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BarrierReport } from '../barrier/barrier.ts';
-import { type Fault, messageOf } from '../krillsync-error.ts';
+import { type ErrorKind, messageOf } from '../krillsync-error.ts';
 import { healthFreshMs } from '../limits.ts';
 import type { KnownTree } from '../update/state.ts';
 import { isServedRange, type ServedRange } from './served-ranges.ts';
@@ -21,7 +21,7 @@ export interface Health {
   /** When a node of a cluster last had no content to compare an update with. Undefined: never. */
   readonly emptyAt?: string | undefined;
   readonly error: string | null;
-  readonly fault: Fault | null;
+  readonly fault: ErrorKind | null;
   /** The beginning of the present series of errors. */
   readonly errorSince: string | null;
   readonly sourceSeenAt: string | null;

@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { isHeld } from '../checks/hold-files.ts';
-import { type Fault, KrillsyncError, messageOf } from '../krillsync-error.ts';
+import { type ErrorKind, KrillsyncError, messageOf } from '../krillsync-error.ts';
 import type { Validity } from '../objects/next-update.ts';
 import type { Setup } from '../setup.ts';
 import { treesIn } from '../tree/rsync-directory.ts';
@@ -34,7 +34,7 @@ export function daemonMetrics(setup: Setup, compressor: Compressor | undefined) 
       seconds = took;
       changeAt = now();
     },
-    failed(fault: Fault): void {
+    failed(fault: ErrorKind): void {
       if (fault !== 'usage') failures[fault] += 1;
     },
     text(): string {

@@ -54,14 +54,14 @@ describe('watch', () => {
     repository.publish(uri('b'), manifest('20260103000000Z')).commit();
     await scene.node().update();
     const began = Date.UTC(2026, 0, 1);
-    let looks = 0;
+    let checks = 0;
     const told: object[] = [];
     const stamp = async () => {
-      looks += 1;
-      if (looks > 1) told.push(health());
-      throw refuse(`no source, ${looks}`);
+      checks += 1;
+      if (checks > 1) told.push(health());
+      throw refuse(`no source, ${checks}`);
     };
-    const now = () => began + looks * 1000;
+    const now = () => began + checks * 1000;
     await watchFor(2500, { source: { name: 'away', open: stamp, stamp }, now });
     const since = new Date(began + 1000).toISOString();
     expect(told.slice(0, 2)).toMatchObject([
@@ -106,21 +106,21 @@ describe('watch', () => {
     repository.commit();
     await scene.node().update();
     const stop = new AbortController();
-    let looks = 0;
+    let checks = 0;
     const stamp = async () => {
-      looks += 1;
-      if (looks === 2) {
+      checks += 1;
+      if (checks === 2) {
         repository
           .publish('rsync://repo.example.net/repo/a.mft', manifest('20260103000000Z'))
           .commit();
         await scene.node().update();
       }
-      if (looks === 3) stop.abort();
+      if (checks === 3) stop.abort();
       throw refuse('no source');
     };
     const source = { name: 'away', open: stamp, stamp };
     const setup = scene.node().setup({ source, stop: stop.signal });
-    await watch(setup, { pollMs: 1, monotonicMs: () => looks * 60_000 });
+    await watch(setup, { pollMs: 1, monotonicMs: () => checks * 60_000 });
     expect(health().expiresAt).toBe('2026-01-03T00:00:00.000Z');
   });
 
@@ -159,27 +159,27 @@ describe('watch', () => {
     await scene.node().update();
     const clock = [Date.UTC(2026, 0, 2, 6), Date.UTC(2026, 0, 1)];
     const stop = new AbortController();
-    let looks = 0;
+    let checks = 0;
     let updates = 0;
     const stamp = async () => {
-      looks += 1;
-      if (looks === 2) {
+      checks += 1;
+      if (checks === 2) {
         publish('20260103000000Z');
         await scene.node().update();
       }
-      if (looks === 3) stop.abort();
+      if (checks === 3) stop.abort();
       return 'as before';
     };
     const open = async () => {
       updates += 1;
       throw refuse('no source');
     };
-    const now = () => clock[looks > 1 ? 1 : 0] ?? 0;
+    const now = () => clock[checks > 1 ? 1 : 0] ?? 0;
     const setup = scene
       .node()
       .setup({ source: { name: 'away', open, stamp }, now, stop: stop.signal });
-    await watch(setup, { pollMs: 1, monotonicMs: () => looks * 3600_000 });
+    await watch(setup, { pollMs: 1, monotonicMs: () => checks * 3600_000 });
     expect(health().expiresAt).toBe('2026-01-03T00:00:00.000Z');
-    expect(updates).toBe(looks);
+    expect(updates).toBe(checks);
   });
 });

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parkHold, resumeHold } from '../checks/hold-files.ts';
 import { makeDirectories } from '../durable.ts';
-import { type Fault, faultOf, messageOf } from '../krillsync-error.ts';
+import { type ErrorKind, kindOf, messageOf } from '../krillsync-error.ts';
 import { healthEveryMs, pollJitter, timerMaxSeconds } from '../limits.ts';
 import type { Validity } from '../objects/next-update.ts';
 import type { Version } from '../rrdp/rrdp-root.ts';
@@ -17,11 +17,11 @@ export interface WatchOptions {
   /** A monotonic clock for intervals. By default that of this process. */
   readonly monotonicMs?: () => number;
   /** Gets a function that starts a complete check at once. */
-  onLookAgain?(ask: () => void): unknown;
+  onCheckAgain?(ask: () => void): unknown;
   updated?(result: UpdateResult, seconds: number): void;
   /** Clients get an interim version, or that of a peer. */
   otherVersionServed?(): void;
-  failed?(fault: Fault, message: string): void;
+  failed?(fault: ErrorKind, message: string): void;
   validityFound?(validity: Validity | undefined): void;
   seen?(): void;
 }
@@ -34,7 +34,7 @@ export async function watch(setup: Setup, options: WatchOptions): Promise<void> 
   makeDirectories(setup.stateDir);
   (setup.followsPeers ? parkHold : resumeHold)(setup.stateDir);
   const watcher = createWatcher(setup, options);
-  options.onLookAgain?.(watcher.lookAgain);
+  options.onCheckAgain?.(watcher.checkAgain);
   setup.source.onChange?.(watcher.endPause);
   const heartbeat = setInterval(watcher.reportHealth, healthEveryMs);
   try {
@@ -59,7 +59,7 @@ function createWatcher(setup: Setup, options: WatchOptions) {
   };
   const source = sourceChecks(setup, { ...options, monotonicMs, onOtherVersion }, health);
   const onFailure = (error: unknown): void => {
-    const [fault, message] = [faultOf(error), messageOf(error)];
+    const [fault, message] = [kindOf(error), messageOf(error)];
     options.failed?.(fault, message);
     health.noteFailure(fault, message);
   };
@@ -69,7 +69,7 @@ function createWatcher(setup: Setup, options: WatchOptions) {
   return {
     endPause,
     reportHealth: health.report,
-    lookAgain(): void {
+    checkAgain(): void {
       source.askAgain();
       endPause();
     },

@@ -24,9 +24,9 @@ export class SharedExchange implements MarkerExchange {
   heard: (markers: readonly Marker[]) => void = () => {};
   isHung = false;
   #isClosed = false;
-  #said: Omit<Marker, 'counter'> | undefined;
+  #announced: Omit<Marker, 'counter'> | undefined;
   #isWaiting = false;
-  #looks = 0;
+  #polls = 0;
   #counter = Math.floor(Math.random() * 1e6);
   readonly #time: VirtualTime;
   readonly #files: Map<string, Marker>;
@@ -37,17 +37,17 @@ export class SharedExchange implements MarkerExchange {
     this.#files = files;
     this.#lagMs = lagMs;
     this.#beat();
-    this.#look();
+    this.#poll();
   }
 
-  say(marker: Omit<Marker, 'counter'>): void {
-    this.#said = marker;
+  announce(marker: Omit<Marker, 'counter'>): void {
+    this.#announced = marker;
     this.#write();
   }
 
   hurry(isWaiting: boolean): void {
     this.#isWaiting = isWaiting;
-    this.#look();
+    this.#poll();
   }
 
   close(): void {
@@ -55,9 +55,9 @@ export class SharedExchange implements MarkerExchange {
   }
 
   #write(): void {
-    if (this.isHung || this.#isClosed || !this.#said) return;
+    if (this.isHung || this.#isClosed || !this.#announced) return;
     this.#counter += 1;
-    this.#files.set(this.#said.name, { ...this.#said, counter: this.#counter });
+    this.#files.set(this.#announced.name, { ...this.#announced, counter: this.#counter });
   }
 
   #read(): void {
@@ -72,13 +72,13 @@ export class SharedExchange implements MarkerExchange {
     if (!this.#isClosed) this.#time.after(peerBeatMs, () => this.#beat());
   }
 
-  #look(): void {
-    this.#looks += 1;
-    const mine = this.#looks;
+  #poll(): void {
+    this.#polls += 1;
+    const mine = this.#polls;
     this.#read();
     const ms = this.#isWaiting ? peerPollMs : peerBeatMs;
     this.#time.after(ms, () => {
-      if (!this.#isClosed && mine === this.#looks) this.#look();
+      if (!this.#isClosed && mine === this.#polls) this.#poll();
     });
   }
 }

@@ -53,7 +53,7 @@ class Maker {
 
   /** Creates the certificate of a CA below the trust anchor. */
   child(): Buffer {
-    const extensions = `${authority('child', 'child')}${issuedBy('ta', 'ca')}${addresses}`;
+    const extensions = `${tlsCa('child', 'child')}${issuedBy('ta', 'ca')}${addresses}`;
     this.#issue('ta', 'child', extensions, Date.now() + dayMs);
     return this.der('x509', 'child.pem');
   }
@@ -129,7 +129,7 @@ sbgp-autonomousSysNum=critical,AS:inherit
 `;
 
 /** Extensions of a CA's certificate, including its publication point. */
-const authority = (ca: string, at: string): string => `basicConstraints=critical,CA:true
+const tlsCa = (ca: string, at: string): string => `basicConstraints=critical,CA:true
 keyUsage=critical,keyCertSign,cRLSign
 subjectInfoAccess=1.3.6.1.5.5.7.48.5;URI:${rsync}/${at}/,1.3.6.1.5.5.7.48.10;URI:${rsync}/${at}/${ca}.mft
 `;
@@ -163,7 +163,7 @@ commonName=supplied
 [crl]
 authorityKeyIdentifier=keyid
 [anchor]
-${authority('ta', 'ca')}${common}${addresses}sbgp-autonomousSysNum=critical,AS:64500
+${tlsCa('ta', 'ca')}${common}${addresses}sbgp-autonomousSysNum=critical,AS:64500
 `;
 
 const roaContent = `asn1=SEQUENCE:roa

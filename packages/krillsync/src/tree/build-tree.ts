@@ -16,7 +16,7 @@ import type { RsyncSetup, Setup } from '../setup.ts';
 import type { UpdateContext } from '../update/apply-update.ts';
 import { isTreeIntact } from '../update/find-plan.ts';
 import type { VersionFiles } from '../update/rrdp-directory.ts';
-import type { Onlooker } from '../update/stage-files.ts';
+import type { Observer } from '../update/stage-files.ts';
 import type { KnownTree } from '../update/state.ts';
 import { DeltaMismatch, deltaApplier } from './apply-deltas.ts';
 import { type BaseTree, copyBaseTree, copyName, liveTree, prepareCopy } from './prepare-copy.ts';
@@ -97,7 +97,7 @@ export class TreeBuilder {
   }
 
   /** Returns an onlooker for the snapshot while it is copied to `file`. */
-  onSnapshot(offered: Notification, file: string): Onlooker | undefined {
+  onSnapshot(offered: Notification, file: string): Observer | undefined {
     if (!this.#bases) this.#snapshot = this.#snapshotTree(offered, file);
     return this.#snapshot;
   }

@@ -4,7 +4,7 @@ import { Cutter, type Piece } from '../rrdp/piece.ts';
 import { PublishFinder } from '../rrdp/publish-finder.ts';
 import type { Version } from '../rrdp/rrdp-root.ts';
 import { chunksOf } from '../rrdp/scan-file.ts';
-import type { Onlooker } from '../update/stage-files.ts';
+import type { Observer } from '../update/stage-files.ts';
 import type { ThreadPool } from './thread-pool.ts';
 import type { NewTree, TaskResult } from './tree-task.ts';
 import { sealTree } from './walk-tree.ts';
@@ -35,7 +35,7 @@ export function snapshotTree(pool: ThreadPool, tree: NewTree, snapshot: Snapshot
     pieces.push(written);
   };
 
-  const onlooker: Onlooker = {
+  const observer: Observer = {
     publish: (at) => cutter.mark(at),
     written: (now) => {
       size = now;
@@ -46,7 +46,7 @@ export function snapshotTree(pool: ThreadPool, tree: NewTree, snapshot: Snapshot
   };
 
   return {
-    ...onlooker,
+    ...observer,
     isLarge,
     discard: async (): Promise<void> => {
       await pool.dismiss();
@@ -59,12 +59,12 @@ export function snapshotTree(pool: ThreadPool, tree: NewTree, snapshot: Snapshot
       return sealTree(tree.root, pool);
     },
     readAll: async (stop: AbortSignal): Promise<void> => {
-      const finder = new PublishFinder(onlooker.publish);
+      const finder = new PublishFinder(observer.publish);
       let read = 0;
       for await (const chunk of chunksOf(snapshot.file, stop)) {
         read += chunk.length;
         finder.write(chunk);
-        onlooker.written(read);
+        observer.written(read);
       }
     },
   };

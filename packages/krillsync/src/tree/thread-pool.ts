@@ -84,8 +84,8 @@ export class ThreadPool implements WorkerPool {
   }
 
   #handOut(): void {
-    for (const [thread, present] of this.#threads) {
-      const next = present ? undefined : this.#queue.shift();
+    for (const [thread, current] of this.#threads) {
+      const next = current ? undefined : this.#queue.shift();
       if (!next) continue;
       this.#threads.set(thread, next);
       thread.postMessage(next.task);

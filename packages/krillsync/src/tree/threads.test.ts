@@ -16,7 +16,7 @@ const limits = { count: 2, linkCount: 2, snapshotBytes: 1, treeObjects: 1, piece
 let scene: Scene;
 let node: NodeOnDisk;
 let repository: RrdpRepository;
-let said: string[];
+let output: string[];
 let threads: Partial<Setup>;
 
 beforeEach(() => {
@@ -25,14 +25,14 @@ beforeEach(() => {
   repository = new RrdpRepository({ dir: scene.sourceDir });
   for (let n = 0; n < 100; n += 1) repository.publish(uri(n), `object ${n}`);
   repository.commit();
-  said = [];
-  const say = (message: string) => said.push(message);
-  const log = { error: say, warn: say, info: say, debug: say };
+  output = [];
+  const logLine = (message: string) => output.push(message);
+  const log = { error: logLine, warn: logLine, info: logLine, debug: logLine };
   threads = { pool: new ThreadPool(signal, limits), log };
 });
 afterEach(() => scene.remove());
 
-const inOneGo = () => said.filter((message) => message.startsWith('reading the snapshot again'));
+const inOneGo = () => output.filter((message) => message.startsWith('reading the snapshot again'));
 
 describe('a tree that several threads make', () => {
   test('is the same, times too, as one that a single thread makes', async () => {

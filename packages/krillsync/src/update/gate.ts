@@ -68,7 +68,7 @@ function complaintOf(script: string, { stop }: Setup, { files, treePath }: Candi
       signal: stop,
       stdio: ['ignore', 'pipe', 'pipe'],
     });
-    const said = [lastLine(child.stderr), lastLine(child.stdout)];
+    const printed = [lastLine(child.stderr), lastLine(child.stdout)];
     child.on('error', (cause) => {
       const why = missingInterpreter(script, cause) ?? messageOf(cause);
       reject(new KrillsyncError('local', `cannot run ${script}: ${why}`, { cause }));
@@ -77,7 +77,7 @@ function complaintOf(script: string, { stop }: Setup, { files, treePath }: Candi
     child.on('close', (code, signal) => {
       if (code === 0) return resolve(undefined);
       const ended = code === null ? `it was killed by ${signal}` : `it exited with ${code}`;
-      const line = said.map((last) => last()).find((last) => last !== '') ?? ended;
+      const line = printed.map((last) => last()).find((last) => last !== '') ?? ended;
       resolve(line.slice(0, 500));
     });
   });

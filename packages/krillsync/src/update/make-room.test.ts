@@ -10,13 +10,13 @@ import { Scene } from '../testing/scene.ts';
 let scene: Scene;
 let node: NodeOnDisk;
 let repository: RrdpRepository;
-let said: string[];
+let output: string[];
 
 beforeEach(() => {
   scene = new Scene();
   node = scene.node();
   repository = new RrdpRepository({ dir: scene.sourceDir, keepDeltas: 1 });
-  said = [];
+  output = [];
 });
 afterEach(() => scene.remove());
 
@@ -26,8 +26,8 @@ afterEach(() => scene.remove());
  */
 async function publishSix(changes: Partial<Setup>) {
   const begin = Date.now();
-  const say = (message: string) => said.push(message);
-  const log = { error: say, warn: say, info() {}, debug() {} };
+  const logLine = (message: string) => output.push(message);
+  const log = { error: logLine, warn: logLine, info() {}, debug() {} };
   const snapshots: string[] = [];
   let shortage: string | null = null;
   for (let n = 0; n < 6; n += 1) {
@@ -65,20 +65,20 @@ describe('what nothing served names', () => {
       expect(found).toEqual({ trees: left.trees, files: left.files });
       expect(String(shortage)).toContain(String(left.shortage));
       expectServes(node, repository);
-      expect(said.length > 0).toBe(left.shortage !== null);
+      expect(output.length > 0).toBe(left.shortage !== null);
     },
   );
 });
 
 test('a full disk causes no message while nothing can be removed', async () => {
   await publishSix({});
-  const log = { error() {}, warn: (text: string) => said.push(text), info() {}, debug() {} };
+  const log = { error() {}, warn: (text: string) => output.push(text), info() {}, debug() {} };
   const now = () => Date.now() + 21 * 60_000;
   const runs = () => node.update({ now, log, minFree: 100 });
   expect(await runs()).toMatchObject({ result: 'unchanged' });
-  expect(said).toHaveLength(1);
+  expect(output).toHaveLength(1);
   expect((await runs()).shortage).toContain('less than 100 %');
-  expect(said).toHaveLength(1);
+  expect(output).toHaveLength(1);
 });
 
 describe('an rsync directory that is not there, or another one than before', () => {

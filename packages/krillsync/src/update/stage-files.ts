@@ -37,7 +37,7 @@ export interface LostDelta {
 export async function stageFiles(
   setup: Setup,
   { offer: { notification: offered }, state, isLastTry }: UpdateContext,
-  onSnapshot: (at: string) => Onlooker | undefined,
+  onSnapshot: (at: string) => Observer | undefined,
 ): Promise<{ files: readonly StagedFile[]; lost: LostDelta | undefined }> {
   const staging = openStaging(setup.rrdpDir, filesOf(offered));
   const sizes = offeredSizes({ ...sourceLimits, ...setup.limits });
@@ -45,14 +45,14 @@ export async function stageFiles(
     fromAnyOrigin(setup.source, async (source) => {
       setup.stop.throwIfAborted();
       const at = staging.newPath();
-      const onlooker = reference === offered.snapshot ? onSnapshot(at) : undefined;
+      const observer = reference === offered.snapshot ? onSnapshot(at) : undefined;
       try {
-        const copied = await stageFile({ ...setup, source }, reference, at, sizes, onlooker);
+        const copied = await stageFile({ ...setup, source }, reference, at, sizes, observer);
         staging.keep(reference, { at, ...copied });
         return { at, ...copied };
       } catch (error) {
         setup.stop.throwIfAborted();
-        await onlooker?.discard?.();
+        await observer?.discard?.();
         await rm(at, { force: true });
         throw error;
       }
@@ -118,7 +118,7 @@ async function newestTime(scan: (sink: ObjectSink) => Promise<void>): Promise<nu
   return newest;
 }
 
-export interface Onlooker {
+export interface Observer {
   /** Reports the position of a publish element, or of similar text in a comment. */
   publish(at: number): void;
   /** Reports how many bytes of the staged file can be read. */
@@ -171,7 +171,7 @@ async function stageFile(
   reference: FileReference,
   path: string,
   sizes: OfferedSizes,
-  onlooker: Onlooker | undefined,
+  observer: Observer | undefined,
 ): Promise<Copied> {
   await using file = await setup.source.open(reference.path).catch((cause: unknown) => {
     // This says nothing about the content, so a delta must not be remembered as invalid.
@@ -179,7 +179,7 @@ async function stageFile(
     throw isOfDelta ? new SourceMoved(cause.message, { cause }) : cause;
   });
   await using handle = await open(path, 'w', 0o644);
-  const copied = await copy(setup, file, handle, reference, sizes, onlooker);
+  const copied = await copy(setup, file, handle, reference, sizes, observer);
   await handle.chmod(0o644);
   if (file.mtime !== undefined) await handle.utimes(file.mtime, file.mtime);
   await handle.sync();
@@ -193,11 +193,11 @@ async function copy(
   handle: FileHandle,
   { uri, path, hash: expected }: FileReference,
   sizes: OfferedSizes,
-  onlooker: Onlooker | undefined,
+  observer: Observer | undefined,
 ): Promise<Copied> {
   const { elementsMaxCount } = { ...sourceLimits, ...limits };
   const hashing = createHash('sha256');
-  const finder = new PublishFinder((at) => onlooker?.publish(at));
+  const finder = new PublishFinder((at) => observer?.publish(at));
   let size = 0;
   let head = Buffer.alloc(0);
   for await (const chunk of file.chunks()) {
@@ -214,7 +214,7 @@ async function copy(
     if (finder.count > elementsMaxCount) {
       throw refuse(`${showUri(uri)} has more than ${elementsMaxCount} elements`);
     }
-    onlooker?.written(size);
+    observer?.written(size);
     progress?.show(`${path}: ${Math.round(size / 1e6)} MB copied`);
     stop.throwIfAborted();
   }

@@ -5,8 +5,8 @@ import { hasBaseline } from '../checks/baseline.ts';
 import { InterimReady, interimDirectory, removeInterim } from '../checks/interim-version.ts';
 import { makeDirectories } from '../durable.ts';
 import {
-  type Fault,
-  faultOf,
+  type ErrorKind,
+  kindOf,
   messageOf,
   refuse,
   SourceMoved,
@@ -76,7 +76,7 @@ async function follow(setup: Setup): Promise<UpdateResult> {
     } catch (error) {
       // Incomplete files may be large, so they are removed. After an abort, the process must end
       // quickly instead.
-      if (!setup.stop.aborted) await clearLeftOvers(setup, faultOf(error)).catch(() => {});
+      if (!setup.stop.aborted) await clearLeftOvers(setup, kindOf(error)).catch(() => {});
       // Does not count as an attempt. The barrier's deadline ends these repetitions.
       if (error instanceof Superseded) attempt -= 1;
       else if (!(error instanceof SourceMoved) || isLastTry) throw error;
@@ -130,7 +130,7 @@ function withServed(state: State, served: Offer | undefined): State {
 }
 
 /** Complete files stay for the next attempt, unless a local fault may be a full disk. */
-async function clearLeftOvers({ rrdpDir, rsync, next }: Setup, fault?: Fault): Promise<void> {
+async function clearLeftOvers({ rrdpDir, rsync, next }: Setup, fault?: ErrorKind): Promise<void> {
   if (fault === 'local') clearStaging(rrdpDir);
   else clearUnfinished(rrdpDir);
   if (next) next.tree = undefined;

@@ -23,7 +23,7 @@ export async function clusterLogs(
   query: LogQuery,
   gone: AbortSignal,
 ): Promise<readonly NodeLog[]> {
-  const { settings } = await localStore(machine.local).recall();
+  const { settings } = await localStore(machine.local).load();
   const nodes = settings?.nodes ?? [];
   const self = ownAddress(nodes, machine.addresses());
   const own = await ownLog(machine, self, query, gone);

@@ -33,8 +33,8 @@ let answer: (to: ServerResponse) => Promise<void>;
 
 beforeEach(async () => {
   scratch = temporaryDirectory();
-  const authority = await opensslCertificates({ scratch }).authority('Krill Manager', 3650);
-  const identity = await identityOf(self, authority, scratch);
+  const tlsCa = await opensslCertificates({ scratch }).authority('Krill Manager', 3650);
+  const identity = await identityOf(self, tlsCa, scratch);
   server = await openClusterPort({
     self,
     port: 0,

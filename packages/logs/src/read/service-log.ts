@@ -11,7 +11,7 @@ export interface ServiceLogPorts {
 
 type Give = (entries: readonly LogEntry[]) => Promise<void>;
 
-const lookEveryMs = 1000;
+const pollIntervalMs = 1000;
 
 /** A restarted container has the same id, but another run. */
 const runOf = ({ id, startedAtMs }: ContainerState): string => `${id} ${startedAtMs}`;
@@ -83,7 +83,7 @@ export function serviceLog({ containers, readLog, clock }: ServiceLogPorts, gone
             // The log of an ended container is read before that of its successor.
             if (!container.running) await reading;
           }
-          await clock.sleep(lookEveryMs);
+          await clock.sleep(pollIntervalMs);
         }
       }),
   };

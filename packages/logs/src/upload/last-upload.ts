@@ -2,9 +2,9 @@ import { join } from 'node:path';
 import {
   field,
   type HostFiles,
+  loadRecord,
   paths,
   type RecordOf,
-  recallRecord,
   recordOf,
 } from '@krillmanager/core';
 
@@ -17,5 +17,5 @@ const schema = recordOf(() => ({
 
 export const uploadRecord = (directory: string): string => join(directory, 'state.json');
 
-export const recallLastUpload = async (local: Pick<HostFiles, 'read'>) =>
-  (await recallRecord(local, uploadRecord(paths.upload), schema))?.uploaded;
+export const loadLastUpload = async (local: Pick<HostFiles, 'read'>) =>
+  (await loadRecord(local, uploadRecord(paths.upload), schema))?.uploaded;

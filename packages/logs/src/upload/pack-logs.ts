@@ -48,7 +48,7 @@ export interface Packing {
 export async function packLogs(packing: Packing, most: number): Promise<number> {
   let { state } = packing;
   let bytes = 0;
-  const present: Record<string, number> = {};
+  const current: Record<string, number> = {};
   for (const name of accessLogs) {
     const files = await openLogFiles(packing.from, name);
     try {
@@ -65,14 +65,14 @@ export async function packLogs(packing: Packing, most: number): Promise<number> 
           state = { next, packed: { ...state.packed, [firstLine]: at } };
           await packing.save(state);
         }
-        if (at > 0) present[firstLine] = at;
+        if (at > 0) current[firstLine] = at;
       }
     } finally {
       await closeAll(files);
     }
   }
   // Deleted log files are forgotten.
-  if (bytes > 0) await packing.save({ ...state, packed: present });
+  if (bytes > 0) await packing.save({ ...state, packed: current });
   return bytes;
 }
 

@@ -5,11 +5,11 @@ import {
   field,
   hourMs,
   type LogSettings,
+  loadRecord,
   mebibyte,
   type ProxySettings,
   paths,
   type RecordOf,
-  recallRecord,
   recordOf,
   rootOnly,
 } from '@krillmanager/core';
@@ -47,7 +47,7 @@ export async function uploadLogs(settings: Settings, setup = usual): Promise<voi
   const { accessLogs: from, upload, host, now } = setup;
   const [ready, record] = [join(upload, 'ready'), uploadRecord(upload)];
   const files = hostFiles();
-  const recalled = await recallRecord(files, record, stateSchema);
+  const recalled = await loadRecord(files, record, stateSchema);
   let state = recalled ?? { next: now(), packed: {} };
   const save = async (change: Partial<State>): Promise<void> => {
     state = { ...state, ...change };

@@ -54,7 +54,7 @@ export async function askNode(
   answerMs?: number,
   body?: string,
 ) {
-  const [identity, { settings }] = [await readIdentity(local), await localStore(local).recall()];
+  const [identity, { settings }] = [await readIdentity(local), await localStore(local).load()];
   const self = ownAddress(settings?.nodes ?? [], addresses());
   if (identity === null || self === null) {
     throw new UserError('the agent of this server has no certificate yet', {

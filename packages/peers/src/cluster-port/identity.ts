@@ -39,16 +39,20 @@ async function readKey(local: HostFiles): Promise<Secret | null> {
 export async function readIdentity(local: HostFiles): Promise<Identity | null> {
   const key = await readKey(local);
   const certificate = await local.read(certificateFile);
-  const authority = await local.read(authorityFile);
-  if (key === null || certificate === null || authority === null) return null;
+  const tlsCa = await local.read(authorityFile);
+  if (key === null || certificate === null || tlsCa === null) return null;
   if (!isPair(certificate, key.reveal())) return null;
-  return { key, certificate, authority };
+  return { key, certificate, authority: tlsCa };
 }
 
 /** Whether the certificate fits this node, its key and authority, and need not be renewed yet. */
-export function isGood({ key, certificate, authority }: Identity, ip: Ip, nowMs: number): boolean {
+export function isGood(
+  { key, certificate, authority: tlsCa }: Identity,
+  ip: Ip,
+  nowMs: number,
+): boolean {
   // In this order, because only a valid pair can be inspected.
-  if (!isPair(certificate, key.reveal()) || !isSignedBy(authority, certificate)) return false;
+  if (!isPair(certificate, key.reveal()) || !isSignedBy(tlsCa, certificate)) return false;
   const facts = inspectCertificate(certificate);
   return facts.names.includes(ip) && isLasting(facts, certificateDays.agent, nowMs);
 }
@@ -68,21 +72,21 @@ export interface IdentityPorts {
 export async function keepIdentity(ports: IdentityPorts, ip: Ip): Promise<Identity | null> {
   const { local, volume, nodeCertificates, clock } = ports;
   const identity = await readIdentity(local);
-  const authority = await volume.read(onVolume.authority);
-  if (authority === null) return identity;
-  if (identity?.authority === authority && isGood(identity, ip, clock.now())) return identity;
+  const tlsCa = await volume.read(onVolume.authority);
+  if (tlsCa === null) return identity;
+  if (identity?.authority === tlsCa && isGood(identity, ip, clock.now())) return identity;
   const authorityKey = await volume.read(onVolume.authorityKey);
   // `replace-keys` may be between the two files.
-  if (authorityKey === null || !isPair(authority, authorityKey)) return identity;
+  if (authorityKey === null || !isPair(tlsCa, authorityKey)) return identity;
   // An authority is replaced if a stranger may have read the keys.
-  const keepsKey = identity !== null && isSignedBy(authority, identity.certificate);
+  const keepsKey = identity !== null && isSignedBy(tlsCa, identity.certificate);
   const key = keepsKey ? identity.key : await nodeCertificates.newKey();
-  const signer = { certificate: authority, key: new Secret(authorityKey) };
+  const signer = { certificate: tlsCa, key: new Secret(authorityKey) };
   const request = await nodeCertificates.request(key, ip);
   const certificate = await nodeCertificates.sign(signer, request, ip, certificateDays.agent);
   // The certificate is written last, because it marks the identity as complete.
   if (!keepsKey) await local.write(keyFile, key.reveal(), rootOnly);
-  await local.write(authorityFile, authority, rootOnly);
+  await local.write(authorityFile, tlsCa, rootOnly);
   await local.write(certificateFile, certificate, rootOnly);
-  return { key, certificate, authority };
+  return { key, certificate, authority: tlsCa };
 }

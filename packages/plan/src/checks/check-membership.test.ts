@@ -11,7 +11,7 @@ const lost = { swarm: inNoSwarm, swarmNodes: [], services: [] };
 const blind = { mounted: false, contents: null };
 const worker = (ip: typeof h1) => three.statusOf(ip, { swarm: 'worker' });
 
-const said = (change: Partial<Observed>) =>
+const output = (change: Partial<Observed>) =>
   preflight({ ...formed, ...lost, ...change }, desired).map(
     ({ message, hint }) => `${message}: ${hint}`,
   );
@@ -29,18 +29,18 @@ describe('a manager that lost its place in the Swarm', () => {
       'no manager is left there: run "docker swarm leave --force" on 10.55.0.2, 10.55.0.3',
     ],
   ])('gets only this error, and no error about healthy servers: %s', (_what, seen, hint) => {
-    expect(said(seen)).toEqual([expect.stringContaining(outside + hint)]);
+    expect(output(seen)).toEqual([expect.stringContaining(outside + hint)]);
   });
 
   test('waits while Docker still looks for the other managers', () => {
     const pending = { ...inNoSwarm, state: 'pending' } as const;
-    expect(said({ swarm: pending })).toEqual([
+    expect(output({ swarm: pending })).toEqual([
       expect.stringContaining('has not found its Swarm yet'),
     ]);
   });
 
   test('creates no new Swarm before it has read the volume', () => {
-    expect(said(blind)).toEqual([]);
+    expect(output(blind)).toEqual([]);
     expect(steps({ ...lost, ...blind })).toEqual(['volume.mount']);
   });
 
@@ -48,7 +48,7 @@ describe('a manager that lost its place in the Swarm', () => {
     const facts = new Map(
       [...formed.facts].map(([ip, found]) => [ip, { ...found, swarm: inNoSwarm }]),
     );
-    expect(said({ facts })).toEqual([]);
+    expect(output({ facts })).toEqual([]);
     expect(steps({ ...lost, facts })).toContain('swarm.init');
   });
 });

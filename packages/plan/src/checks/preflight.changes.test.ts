@@ -17,7 +17,7 @@ import {
 import { preflight, preflightHere } from './preflight.ts';
 
 /** All new servers have proved their join secret. */
-function said(observed: Observed, wanted: Desired) {
+function output(observed: Observed, wanted: Desired) {
   const joinSecrets = new Map(wanted.nodes.map((ip) => [ip, joinSecret]));
   return preflight({ ...observed, joinSecrets }, wanted).map(({ message }) => message);
 }
@@ -28,17 +28,19 @@ describe('a volume with an arbiter', () => {
   const volume = { ...desired.volume, status: 'started', arbiter: true } as const;
 
   test('cannot lose or gain the arbiter', () => {
-    expect(said({ ...formed, volume }, desired)).toEqual([
+    expect(output({ ...formed, volume }, desired)).toEqual([
       'the volume has an arbiter, but storage.arbiter is not set',
     ]);
     const wanted = { ...desired, volume: { ...desired.volume, arbiter: true } } as const;
-    expect(said({ ...formed, volume }, wanted)).toEqual([]);
-    expect(said(formed, wanted)).toEqual(['the volume has no arbiter, but storage.arbiter is set']);
+    expect(output({ ...formed, volume }, wanted)).toEqual([]);
+    expect(output(formed, wanted)).toEqual([
+      'the volume has no arbiter, but storage.arbiter is set',
+    ]);
   });
 
   test('cannot call a data brick the arbiter', () => {
     const settings = { ...desired.settings, storage: { ...desired.settings.storage, arbiter: h2 } };
-    expect(said({ ...formed, volume }, { ...desired, volume, settings })).toEqual([
+    expect(output({ ...formed, volume }, { ...desired, volume, settings })).toEqual([
       "the volume's arbiter is 10.55.0.3, but storage.arbiter is 10.55.0.2",
     ]);
   });
@@ -49,7 +51,7 @@ describe('a volume with an arbiter', () => {
       nodes: [h1, h2],
       volume: { ...desired.volume, arbiter: true },
     } as const;
-    expect(said({ ...formed, volume }, two)).toEqual([
+    expect(output({ ...formed, volume }, two)).toEqual([
       '10.55.0.3 has a brick of a volume with an arbiter',
     ]);
   });
@@ -65,7 +67,7 @@ describe('a volume with an arbiter', () => {
     const wanted = { ...desired, nodes, volume: { ...desired.volume, bricks, arbiter: true } };
     const peers = [h2, h3, h4].map((ip) => ({ ...peer(ip), connected: ip !== lost }));
     const seen = { ...formed, volume, facts, online, peers };
-    expect(said(seen, wanted as Desired)).toEqual(
+    expect(output(seen, wanted as Desired)).toEqual(
       refused.map((ip) => `${ip} has a brick of a volume with an arbiter`),
     );
   });
@@ -75,12 +77,12 @@ describe('a removal', () => {
   const without = (...staying: Ip[]): Desired => ({ ...desired, nodes: staying });
 
   test('of a dead node, or of any node while all others answer, is allowed', () => {
-    expect(said({ ...formed, ...thirdIsDead }, without(h1, h2))).toEqual([]);
-    expect(said(formed, without(h1, h2))).toEqual([]);
+    expect(output({ ...formed, ...thirdIsDead }, without(h1, h2))).toEqual([]);
+    expect(output(formed, without(h1, h2))).toEqual([]);
   });
 
   test('that leaves no majority is refused', () => {
-    expect(said({ ...formed, ...thirdIsDead }, without(h1, h3))).toEqual([
+    expect(output({ ...formed, ...thirdIsDead }, without(h1, h3))).toEqual([
       'without 10.55.0.2 only 1 of 2 nodes would answer, which is no majority',
       'without 10.55.0.2 only 1 of 2 bricks would answer, which is no majority',
       'only 1 of the 2 remaining Swarm managers would answer, which is no majority',
@@ -98,21 +100,21 @@ describe('a removal', () => {
     ],
     ['glusterd does not say what runs', null, 'glusterd does not say which bricks run'],
   ])('that would lose a good brick is refused: %s', (_what, online, refusal) => {
-    expect(said({ ...formed, online }, two)).toEqual([refusal]);
+    expect(output({ ...formed, online }, two)).toEqual([refusal]);
   });
 
   test('that moves a brick while another one does not run is refused', () => {
     const wanted = without(h1, h3, h4);
     const facts = except(formed.facts, h4, factsOf(h4));
     const met = { peers: [...formed.peers, peer(h4)], facts };
-    expect(said({ ...formed, ...met }, wanted)).toEqual([]);
+    expect(output({ ...formed, ...met }, wanted)).toEqual([]);
     const down = { ...formed, ...met, online: copies.slice(0, 2) };
     const peers = [peer(h2), { ...peer(h3), connected: false }, peer(h4)];
-    expect(said({ ...down, peers }, wanted)).toEqual([
+    expect(output({ ...down, peers }, wanted)).toEqual([
       'the brick on 10.55.0.3 does not run, so no brick can be moved',
     ]);
     // If its server is up, the copy is started first.
-    expect(said(down, wanted)).toEqual([]);
+    expect(output(down, wanted)).toEqual([]);
   });
 
   test('that needs a new brick on a silent node is refused; a node that answers gets the brick', () => {
@@ -123,15 +125,15 @@ describe('a removal', () => {
     const peers = [...formed.peers, { ...peer(h4), connected: false }, peer(h5)];
     const facts = except(formed.facts, h5, factsOf(h5));
     const seen = { ...formed, contents, peers, facts };
-    expect(said(seen, without(h1, h2, h4))).toEqual([
+    expect(output(seen, without(h1, h2, h4))).toEqual([
       '10.55.0.4 does not answer, but a brick is to be created there',
     ]);
-    expect(said(seen, without(h1, h2, h4, h5))).toEqual([]);
+    expect(output(seen, without(h1, h2, h4, h5))).toEqual([]);
   });
 
   test('down to two nodes must run on the node with the first brick, which becomes the only manager', () => {
     const from = (self: Ip) =>
-      said({ ...formed, self, peers: [h1, h2, h3].map(peer) }, { ...two, self, managers: 1 });
+      output({ ...formed, self, peers: [h1, h2, h3].map(peer) }, { ...two, self, managers: 1 });
     expect(from(h1)).toEqual([]);
     expect(from(h2)).toEqual([
       'the only manager of two nodes must be 10.55.0.1, which has the first brick',
@@ -144,16 +146,16 @@ describe('a removal', () => {
     ['was told to leave', withContents({ evicted: [h3] }), begun],
     ['still leaves', { facts: except(formed.facts, h3, factsOf(h3, { leaving: true })) }, begun],
   ])('of a node that %s is finished before that node comes back', (_what, change, finding) => {
-    expect(said({ ...formed, ...change }, desired)).toEqual([finding]);
-    expect(said({ ...formed, ...change }, without(h1, h2))).toEqual([]);
+    expect(output({ ...formed, ...change }, desired)).toEqual([finding]);
+    expect(output({ ...formed, ...change }, without(h1, h2))).toEqual([]);
   });
 
   test('of a brick alone is checked in the same way', () => {
     const fewer = { ...desired, volume: { ...desired.volume, replica: 1 } };
-    expect(said({ ...formed, online: copies.slice(1) }, fewer)).toEqual([
+    expect(output({ ...formed, online: copies.slice(1) }, fewer)).toEqual([
       'with fewer replicas only 0 of 1 bricks would answer, which is no majority',
     ]);
-    expect(said(formed, fewer)).toEqual([]);
+    expect(output(formed, fewer)).toEqual([]);
   });
 });
 
@@ -174,7 +176,7 @@ describe('the directory of a new brick must be empty', () => {
   ])('%s', (_what, ip, brick, change, wanted, expected) => {
     const known = formed.facts.get(ip) ?? factsOf(ip);
     const facts = except(formed.facts, ip, { ...known, brick });
-    expect(said({ ...formed, ...change, facts }, wanted)).toEqual(expected);
+    expect(output({ ...formed, ...change, facts }, wanted)).toEqual(expected);
   });
 });
 
@@ -198,7 +200,7 @@ describe('too little disk space', () => {
   ])('%s', (_where, ip, seen, wanted, expected) => {
     const known = seen.facts.get(ip) ?? factsOf(ip);
     const facts = new Map([[h4, factsOf(h4)], ...seen.facts, [ip, { ...known, disks: [brick] }]]);
-    expect(said({ ...seen, facts }, wanted)).toEqual(expected);
+    expect(output({ ...seen, facts }, wanted)).toEqual(expected);
   });
 });
 
@@ -208,8 +210,8 @@ test('an interrupted initialisation is started over with the current settings', 
   const initialising = withContents({ krill: { ...contents.krill, state: 'initialising' } });
   const refusal = { because: 'it failed', todo: 'run init', startOver: true, atMs: 0 };
   const status = except(formed.status, h2, statusOf(h2, { krillRefusal: refusal }));
-  expect(said({ ...formed, ...initialising }, wanted)).toHaveLength(1);
-  expect(said({ ...formed, ...initialising, status }, wanted)).toEqual([]);
+  expect(output({ ...formed, ...initialising }, wanted)).toHaveLength(1);
+  expect(output({ ...formed, ...initialising, status }, wanted)).toEqual([]);
 });
 
 describe('a member that is listed by another of its addresses', () => {
@@ -230,7 +232,7 @@ describe('a member that is listed by another of its addresses', () => {
     const member = { ...(facts.get(ip) ?? factsOf(ip)), addresses: [ip, other] };
     const observed = { ...formed, self: change.self ?? h1, facts: except(facts, ip, member) };
     const wanted = { ...desired, nodes, ...change };
-    expect(said(observed, wanted)).toEqual([`${other} is another address of the member ${ip}`]);
+    expect(output(observed, wanted)).toEqual([`${other} is another address of the member ${ip}`]);
     expect(preflightHere(observed, wanted)).toHaveLength(1);
   });
 
@@ -238,12 +240,12 @@ describe('a member that is listed by another of its addresses', () => {
     const known = formed.facts.get(h1) ?? factsOf(h1);
     const dead = { ...formed, ...thirdIsDead };
     const facts = except(dead.facts, h1, { ...known, addresses: [h1, h3] });
-    expect(said({ ...dead, facts }, { ...desired, nodes: [h1, h2] })).toEqual([]);
+    expect(output({ ...dead, facts }, { ...desired, nodes: [h1, h2] })).toEqual([]);
   });
 
   test('is not confused with a new server that got this address', () => {
     const dead = { ...formed, ...thirdIsDead };
     const facts = except(dead.facts, h4, factsOf(h4, { addresses: [h4, h3] }));
-    expect(said({ ...dead, facts }, { ...desired, nodes: [h1, h2, h4] })).toEqual([]);
+    expect(output({ ...dead, facts }, { ...desired, nodes: [h1, h2, h4] })).toEqual([]);
   });
 });

@@ -10,7 +10,7 @@
 
 import {
   type Brick,
-  hasPart,
+  hasComponent,
   type Ip,
   ipOfHost,
   isShutOut,
@@ -99,7 +99,7 @@ export function findDrainBlocker(node: Ip, view: DrainView): string | null {
       : null;
   const otherNodes = nodes.filter((ip) => ip !== node);
   const needsFailover = otherNodes.length > 0 && !nodeStatus.stopped;
-  const hasHealthyKrill = (ip: Ip): boolean => hasPart(status.get(ip), 'krill');
+  const hasHealthyKrill = (ip: Ip): boolean => hasComponent(status.get(ip), 'krill');
   if (needsFailover) {
     // Do not wait for Krill to exit on a node that is shut out: a stalled disk may block it
     // forever.

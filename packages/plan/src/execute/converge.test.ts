@@ -10,11 +10,11 @@ import { converge } from './converge.ts';
 async function run(seen: readonly Observed[], check = (): void => undefined) {
   const plans: Plan[] = [];
   const left = [...seen];
-  const look = async (): Promise<Observed> => (left.length > 1 ? left.shift() : left[0]) ?? formed;
+  const poll = async (): Promise<Observed> => (left.length > 1 ? left.shift() : left[0]) ?? formed;
   const converged = await converge({
     scope: everything,
     desired,
-    observe: look,
+    observe: poll,
     check,
     run: async (plan) => void plans.push(plan),
   });

@@ -13,7 +13,7 @@ interface Scene {
 }
 
 /** A cluster of three, known only from its pool. The third node answers at the given attempt. */
-async function look({ nodes, answersAt, pool, addresses = [h3] }: Scene) {
+async function poll({ nodes, answersAt, pool, addresses = [h3] }: Scene) {
   const timeouts: (number | undefined)[] = [];
   const facts = async (ip: Ip, timeoutMs?: number) => {
     if (ip === h3) timeouts.push(timeoutMs);
@@ -42,18 +42,18 @@ async function look({ nodes, answersAt, pool, addresses = [h3] }: Scene) {
 
 describe('a node that will be removed', () => {
   test('is asked three times, and has time to answer', async () => {
-    const { seen, timeouts } = await look({ nodes: [h1, h2], answersAt: 3 });
+    const { seen, timeouts } = await poll({ nodes: [h1, h2], answersAt: 3 });
     expect(seen.facts.has(h3)).toBe(true);
     expect(timeouts).toEqual([10_000, 10_000, 10_000]);
   });
 
   test('that does not answer in this time counts as silent', async () => {
-    const { seen } = await look({ nodes: [h1, h2], answersAt: 4 });
+    const { seen } = await poll({ nodes: [h1, h2], answersAt: 4 });
     expect(seen.facts.has(h3)).toBe(false);
   });
 
   test('counts as silent if another server answers at its address', async () => {
-    const { seen } = await look({ nodes: [h1, h2], answersAt: 1, addresses: [h2, h3] });
+    const { seen } = await poll({ nodes: [h1, h2], answersAt: 1, addresses: [h2, h3] });
     expect(seen.facts.has(h3)).toBe(false);
   });
 });
@@ -92,7 +92,7 @@ test('suggests recover if the Swarm has no leader', async () => {
 });
 
 test('if glusterd does not list the running bricks, everything else is still read', async () => {
-  const { seen } = await look({ nodes: [h1, h2, h3], answersAt: 1 });
+  const { seen } = await poll({ nodes: [h1, h2, h3], answersAt: 1 });
   expect(seen).toMatchObject({ online: null, volume: formed.volume });
 });
 
@@ -100,13 +100,13 @@ test('before a removal, a busy glusterd is asked again for the running bricks', 
   let asked = 0;
   const onlineBricks = async () =>
     ++asked < 3 ? Promise.reject(new Error('busy')) : formed.online;
-  const { seen } = await look({ nodes: [h1, h2], answersAt: 1, pool: { onlineBricks } });
+  const { seen } = await poll({ nodes: [h1, h2], answersAt: 1, pool: { onlineBricks } });
   expect(seen.online).toHaveLength(3);
 });
 
 test('if glusterd does not answer, all other sources are still read', async () => {
   const down = async () => Promise.reject(new Error('no answer'));
-  const { seen } = await look({
+  const { seen } = await poll({
     nodes: [h1, h2, h3],
     answersAt: 1,
     pool: { peers: down, volume: down },

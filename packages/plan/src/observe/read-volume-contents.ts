@@ -100,9 +100,9 @@ export async function isKrillCertified({
   certificates,
 }: Pick<Ports, 'files' | 'certificates'>) {
   const certificate = await files.read(onVolume.krillCertificate);
-  const authority = await files.read(onVolume.authority);
-  if (certificate === null || authority === null) return false;
-  return certificates.isSignedBy(authority, certificate);
+  const tlsCa = await files.read(onVolume.authority);
+  if (certificate === null || tlsCa === null) return false;
+  return certificates.isSignedBy(tlsCa, certificate);
 }
 
 export async function readKrillState({ files }: Pick<Ports, 'files'>): Promise<KrillState> {

@@ -48,11 +48,11 @@ about('of five managers, when three are wanted', () => {
 });
 
 about('managers that would lose their majority', () => {
-  const said = (nodes: readonly Ip[], down: readonly number[]) =>
+  const output = (nodes: readonly Ip[], down: readonly number[]) =>
     preflight(observe(down), wanted(nodes)).filter(({ message }) => message.includes('managers'));
 
   test('are a reason to stop, with a remedy', () => {
-    expect(said(at(1, 2, 3, 6, 7), [2, 3])).toMatchObject([
+    expect(output(at(1, 2, 3, 6, 7), [2, 3])).toMatchObject([
       {
         message: 'only 1 of the 3 remaining Swarm managers would answer, which is no majority',
         hint: expect.stringContaining('start the servers that are down'),
@@ -61,8 +61,8 @@ about('managers that would lose their majority', () => {
   });
 
   test('are not reported if a majority answers or if no manager is removed', () => {
-    expect(said(at(1, 2, 3, 4, 5), [2, 3])).toEqual([]);
-    expect(said(at(1, 2, 3, 6, 7), [2])).toEqual([]);
-    expect(said(at(1, 2, 3, 4, 5, 6), [6])).toEqual([]);
+    expect(output(at(1, 2, 3, 4, 5), [2, 3])).toEqual([]);
+    expect(output(at(1, 2, 3, 6, 7), [2])).toEqual([]);
+    expect(output(at(1, 2, 3, 4, 5, 6), [6])).toEqual([]);
   });
 });

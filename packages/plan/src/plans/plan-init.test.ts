@@ -135,15 +135,15 @@ about('other wishes for a formed cluster', () => {
 about('a certificate of the operator', () => {
   const own = withSettings({ tls: ownFiles });
   const settings = { ...three.settings, tls: ownFiles };
-  const present = withContents({ settings });
+  const current = withContents({ settings });
 
   test('is not copied twice, and stays when no files are given', () => {
-    expect(steps(present, { ...own, certificate: given })).toEqual([]);
-    expect(steps(present, own)).toEqual([]);
+    expect(steps(current, { ...own, certificate: given })).toEqual([]);
+    expect(steps(current, own)).toEqual([]);
   });
 
   test("is replaced by a certificate from the cluster's TLS CA", () => {
-    expect(steps(present)).toEqual(['certificate.issue', 'settings.publish']);
+    expect(steps(current)).toEqual(['certificate.issue', 'settings.publish']);
   });
 });
 
@@ -201,7 +201,7 @@ about('a certificate of a public authority', () => {
   const acme = { settings };
   const acmeFiles = { authority: null, eabKey: null };
   const account = { ...acme, acmeFiles };
-  const present = { contents: { ...contents, settings, acmeFiles } };
+  const current = { contents: { ...contents, settings, acmeFiles } };
 
   test("is ordered later, and clients get the cluster's own meanwhile", () => {
     expect(steps(formed, account)).toEqual(['acme.prepare', 'settings.publish']);
@@ -213,18 +213,18 @@ about('a certificate of a public authority', () => {
   });
 
   test('is kept even if it expires soon or is a wildcard', () => {
-    expect(steps(present, account)).toEqual([]);
+    expect(steps(current, account)).toEqual([]);
     const near = { ...contents.certificate, names: ['*.lab'], notAfterMs: three.nowMs + 1 };
     const change = { certificate: near as typeof contents.certificate };
-    expect(steps({ contents: { ...present.contents, ...change } }, acme)).toEqual([]);
+    expect(steps({ contents: { ...current.contents, ...change } }, acme)).toEqual([]);
   });
 
   test('gets another account file if the files of the configuration differ', () => {
     const other = { ...acme, acmeFiles: { authority: 'pem', eabKey: null } };
-    expect(steps(present, other)).toEqual(['acme.prepare']);
+    expect(steps(current, other)).toEqual(['acme.prepare']);
   });
 
   test("is replaced by one from the cluster's TLS CA", () => {
-    expect(steps(present)).toEqual(['certificate.issue', 'settings.publish']);
+    expect(steps(current)).toEqual(['certificate.issue', 'settings.publish']);
   });
 });

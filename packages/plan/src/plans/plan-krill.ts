@@ -15,7 +15,7 @@
 
 import {
   type ClusterRecord,
-  hasPart,
+  hasComponent,
   type KrillRefusal,
   krillSpec,
   specHash,
@@ -33,7 +33,9 @@ const refusals = ({ status }: Observed): readonly KrillRefusal[] =>
 
 /** Whether a supervisor refuses Krill for good. If Krill runs, such a report is outdated. */
 function isRefused(observed: Observed): boolean {
-  const isKrillRunning = [...observed.status.values()].some((status) => hasPart(status, 'krill'));
+  const isKrillRunning = [...observed.status.values()].some((status) =>
+    hasComponent(status, 'krill'),
+  );
   if (isKrillRunning) return false;
   return refusals(observed).some(({ waits: isTemporary }) => !isTemporary);
 }

@@ -42,13 +42,13 @@ test('a node that leaves, alive or dead, loses its right to mount the volume', (
 describe('a node whose agent does not answer is removed by force, and the operator sees', () => {
   const without3 = { ...desired, nodes: [h1, h2] };
   const silent = { ...formed, facts: except(formed.facts, h3, null) };
-  const said = (observed: Observed): readonly string[] =>
+  const output = (observed: Observed): readonly string[] =>
     planLeaving(observed, without3)
       .filter((step) => 'destructive' in step)
       .map(describeStep);
 
   test('that it is up and goes on serving', () => {
-    expect(said(silent)).toEqual([
+    expect(output(silent)).toEqual([
       'remove 10.55.0.3 from the Swarm',
       'remove 10.55.0.3 from the GlusterFS pool by force: it is up, but its agent does not answer; it goes on serving old data until its agent runs again',
     ]);
@@ -56,11 +56,11 @@ describe('a node whose agent does not answer is removed by force, and the operat
 
   test('the same when only Swarm knows that it is up', () => {
     const { peers } = { ...formed, ...thirdIsDead };
-    expect(said({ ...silent, peers })[1]).toContain('it is up');
+    expect(output({ ...silent, peers })[1]).toContain('it is up');
   });
 
   test('that it does not answer, if neither glusterd nor Swarm sees it', () => {
-    expect(said({ ...formed, ...thirdIsDead })[1]).toMatch(
+    expect(output({ ...formed, ...thirdIsDead })[1]).toMatch(
       /by force: it does not answer, so its disk keeps/,
     );
   });

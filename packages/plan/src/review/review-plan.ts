@@ -5,7 +5,7 @@
  * Invariant: both are derived from the steps, so they cannot promise something else than the plan does.
  */
 
-import { hasPart } from '@krillmanager/core';
+import { hasComponent } from '@krillmanager/core';
 import type { Desired } from '../state/desired.ts';
 import { isVolumeUnreadable, type Observed } from '../state/observed.ts';
 import type { Plan, Step } from '../steps/step.ts';
@@ -62,7 +62,7 @@ function impactOnKrill(
   if (effects.length > 0) return effects;
   if (has('service.remove')) return ['Krill stops'];
   if (settings.stopped) return ['Krill stays stopped'];
-  const isUp = [...status.values()].some((each) => hasPart(each, 'krill'));
+  const isUp = [...status.values()].some((each) => hasComponent(each, 'krill'));
   return [isUp ? 'Krill keeps running' : 'Krill does not answer now'];
 }
 

@@ -13,13 +13,13 @@
 
 import {
   finding,
-  hasPart,
+  hasComponent,
   type Ip,
   ignoredSettings,
+  isHealthy,
   isSameJson,
   isShutOut,
   isUnderWay,
-  isWell,
   knownSettings,
   lackOfUpgradeSpace,
   type NodeStatus,
@@ -101,7 +101,7 @@ function planChanges(
   { nodes }: Desired,
   { id, to, sha256, without }: WantedRelease,
 ) {
-  const runsKrill = (ip: Ip): number => Number(hasPart(status.get(ip), 'krill'));
+  const runsKrill = (ip: Ip): number => Number(hasComponent(status.get(ip), 'krill'));
   return nodes
     .filter((ip) => !without.includes(ip))
     .toSorted((a, b) => runsKrill(a) - runsKrill(b))
@@ -224,7 +224,7 @@ function checkServer(
     const hint = `run "krillmanager undrain ${ip}": each server needs the others while it changes`;
     return finding(`${ip} is drained`, { hint });
   }
-  if (isWell(status)) return [];
+  if (isHealthy(status)) return [];
   // `init` refuses a node with another release, so it cannot come first.
   const hint = isCatchUp
     ? `remove the cause first. If that needs "krillmanager init", install the release there by hand before: see ${manualUpgradeDocs}`

@@ -180,8 +180,8 @@ export type CertificatePorts = Pick<Ports, 'files' | 'certificates'>;
 
 /** Issues a serving certificate by the cluster's own authority. All nodes adopt it. */
 export async function issueCertificate(names: readonly string[], ports: CertificatePorts) {
-  const authority = await ensureTlsCa(ports);
-  const pair = await ports.certificates.server(authority, names, certificateDays.server);
+  const tlsCa = await ensureTlsCa(ports);
+  const pair = await ports.certificates.server(tlsCa, names, certificateDays.server);
   await publishCertificate(pair, ports);
 }
 

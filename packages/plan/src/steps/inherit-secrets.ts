@@ -75,19 +75,19 @@ export async function inheritSecrets(
 ) {
   const { files } = ports;
   await inheritLogins(readBackup, ports);
-  const [authority, key] = [
+  const [tlsCa, key] = [
     await readBackup(onVolume.authority),
     await readBackup(onVolume.authorityKey),
   ];
-  if (authority === null || key === null) return;
+  if (tlsCa === null || key === null) return;
   await files.write(onVolume.authorityKey, key, rootOnly);
-  await files.write(onVolume.authority, authority, readableToAll);
+  await files.write(onVolume.authority, tlsCa, readableToAll);
   const { mode } = settings.tls;
   const acmeState = await readRecord(files, onVolume.acmeState, acmeStateSchema);
   // Keep a current certificate from the operator or from ACME, because clients trust it already.
   if (mode === 'own' || (mode === 'acme' && acmeState?.issued !== undefined)) return;
   if (mode === 'acme') await inheritAcmeAccount(readBackup, ports);
-  await inheritCertificate(readBackup, authority, settings, ports);
+  await inheritCertificate(readBackup, tlsCa, settings, ports);
 }
 
 /** An older backup brings back no token that this cluster has replaced, and no user that it has removed. */
@@ -118,7 +118,7 @@ async function inheritAcmeAccount(readBackup: ReadBackup, { files }: SecretPorts
 /** Uses the backup's certificate if it is still suitable. Otherwise the TLS CA issues a new one. */
 async function inheritCertificate(
   readBackup: ReadBackup,
-  authority: string,
+  tlsCa: string,
   { domains, tls }: ClusterSettings,
   ports: SecretPorts,
 ): Promise<void> {
@@ -133,7 +133,7 @@ async function inheritCertificate(
   const isUsable =
     details.notAfterMs > clock.now() + dayMs &&
     names.every((name) => covers(details.names, name)) &&
-    (tls.mode === 'acme' || (await certificates.isSignedBy(authority, certificate)));
+    (tls.mode === 'acme' || (await certificates.isSignedBy(tlsCa, certificate)));
   if (!isUsable) return issueCertificate(names, ports);
   await publishCertificate({ certificate, key: new Secret(key) }, ports);
   // Copy the record of the ACME issuance, too. Without it, the agents would order again at once.

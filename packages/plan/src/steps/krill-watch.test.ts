@@ -7,13 +7,13 @@ const secondMs = 1000;
 const sleep = () => new Promise((resolve) => setImmediate(resolve));
 
 /** The result of watching a node for a minute while it repeats this report every second. */
-async function looks(said: Partial<KrillRefusal>): Promise<unknown> {
+async function polls(output: Partial<KrillRefusal>): Promise<unknown> {
   let nowMs = 0;
   const refusal = () => ({
     because: 'of this',
     todo: 'that',
     startOver: false,
-    ...said,
+    ...output,
     atMs: nowMs,
   });
   const status = async () => ({ parts: [], krillRefusal: refusal() }) as unknown as NodeStatus;
@@ -25,9 +25,9 @@ async function looks(said: Partial<KrillRefusal>): Promise<unknown> {
 }
 
 test('a refusal that is repeated ends the wait', async () => {
-  await expect(looks({})).rejects.toThrow('Krill is not started on 10.55.0.1: of this');
+  await expect(polls({})).rejects.toThrow('Krill is not started on 10.55.0.1: of this');
 });
 
 test('a Krill that waits for the locks of another one is not a refusal', async () => {
-  expect(await looks({ waits: true })).toBe('looked on');
+  expect(await polls({ waits: true })).toBe('looked on');
 });

@@ -6,7 +6,7 @@
 
 import {
   type Ip,
-  hasPart as isHealthy,
+  hasComponent as isHealthy,
   type KrillRefusal,
   type NodeStatus,
   type Ports,

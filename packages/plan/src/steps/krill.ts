@@ -226,10 +226,10 @@ async function ensureKrillCertificate(ports: Ports): Promise<void> {
 
 /** The certificate that Krill presents to NGINX from its next start on. */
 export async function issueKrillCertificate(ports: CertificatePorts): Promise<void> {
-  const authority = await ensureTlsCa(ports);
+  const tlsCa = await ensureTlsCa(ports);
   // Krill loads a new certificate only at a restart, so this one gets the long lifetime of the CA.
   const days = certificateDays.authority;
-  const pair = await ports.certificates.server(authority, [krillTlsName], days);
+  const pair = await ports.certificates.server(tlsCa, [krillTlsName], days);
   await ports.files.write(onVolume.krillKey, pair.key.reveal(), krillOnly);
   await ports.files.write(onVolume.krillCertificate, pair.certificate, krillOnly);
 }

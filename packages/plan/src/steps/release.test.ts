@@ -34,8 +34,8 @@ async function apply(says: Says) {
     },
     agents: {
       status: async (ip: typeof h2) => {
-        const said = says(ip, ms / 1000);
-        return said && statusOf(ip, said);
+        const output = says(ip, ms / 1000);
+        return output && statusOf(ip, output);
       },
     },
     clock: {

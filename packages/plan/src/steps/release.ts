@@ -8,8 +8,8 @@ import {
   agentUnit,
   answersOf,
   type Ip,
+  isHealthy,
   isUnderWay,
-  isWell,
   type NodeStatus,
   onVolume,
   type ReleaseOrder,
@@ -106,7 +106,7 @@ async function awaitOtherNodes(
     const answers = await answersOf(others, ports.agents.status);
     const unhealthy = others.find((ip) => {
       const status = answers.get(ip);
-      return status === undefined || !isWell(status);
+      return status === undefined || !isHealthy(status);
     });
     return unhealthy && `${unhealthy} is not healthy`;
   };

@@ -82,7 +82,7 @@ export interface StepPorts extends Ports {
   /** Calls a route that an agent has only for root. @throws Error if it does not answer */
   readonly askControl: (node: Ip, path: string) => Promise<unknown>;
   /** Saves the ROAs that this data is about to replace. It never throws. */
-  readonly saveRoas: (restored: string, say: (line: string) => void) => Promise<void>;
+  readonly saveRoas: (restored: string, log: (line: string) => void) => Promise<void>;
   /** Writes the operator's files on this server. */
   readonly saveConfiguration: (
     desired: Pick<Desired, 'configuration' | 'krillSecrets'>,

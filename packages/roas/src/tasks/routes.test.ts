@@ -20,10 +20,10 @@ function agent(check: RoutesCheck, volume = new Map<string, string>(), isChosen 
     },
   });
   const pass = async (ms: number, keys: object = {}) => {
-    const { memory } = settledView;
-    const settings = { ...memory.settings, krill: { mode: 'own', bgp: true, ...keys } };
+    const { localState } = settledView;
+    const settings = { ...localState.settings, krill: { mode: 'own', bgp: true, ...keys } };
     for (let left = ms; left > 0; left -= minuteMs)
-      await tried.after(minuteMs, { memory: { ...memory, settings } });
+      await tried.after(minuteMs, { localState: { ...localState, settings } });
     const count = tried.metrics().find(({ name }) => name === 'invalid_routes')?.samples[0]?.[1];
     expect(tried.faults).toEqual([]);
     return { notes: tried.notes, count };

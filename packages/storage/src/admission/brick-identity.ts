@@ -25,7 +25,7 @@ export function brickIdentity(local: Pick<HostFiles, 'read' | 'write'>) {
   const readIds = async (): Promise<BrickIds> =>
     parseOrNull(await local.read(idsFile), idsSchema) ?? { present: null, former: [] };
 
-  const replacePresent = async (id: string | null): Promise<void> => {
+  const replaceCurrent = async (id: string | null): Promise<void> => {
     const { present, former } = await readIds();
     if (present === id) return;
     const ids: BrickIds = { present: id, former: present === null ? former : [...former, present] };
@@ -47,10 +47,10 @@ export function brickIdentity(local: Pick<HostFiles, 'read' | 'write'>) {
       if (storedId === null && (await isMoving())) return false;
       const id = storedId ?? randomUUID();
       if (storedId === null) await local.write(idFile, id, rootOnly);
-      await replacePresent(id);
+      await replaceCurrent(id);
       return false;
     },
     /** The last brick must never return. */
-    retire: (): Promise<void> => replacePresent(null),
+    retire: (): Promise<void> => replaceCurrent(null),
   };
 }

@@ -8,14 +8,14 @@ const memberOf = (...nodes: Ip[]) =>
   ({ cluster: { id: 'cluster' }, settings: { nodes } }) as unknown as Membership;
 const inNoCluster = { cluster: null, settings: null };
 
-function server(memory: Membership, pool: Ip[]) {
-  const disk = { memory, pool, nowMs: 0, reads: 0 };
+function server(localState: Membership, pool: Ip[]) {
+  const disk = { localState, pool, nowMs: 0, reads: 0 };
   const read = async <T>(content: T): Promise<T> => {
     disk.reads += 1;
     return content;
   };
   const lists = memberLists({
-    recall: () => read(disk.memory),
+    load: () => read(disk.localState),
     poolPeers: () => read(disk.pool),
     addresses: () => [self, spare],
     now: () => disk.nowMs,
@@ -39,7 +39,7 @@ test('a member reads nothing for five seconds, and then sees its removal', async
   const { disk, lists } = server(memberOf(self, second), [second]);
   await lists.membership();
   await lists.otherNodes();
-  Object.assign(disk, { memory: inNoCluster, pool: [], nowMs: 4000, reads: 0 });
+  Object.assign(disk, { localState: inNoCluster, pool: [], nowMs: 4000, reads: 0 });
   expect(await lists.otherNodes()).toEqual([second]);
   expect(disk.reads).toBe(0);
   disk.nowMs = 5001;

@@ -5,13 +5,13 @@
  * the addresses of absent nodes at once.
  */
 import type { Clock, Ip } from '@krillmanager/core';
-import type { Memory } from '@krillmanager/host';
+import type { LocalState } from '@krillmanager/host';
 import { sharedAnswer } from '@krillmanager/peers/limit-answers';
 
-export type Membership = Pick<Memory, 'cluster' | 'settings'>;
+export type Membership = Pick<LocalState, 'cluster' | 'settings'>;
 
 interface ListPorts extends Pick<Clock, 'now'> {
-  readonly recall: () => Promise<Membership>;
+  readonly load: () => Promise<Membership>;
   readonly poolPeers: () => Promise<readonly Ip[]>;
   readonly addresses: () => readonly Ip[];
 }
@@ -26,9 +26,9 @@ export function memberLists(ports: ListPorts) {
     return () => (isMember ? readCached() : read());
   };
 
-  const recall = cachedIfMember(ports.recall);
+  const load = cachedIfMember(ports.load);
   const membership = async (): Promise<Membership> => {
-    const { cluster, settings } = await recall();
+    const { cluster, settings } = await load();
     isMember = cluster !== null && settings !== null;
     return { cluster, settings };
   };

@@ -26,7 +26,7 @@ interface AdmissionPorts extends BarPorts {
   readonly glusterd: Pick<Glusterd, 'tls'>;
   readonly actions: Pick<Actions, 'record'>;
   readonly link: Pick<TaskPorts['link'], 'seen'>;
-  readonly say: (line: string) => void;
+  readonly log: (line: string) => void;
 }
 
 const everyMs = 1000;
@@ -36,9 +36,9 @@ const firstRoundMs = 1500;
 export type Admission = ReturnType<typeof watchAdmission>;
 
 export function watchAdmission(ports: AdmissionPorts) {
-  const { glusterd, actions, link, say } = ports;
+  const { glusterd, actions, link, log } = ports;
   const lists = memberLists({
-    recall: localStore(ports.local).recall,
+    load: localStore(ports.local).load,
     poolPeers: readPoolPeers,
     addresses: ports.addresses,
     now: monotonicMs,
@@ -88,7 +88,7 @@ export function watchAdmission(ports: AdmissionPorts) {
   const applyRules = async (): Promise<void> => {
     const closed = absent.closed();
     if (closed.join() !== loggedClosed)
-      say(`absent, and closed to GlusterFS: ${closed.join(', ') || 'no address'}`);
+      log(`absent, and closed to GlusterFS: ${closed.join(', ') || 'no address'}`);
     loggedClosed = closed.join();
     const faults = findings();
     for (const { code, what } of faults.filter((each) => !recordedTexts.includes(each.what)))
@@ -120,7 +120,7 @@ export function watchAdmission(ports: AdmissionPorts) {
 
   const logError = (error: unknown): void => {
     if (messageOf(error) !== lastError)
-      say(`absent nodes and bars are not checked: ${messageOf(error)}`);
+      log(`absent nodes and bars are not checked: ${messageOf(error)}`);
     lastError = messageOf(error);
   };
 

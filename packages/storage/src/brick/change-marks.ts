@@ -44,7 +44,7 @@ export async function changeMarks(brick: string, changes: readonly MarkChange[])
   );
   const places = new Set(listedMarks.map(([place]) => place));
   const dump = `xargs -0r getfattr -h -d -e hex -m '^trusted\\.afr\\.' --`;
-  const presentMarks = new Set(
+  const currentMarks = new Set(
     parseGetfattr(await runIn(brick, dump, [...places].join('\0'))).map(
       ({ path, name, hex }) => `${path} ${name} ${hex}`,
     ),
@@ -52,7 +52,7 @@ export async function changeMarks(brick: string, changes: readonly MarkChange[])
   await writeMarks(
     brick,
     listedMarks
-      .filter(([place, key, hex]) => presentMarks.has(`${place} trusted.afr.${key} ${hex}`))
+      .filter(([place, key, hex]) => currentMarks.has(`${place} trusted.afr.${key} ${hex}`))
       .map(([place, key]) => [place, key, nothingPending]),
   );
 }

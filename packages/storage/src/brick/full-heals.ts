@@ -88,8 +88,8 @@ async function* findFullHeals(brick: string, brickId: string, minNames: number) 
       (await orWhenMissing(0, countNames(join(index, entry.name), names))) >= names;
     if (!(await hasChanged(minNames))) continue;
     const directory = gfidLinkOf(brick, entry.name);
-    const presentNames = await orWhenMissing(null, countNames(directory));
-    if (presentNames === null || !(await hasChanged(2 * presentNames + 1))) continue;
+    const currentNames = await orWhenMissing(null, countNames(directory));
+    if (currentNames === null || !(await hasChanged(2 * currentNames + 1))) continue;
     const mark = (await readMarks(directory)).get(brickId);
     if (mark !== undefined && mark.names > 0) yield { gfid: entry.name, mark };
   }

@@ -10,15 +10,15 @@ const anyOf = (...patterns: readonly string[]): RegExp => new RegExp(`^(?:${patt
 const data = onVolume.krillData;
 
 /** Krill's former and restored data have the same layout, and share files with the present data. */
-const inPresentData = (path: string): string => path.replace(/^krill\/data-[^/]+/, data);
+const inCurrentData = (path: string): string => path.replace(/^krill\/data-[^/]+/, data);
 
 /** A private key, or the directory of the keys. An extra key harms nobody. */
 export const isKey = (path: string): boolean =>
-  `${inPresentData(path)}/`.startsWith(`${onVolume.krillKeys}/`);
+  `${inCurrentData(path)}/`.startsWith(`${onVolume.krillKeys}/`);
 
 /** The id that the key in this file must have. Null for any other name, such as a temporary file. */
 export const keyIdOf = (path: string): string | null =>
-  dirname(inPresentData(path)) === onVolume.krillKeys && !basename(path).includes('.')
+  dirname(inCurrentData(path)) === onVolume.krillKeys && !basename(path).includes('.')
     ? basename(path)
     : null;
 
@@ -69,7 +69,7 @@ export const isDerived = (path: string): boolean => derivedNames.test(path);
  */
 export const hasContentCheck = (path: string): boolean =>
   keyIdOf(path) !== null ||
-  (path.endsWith('.json') && !isScratch(path) && !isExpendable(inPresentData(path)));
+  (path.endsWith('.json') && !isScratch(path) && !isExpendable(inCurrentData(path)));
 
 /**
  * Krill writes each command, and each change set of its repository, once and with the next number.

@@ -18,7 +18,7 @@ async function compare(
   { isAutomatic = true, comesBack = true, isStuck = false, isPaused = false, dryRun = false } = {},
 ) {
   const local = new FakeHostFiles();
-  await localStore(local).remember({ id: 'c', epoch: 1 }, settings);
+  await localStore(local).save({ id: 'c', epoch: 1 }, settings);
   if (isPaused)
     await local.write(
       paths.pause,
@@ -61,7 +61,7 @@ async function compare(
   const result = await compareBricks(
     {
       machine,
-      say: () => undefined,
+      log: () => undefined,
       runSteps: async (_lock, _settings, steps) => {
         brick.replacements += (await steps()).length;
         if (comesBack) brick.own = brick.right;

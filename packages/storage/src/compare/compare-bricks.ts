@@ -1,5 +1,5 @@
 import type { Difference } from '@krillmanager/core';
-import { recallMembership } from '@krillmanager/host';
+import { loadMembership } from '@krillmanager/host';
 import { historyShares } from '../brick/brick-files.ts';
 import type { Repair } from './choose-repairs.ts';
 import { type Comparison, readComparison, recordComparison } from './comparison-record.ts';
@@ -24,19 +24,19 @@ export async function compareBricks(
   context: ComparisonContext,
   { dryRun = false, daily = false, isAutomatic = false, mayRepair = true } = {},
 ): Promise<ComparisonResult> {
-  const { machine, say } = context;
-  const { settings } = await recallMembership(machine.local);
+  const { machine, log } = context;
+  const { settings } = await loadMembership(machine.local);
   const lastComparison = await readComparison(machine.local).catch(() => null);
   // A file that differed has to be read again, or its fault would end without a repair.
   const isPartial = daily && !lastComparison?.awaitsHeal && !lastComparison?.differing?.length;
   const share = lastComparison?.nextShare ?? 0;
   const { files, allDifferences, dueDifferences, repairs, postponed, mayBeBehind } =
-    await examineBricks(machine, settings, say, {
+    await examineBricks(machine, settings, log, {
       share: isPartial ? share : undefined,
       isAutomatic,
     });
   if (dryRun) {
-    if (postponed !== null) say(`Some files would not be repaired now, because ${postponed}.`);
+    if (postponed !== null) log(`Some files would not be repaired now, because ${postponed}.`);
     return { files, repaired: [], differing: allDifferences };
   }
   const chosenRepairs = mayRepair ? repairs.slice(0, maxRepairs) : [];

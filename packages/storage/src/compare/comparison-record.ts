@@ -1,9 +1,9 @@
 import {
   field,
   type HostFiles,
+  loadRecord,
   paths,
   type RecordOf,
-  recallRecord,
   recordOf,
   rootOnly,
 } from '@krillmanager/core';
@@ -28,4 +28,4 @@ export const recordComparison = (local: HostFiles, comparison: Comparison): Prom
   local.write(file, JSON.stringify(comparison), rootOnly);
 
 export const readComparison = (local: HostFiles): Promise<Comparison | null> =>
-  recallRecord(local, file, comparisonSchema);
+  loadRecord(local, file, comparisonSchema);

@@ -40,7 +40,7 @@ interface Examination {
 export async function examineBricks(
   { agents, bricks, clock }: BrickPorts,
   settings: ClusterSettings,
-  say: (line: string) => void,
+  log: (line: string) => void,
   { share, isAutomatic }: { readonly share: number | undefined; readonly isAutomatic: boolean },
 ): Promise<Examination> {
   const { holders, aheadOf, isMixed, answers } = await findHolders(agents, settings);
@@ -53,7 +53,7 @@ export async function examineBricks(
       ),
     );
   const { arbiter } = settings.storage;
-  say(`Reading the bricks on ${nodes.join(', ')} …`);
+  log(`Reading the bricks on ${nodes.join(', ')} …`);
   const scope = share === undefined ? {} : { share };
   const firstListings = await list(scope);
   const files = Math.max(...[...firstListings.values()].map(({ size }) => size));

@@ -5,7 +5,7 @@ import { findGfidMismatches, resolveSplitBrain } from './resolve-split-brain.ts'
 const node = (digit: number | string) => parseIp(`10.0.0.${digit}`);
 
 /** One letter for the GFID on each brick; "-" if it lacks the file. Each has its own hash. */
-const look = (gfids: string) =>
+const poll = (gfids: string) =>
   new Map(
     [...gfids].map((gfid, at) => [
       node(at + 1),
@@ -18,7 +18,7 @@ test.each([
   ['aab', 'aab', ['f']],
   ['aab', 'bbc', []],
 ])('GFIDs %s, and then %s', (first, second, paths) => {
-  expect(findGfidMismatches(look(first), look(second))).toEqual(paths);
+  expect(findGfidMismatches(poll(first), poll(second))).toEqual(paths);
 });
 
 /** @param marks for each brick, those that it is ahead of. @returns the GFIDs after the repair */
@@ -28,7 +28,7 @@ function resolved(gfids: string, marks: string, arbiter?: number): string {
       .split(',')
       .map((others, at) => [node(at + 1), others === '?' ? null : [...others].map(node)]),
   );
-  const losers = resolveSplitBrain('f', look(gfids), {
+  const losers = resolveSplitBrain('f', poll(gfids), {
     aheadOf,
     arbiter: arbiter ? node(arbiter) : null,
   });

@@ -3,8 +3,8 @@ import {
   type Glusterd,
   type HostFiles,
   type KeyPair,
+  loadRecord,
   paths,
-  recallRecord,
   rootOnly,
   type StorageTlsFacts,
   type StorageTrust,
@@ -32,7 +32,7 @@ export function storageTls({ local, glusterd, selfSigned }: TlsPorts) {
     const identity = await local.read(identityFile);
     return identity?.startsWith('provisional\n') ? null : certificateIn(identity);
   };
-  const trust = () => recallRecord(local, trustFile, trustSchema);
+  const trust = () => loadRecord(local, trustFile, trustSchema);
 
   const makeKey = async (file: string): Promise<string> => {
     const { key, certificate } = await selfSigned();

@@ -15,9 +15,9 @@ import {
 } from '@krillmanager/core';
 import {
   confinedFiles,
+  loadMembership,
   localStore,
   orWhenMissing,
-  recallMembership,
   withoutLinks,
 } from '@krillmanager/host';
 import { isIntactKey } from '@krillmanager/krill-data/key-file';
@@ -40,7 +40,7 @@ const fingerprintScript = `{ stat -c %i ${onVolume.krillData}
 export function keyPorts(machine: AskingMachine, brick: string = paths.brick) {
   const ask = requestNode(machine);
   const openStore = async () =>
-    keyStore(machine.local, (await recallMembership(machine.local)).cluster.id);
+    keyStore(machine.local, (await loadMembership(machine.local)).cluster.id);
   const listOn = async (node: Ip) => readNames(await ask(node, '/stored-keys', minuteMs));
   /** By their ids, those of these keys that a node's store has intact. */
   const fetchFrom = async (
@@ -64,7 +64,7 @@ export function keyPorts(machine: AskingMachine, brick: string = paths.brick) {
     brickFiles: confinedFiles(brick) as BrickFiles,
     /** Null if that is not known: the server is no member, or glusterd has no volume. */
     hasDataBrick: async (): Promise<boolean | null> => {
-      const { settings } = await localStore(machine.local).recall();
+      const { settings } = await localStore(machine.local).load();
       const self = ownAddress(settings?.nodes ?? [], machine.addresses());
       const brickIds = await orWhenMissing(new Map<Ip, string>(), readBrickIds());
       if (self === null || brickIds.size === 0) return null;
@@ -86,7 +86,7 @@ export function keyPorts(machine: AskingMachine, brick: string = paths.brick) {
     fetchFrom,
     /** The same from all nodes that answer. Empty on a server that is no member. */
     findCopies: async (ids: readonly string[]): Promise<ReadonlyMap<string, string>> => {
-      const { settings } = await localStore(machine.local).recall();
+      const { settings } = await localStore(machine.local).load();
       const answers = (settings?.nodes ?? []).map((node) => fetchFrom(node, ids).catch(() => []));
       return new Map((await Promise.all(answers)).flatMap((copies) => [...copies]));
     },
@@ -95,7 +95,7 @@ export function keyPorts(machine: AskingMachine, brick: string = paths.brick) {
       void (await ask(node, '/drop-stored-keys', minuteMs, ids)).resume(),
     handOver: async (node: Ip): Promise<void> => {
       if ((await listOn(node)).length === 0) return;
-      const { settings } = await recallMembership(machine.local);
+      const { settings } = await loadMembership(machine.local);
       const reasons: string[] = [];
       for (const other of settings.nodes.filter((ip) => ip !== node)) {
         try {

@@ -14,7 +14,7 @@ const keyFile = `krill/data/keys/${key.id}`;
 /** Krill uses one key, which the brick lacks. The store has it, and a key from before a restore. */
 async function nodeWithout(owner: KrillKey['owner'], { stopped = false, isStored = true } = {}) {
   const [local, volume] = [new FakeHostFiles(), new FakeHostFiles()];
-  await localStore(local).remember(cluster, { ...settings, ...(stopped && { stopped }) });
+  await localStore(local).save(cluster, { ...settings, ...(stopped && { stopped }) });
   const store = keyStore(local, cluster.id);
   for (const { id, text } of isStored ? [key, formerKey] : []) await store.offer(id, text);
   const state = { log: [] as string[], isBehind: false, isLocked: false, isUsed: true };

@@ -27,7 +27,7 @@ import {
   type VolumeFiles,
   withErrorContext,
 } from '@krillmanager/core';
-import { leaveEvent, readPause, recallSettings } from '@krillmanager/host';
+import { leaveEvent, loadSettings, readPause } from '@krillmanager/host';
 import { hasGoodBrick } from '@krillmanager/plan';
 import type { JobContext } from '@krillmanager/tasks';
 import type { LockContext } from '../survivors/repair-locks.ts';
@@ -57,7 +57,7 @@ export async function repairKeys(
   { machine, lockCluster }: KeyContext,
   { mayRestart }: { readonly mayRestart: boolean },
 ): Promise<KeyReport | null> {
-  const [settings, store] = [await recallSettings(machine.local), await machine.keys.openStore()];
+  const [settings, store] = [await loadSettings(machine.local), await machine.keys.openStore()];
   await storeKeptKeys(store, machine.keys.brickFiles);
   const isRestartDue = async () => (await machine.local.read(paths.restartDue)) !== null;
   let damage = await findDamage(machine, settings, store);
@@ -134,7 +134,7 @@ async function putBack({ files, local, clock }: Machine, damage: Damage): Promis
 async function restartKrill(machine: Machine): Promise<void> {
   const { local, clock } = machine;
   if (isPaused('key-restart', await readPause(local), clock.now())) return;
-  if ((await recallSettings(local)).stopped !== true) {
+  if ((await loadSettings(local)).stopped !== true) {
     const text = "restarting Krill, because its signer's key was put back";
     await leaveEvent(local, { atMs: clock.now(), kind: 'action', code: 'key-restart', text });
     await machine.survivors.stopKrill();

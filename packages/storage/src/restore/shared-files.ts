@@ -1,6 +1,6 @@
 import type { Agents, HostFiles, Ip, Listing, SharedFiles, VolumeFiles } from '@krillmanager/core';
 import { allEnded, onVolume, rootOnly } from '@krillmanager/core';
-import { recallSettings } from '@krillmanager/host';
+import { loadSettings } from '@krillmanager/host';
 import type { ListingScope } from '../brick/brick-files.ts';
 import { findHolders } from '../compare/find-holders.ts';
 
@@ -18,7 +18,7 @@ interface Ports {
 
 /** Lets restored data share files with Krill's present data, in all bricks. */
 export function sharedFiles({ local, files, agents, bricks }: Ports): SharedFiles {
-  const holders = async () => findHolders(agents, await recallSettings(local));
+  const holders = async () => findHolders(agents, await loadSettings(local));
   const dataPrefix = `${onVolume.krillData}/`;
   return {
     list: async (): Promise<Listing> => {
@@ -53,7 +53,7 @@ export function sharedFiles({ local, files, agents, bricks }: Ports): SharedFile
     },
     unlink: async () => {
       // A brick that is down loses them in its heal.
-      await Promise.allSettled((await recallSettings(local)).nodes.map(bricks.unlink));
+      await Promise.allSettled((await loadSettings(local)).nodes.map(bricks.unlink));
     },
   };
 }

@@ -23,15 +23,15 @@ const everyMs = 250;
 export async function checkBrickAtBoot(
   machine: Omit<RevertPorts, 'isBarred'> &
     BarPorts & { readonly units: Units; readonly keys: KeyPorts },
-  say: (line: string) => void,
+  log: (line: string) => void,
 ): Promise<void> {
   const { local, clock, units } = machine;
-  const [identity, { settings }] = [await readIdentity(local), await localStore(local).recall()];
+  const [identity, { settings }] = [await readIdentity(local), await localStore(local).load()];
   const nodes = settings?.nodes ?? [];
   if (await units.isActive('glusterd.service')) return;
-  const bars = barWatch(machine, localStore(local).recall);
+  const bars = barWatch(machine, localStore(local).load);
   const updateBars = () =>
-    bars.update().catch((error: unknown) => void say(`bars are not checked: ${messageOf(error)}`));
+    bars.update().catch((error: unknown) => void log(`bars are not checked: ${messageOf(error)}`));
   // It needs neither an address nor another node.
   await updateBars();
   if (identity === null) return;
@@ -44,11 +44,11 @@ export async function checkBrickAtBoot(
   const self = findSelf();
   if (self === null) return;
   await storeLastKeys(machine.keys).catch((error: unknown) =>
-    say(`the brick's last keys are not stored: ${messageOf(error)}`),
+    log(`the brick's last keys are not stored: ${messageOf(error)}`),
   );
   const knownBars = await updateBars();
   const { check, routes } = revertWatch({ ...machine, isBarred: bars.isBarred }, true, (text) => {
-    say(text);
+    log(text);
     void leaveEvent(local, { atMs: clock.now(), kind: 'action', code: 'brick-overwrite', text });
   });
   const server = await openClusterPort({

@@ -2,11 +2,11 @@ import { json } from 'node:stream/consumers';
 import type { Clock, Ip } from '@krillmanager/core';
 import {
   field,
+  loadRecord,
   oneAtATime,
   ownAddress,
   parseIp,
   paths,
-  recallRecord,
   recordOf,
   rootOnly,
 } from '@krillmanager/core';
@@ -55,8 +55,7 @@ export function revertWatch(
   /** One at a time. So no stamp is told before it is durable, where a power cut would look like a revert. */
   const updateStamps = (change: (oldStamps: StampsByNode) => StampsByNode): Promise<StampsByNode> =>
     enqueue(async () => {
-      const oldStamps =
-        (await recallRecord(local, stampsFile, stampsSchema).catch(() => null)) ?? {};
+      const oldStamps = (await loadRecord(local, stampsFile, stampsSchema).catch(() => null)) ?? {};
       const newStamps = { ...oldStamps, ...change(oldStamps) };
       const text = JSON.stringify(newStamps);
       if (text !== JSON.stringify(oldStamps)) await local.write(stampsFile, text, rootOnly);
@@ -79,7 +78,7 @@ export function revertWatch(
 
   /** Null if this node has no brick. */
   const readOwnBrick = async () => {
-    const [{ settings }, report] = [await localStore(local).recall(), await brick.report()];
+    const [{ settings }, report] = [await localStore(local).load(), await brick.report()];
     const self = ownAddress(settings?.nodes ?? [], machine.addresses());
     if (self === null || report === null) return null;
     const hasData = report.complete && settings?.storage.arbiter !== self;

@@ -2,7 +2,7 @@ import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type FileRepair, type Ip, type Listing, minuteMs } from '@krillmanager/core';
-import { recallSettings } from '@krillmanager/host';
+import { loadSettings } from '@krillmanager/host';
 import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
 import { readNames, requestNode } from '@krillmanager/peers/cluster-port/request-node';
 import type { Jobs } from '@krillmanager/tasks';
@@ -64,7 +64,7 @@ export function clusterBricks(
     replaceFile: async ({ node, path, right, source, wrong }: FileRepair): Promise<void> => {
       if (wrong !== null) {
         const wanted = { gfid: uuidOf(gfidOf(right)), isDirectory: false };
-        const isForArbiter = node === (await recallSettings(machine.local)).storage.arbiter;
+        const isForArbiter = node === (await loadSettings(machine.local)).storage.arbiter;
         const replacements = [{ path, found: uuidOf(gfidOf(wrong)), wanted }];
         await survivorPorts(machine).change(node, { replacements, source, isForArbiter });
       }

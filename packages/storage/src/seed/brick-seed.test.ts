@@ -13,19 +13,19 @@ testWithViews('a seed orders a full heal where most changed names are gone', asy
   const root = temporaryDirectory();
   const sh = (script: string) => execFileSync('sh', ['-ec', script], { cwd: root }).toString();
   const directories = [
-    { path: 'krill', presentNames: 0, changedNames: 2, mark: ofNames },
-    { path: 'krill/.tmp', presentNames: 1, changedNames: 400, mark: ofNames },
-    { path: 'krill/history', presentNames: 300, changedNames: 100, mark: ofNames },
-    { path: 'krill/stale-index', presentNames: 0, changedNames: 400, mark: ofMetadata },
+    { path: 'krill', currentNames: 0, changedNames: 2, mark: ofNames },
+    { path: 'krill/.tmp', currentNames: 1, changedNames: 400, mark: ofNames },
+    { path: 'krill/history', currentNames: 300, changedNames: 100, mark: ofNames },
+    { path: 'krill/stale-index', currentNames: 0, changedNames: 400, mark: ofMetadata },
   ];
-  for (const [at, { path, presentNames, changedNames, mark }] of directories.entries()) {
+  for (const [at, { path, currentNames, changedNames, mark }] of directories.entries()) {
     const id = String(at + 1).repeat(32);
     const link = gfidLinkOf('source', uuidOf(id));
     const index = `${indexOf('source', 'entry-changes')}/${uuidOf(id)}`;
     sh(`mkdir -p source/${path} ${index} $(dirname ${link}); ln -s ${root}/source/${path} ${link}
       setfattr -n trusted.gfid -v 0x${id} source/${path}
       setfattr -n trusted.afr.v-client-2 -v ${mark} source/${path}
-      (cd source/${path}; seq ${presentNames} | xargs -r touch)
+      (cd source/${path}; seq ${currentNames} | xargs -r touch)
       (cd ${index}; seq ${changedNames} | xargs touch)`);
   }
   sh(`mkdir -p new bricks ${onVolume.seed}

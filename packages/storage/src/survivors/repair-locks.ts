@@ -13,11 +13,11 @@ export interface LockContext {
     readonly holder: string;
     readonly isLocal: boolean;
   }) => Promise<{ readonly release: () => Promise<void> }>;
-  readonly say: (line: string) => void;
+  readonly log: (line: string) => void;
 }
 
 /** The cluster's lock, and Krill's. Each is taken when a repair first needs it. */
-export function repairLocks({ machine, lockCluster, say }: LockContext) {
+export function repairLocks({ machine, lockCluster, log }: LockContext) {
   let clusterLock: Awaited<ReturnType<typeof lockCluster>> | null = null;
   let krillLocks: KrillLocks | null = null;
   const releaseKrill = async (): Promise<void> => {
@@ -39,7 +39,7 @@ export function repairLocks({ machine, lockCluster, say }: LockContext) {
       if (ofKrill === undefined || krillLocks !== null) return repairs;
       const ofLocks = repairOfKrillLocks(bricks, ofKrill);
       if (ofLocks !== null) return [ofLocks];
-      say('Stopping Krill …');
+      log('Stopping Krill …');
       // The Swarm starts the next Krill, which waits for the locks.
       await machine.survivors.stopKrill();
       krillLocks = await machine.holdKrill(1000 * krillGraceSeconds);

@@ -92,7 +92,7 @@ function survivorsOf(treeOfA: Tree, treeOfB: Tree, { arbiter = '', copyCount = 2
   };
   const lockCluster: SurvivorContext['lockCluster'] = ({ isLocal }) =>
     lock(isLocal ? 'this server' : 'cluster')();
-  const context = { machine, say: () => undefined, lockCluster };
+  const context = { machine, log: () => undefined, lockCluster };
   const repair = (options: { mayRepair?: boolean; from?: Ip } = {}) =>
     repairSurvivors(context as unknown as SurvivorContext, { mayRepair: true, ...options });
   const contentOf = async (node: string) =>

@@ -77,10 +77,10 @@ export async function repairSurvivors(
   context: SurvivorContext,
   { mayRepair, from }: Options,
 ): Promise<SurvivorResult | null> {
-  const { machine, say } = context;
+  const { machine, log } = context;
   const found = await machine.survivors.find();
   if (!hasSurvivors(found)) return null;
-  say(`Reading the bricks on ${[...found.running.keys()].join(', ')} …`);
+  log(`Reading the bricks on ${[...found.running.keys()].join(', ')} …`);
   const heldLocks = repairLocks(context);
   const change = heldLocks.whileHeld(machine.survivors.change);
   const survey = () => surveyBricks(machine, found, mayRepair ? change : null);
@@ -119,7 +119,7 @@ export async function repairSurvivors(
       if (await recordRepairs(bricks, dueRepairs, from, change))
         await reissue().catch(() => undefined);
       for (const repair of dueRepairs) {
-        say(`Repairing ${describe(repair)} …`);
+        log(`Repairing ${describe(repair)} …`);
         await repairArea(bricks, repair, change);
         const isRestoration = repair.restorations.length > 0;
         done.push(summarise(isRestoration ? { ...repair, differences: [] } : repair));

@@ -1,6 +1,6 @@
 import type { Readable } from 'node:stream';
 import { hourMs, type Ip, ipOfHost, minuteMs, type VolumeMount } from '@krillmanager/core';
-import { orWhenMissing, recallMembership } from '@krillmanager/host';
+import { loadMembership, orWhenMissing } from '@krillmanager/host';
 import type { AskingMachine } from '@krillmanager/peers/cluster-port/ask-agent';
 import { requestNode } from '@krillmanager/peers/cluster-port/request-node';
 import { askForDamage } from '../brick/ask-for-damage.ts';
@@ -45,7 +45,7 @@ export function survivorPorts(machine: AskingMachine & { readonly mount: VolumeM
       void (await ask(node, '/change-brick', hourMs, change)).resume(),
     /** Asks all nodes. Only Krill's locks show that it has stopped. */
     stopKrill: async (): Promise<void> => {
-      const { settings } = await recallMembership(machine.local);
+      const { settings } = await loadMembership(machine.local);
       for (const node of settings.nodes)
         ask(node, '/stop-krill', 5000, null).then(
           (answer) => answer.resume(),

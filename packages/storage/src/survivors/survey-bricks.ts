@@ -1,5 +1,5 @@
 import { type Agents, type HostFiles, UserError } from '@krillmanager/core';
-import { recallMembership } from '@krillmanager/host';
+import { loadMembership } from '@krillmanager/host';
 import { isBarred } from '../brick/generation.ts';
 import { type ChangeBrick, clearStaleMarks } from './change-survivors.ts';
 import { type Bricks, disputedFiles, type Survivor, survivorOf } from './find-differences.ts';
@@ -22,7 +22,7 @@ export async function surveyBricks(
   { running, absent }: RunningBricks,
   change: ChangeBrick | null,
 ): Promise<Bricks | null> {
-  const { settings } = await recallMembership(local);
+  const { settings } = await loadMembership(local);
   const statuses = await Promise.all([...running.keys()].map((node) => agents.status(node)));
   // Only a link has failed. The node that reaches all bricks heals them.
   if (statuses.some((status) => (status?.copies?.length ?? 0) > running.size)) return null;

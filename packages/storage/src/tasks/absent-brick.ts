@@ -10,14 +10,14 @@ import type { StorageTaskPorts } from './ports.ts';
 
 type AbsencePorts = Pick<
   StorageTaskPorts,
-  'backlog' | 'setHealSweeps' | 'findBricks' | 'storageState' | 'isDegraded' | 'say'
+  'backlog' | 'setHealSweeps' | 'findBricks' | 'storageState' | 'isDegraded' | 'log'
 >;
 
 /** A sweep of fewer entries takes a fraction of a second. */
 const largeBacklog = 100;
 
 export function absentBrickTasks(ports: AbsencePorts): readonly Task[] {
-  const { backlog, setHealSweeps, findBricks, storageState, isDegraded, say } = ports;
+  const { backlog, setHealSweeps, findBricks, storageState, isDegraded, log } = ports;
   let absentIds: readonly string[] = [];
 
   const findAbsentIds = async (): Promise<readonly string[]> => {
@@ -38,7 +38,7 @@ export function absentBrickTasks(ports: AbsencePorts): readonly Task[] {
       absentIds = await findAbsentIds();
       const isAbsent = absentIds.length > 0;
       if (await setHealSweeps(isAbsent ? 'hourly' : 'usual'))
-        say(`self-heal sweeps ${isAbsent ? 'hourly while a brick is away' : 'as usual again'}`);
+        log(`self-heal sweeps ${isAbsent ? 'hourly while a brick is away' : 'as usual again'}`);
       return {};
     },
   };
@@ -52,7 +52,7 @@ export function absentBrickTasks(ports: AbsencePorts): readonly Task[] {
     run: async () => {
       for (const id of absentIds) {
         const marked = await backlog.orderFullHeals(id);
-        if (marked > 0) say(`ordered ${count(marked, 'full heal')} of directories for ${id}`);
+        if (marked > 0) log(`ordered ${count(marked, 'full heal')} of directories for ${id}`);
       }
       return {};
     },

@@ -29,7 +29,7 @@ function keeperOf(result = {}) {
   keeper.changeStorage({ replicaCount: 3, allRun: true });
   const pass = async (ms: number, isChosen: boolean, stepMs = minuteMs) => {
     polls = isChosen;
-    for (const end = now + ms; now < end; now += stepMs) await keeper.look();
+    for (const end = now + ms; now < end; now += stepMs) await keeper.poll();
   };
   return { keeper, comparedAfter, pass, local };
 }

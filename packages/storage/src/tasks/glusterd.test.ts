@@ -28,9 +28,9 @@ function keeperOf(given: object) {
   });
   const pass = async (seconds: number) => {
     for (const end = now + seconds * 1000; now < end; now += 1000) {
-      const memory = { settings: { nodes, drained: state.drained } };
+      const localState = { settings: { nodes, drained: state.drained } };
       keeper.changeStorage({ isIdle: state.idle });
-      await keeper.look({ memory, addresses: [nodes[0]] } as unknown as NodeView);
+      await keeper.poll({ localState, addresses: [nodes[0]] } as unknown as NodeView);
     }
   };
   return { state, online, done, pass, keeper };

@@ -12,7 +12,7 @@ import type { StorageTaskPorts } from './ports.ts';
 
 type GlusterdPorts = Pick<
   StorageTaskPorts,
-  'glusterd' | 'pool' | 'agents' | 'storageState' | 'say' | 'actions'
+  'glusterd' | 'pool' | 'agents' | 'storageState' | 'log' | 'actions'
 >;
 
 /** glusterd takes some seconds to start a brick, and `init` to move one. */
@@ -23,7 +23,7 @@ const idleMs = 15_000;
  * give up after six starts, and never notice the brick. A glusterd that was stopped stays stopped.
  */
 export function restartGlusterd(ports: GlusterdPorts): Task {
-  const { glusterd, pool, storageState, say, actions } = ports;
+  const { glusterd, pool, storageState, log, actions } = ports;
   const graceMs = (): number => (storageState().isIdle ? idleMs : 0);
   const everyMs = (count: number): number =>
     Math.max(graceMs(), backOff(10_000, 10 * minuteMs)(count));
@@ -52,7 +52,7 @@ export function restartGlusterd(ports: GlusterdPorts): Task {
       const self = selfOf(view);
       if (self === null || (storageState().isIdle && !(await isStillIdle(self)))) return;
       if (await glusterd.hasDamagedPeers()) {
-        say("writing glusterd's damaged peer files anew");
+        log("writing glusterd's damaged peer files anew");
         const others = settingsOf(view).nodes.filter((ip) => ip !== self);
         await glusterd.writePeers(await askPeers(ports, others));
       }

@@ -6,12 +6,12 @@ import { keepHealing } from './healing.ts';
 const pending = (healPending: number | null, online = 3) => ({ count: 3, online, healPending });
 
 /** Looks four times a minute. */
-async function after(minutes: number, copiesAt: (look: number) => BrickCounts | null) {
-  let [look, starts] = [0, 0];
+async function after(minutes: number, copiesAt: (poll: number) => BrickCounts | null) {
+  let [poll, starts] = [0, 0];
   const startHealing = async () => ++starts === 1;
   const keeper = tryTasks(keepHealing, { pool: { startHealing } });
-  for (; look <= minutes * 4; look += 1) {
-    keeper.changeStorage({ bricks: copiesAt(look) });
+  for (; poll <= minutes * 4; poll += 1) {
+    keeper.changeStorage({ bricks: copiesAt(poll) });
     await keeper.after(15_000);
   }
   return { starts, told: keeper.faults.map(({ code }) => code) };
@@ -29,14 +29,14 @@ test('a heal that stands still is named after 15 minutes', async () => {
   expect((await after(15, () => pending(2))).told).toEqual(['copies-not-healing']);
 });
 
-test.each<[string, (look: number) => BrickCounts | null, number]>([
-  ['writes come and go', (look) => pending(look % 3 === 1 ? 5 : 2), 1],
-  ['a question fails now and then', (look) => (look % 5 === 4 ? null : pending(2)), 1],
+test.each<[string, (poll: number) => BrickCounts | null, number]>([
+  ['writes come and go', (poll) => pending(poll % 3 === 1 ? 5 : 2), 1],
+  ['a question fails now and then', (poll) => (poll % 5 === 4 ? null : pending(2)), 1],
   ['the number is never known', () => pending(null), 1],
-  ['it is slow', (look) => pending(1000 - look), 0],
-  ['it ends', (look) => pending(look < 80 ? 2 : 0), 0],
-  ['it goes on at last', (look) => pending(look < 70 ? 100 : 170 - look), 0],
-  ['another agent takes over', (look) => (look < 70 ? pending(2) : null), 0],
+  ['it is slow', (poll) => pending(1000 - poll), 0],
+  ['it ends', (poll) => pending(poll < 80 ? 2 : 0), 0],
+  ['it goes on at last', (poll) => pending(poll < 70 ? 100 : 170 - poll), 0],
+  ['another agent takes over', (poll) => (poll < 70 ? pending(2) : null), 0],
 ])('after 20 minutes of a heal, if %s', async (_, copiesAt, faults) => {
   expect((await after(20, copiesAt)).told).toHaveLength(faults);
 });

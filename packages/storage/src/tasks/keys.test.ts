@@ -40,7 +40,7 @@ async function nodeWith(hasDataBrick: boolean | null) {
       return state.isGood ? { lostKeys: state.lostKeys, isRestartDue: false } : null;
     }),
   });
-  await tasks.look();
+  await tasks.poll();
   await tasks.after(minuteMs / 2);
   return { state, store, tasks };
 }
@@ -82,7 +82,7 @@ test('a node without the volume stores a damaged key again', async () => {
       fingerprint: async () => 'a',
     },
   });
-  await tasks.look({ volume: null });
+  await tasks.poll({ volume: null });
   expect(await store.read('NEW')).toBe('key');
 });
 

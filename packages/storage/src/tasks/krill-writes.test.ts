@@ -20,6 +20,6 @@ test.each([
       clear: async () => void made.push('clear'),
     },
   });
-  await task.run({ memory: { settings: { release: applied } } } as NodeView);
+  await task.run({ localState: { settings: { release: applied } } } as NodeView);
   expect(made).toEqual(changes);
 });

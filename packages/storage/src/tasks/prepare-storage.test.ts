@@ -26,15 +26,15 @@ function preparing(local: object, units: object) {
     ...machine,
     syncGlusterdWrites: async () => undefined,
   });
-  const lookAfter = async (ms: number) => {
+  const pollAfter = async (ms: number) => {
     nowMs += ms;
-    await preparation.look();
+    await preparation.poll();
     return problemIn(preparation);
   };
-  return { lookAfter, warnings: preparation.log };
+  return { pollAfter, warnings: preparation.log };
 }
 
-const todo = 'remove the cause: the agent tries again every minute [gluster-unprepared]';
+const remedy = 'remove the cause: the agent tries again every minute [gluster-unprepared]';
 
 test.each([
   ['nothing', {}, {}, null],
@@ -42,19 +42,19 @@ test.each([
   ['a full disk', { write: fails('ENOSPC') }, {}, 'ENOSPC'],
   ['glusterd, which does not start', {}, { restart: fails('exit 1') }, 'exit 1'],
 ])('the agent starts, whatever is broken: %s', async (_what, local, units, why) => {
-  const problem = why === null ? null : `GlusterFS is not prepared: ${why}; ${todo}`;
-  expect(await preparing(local, units).lookAfter(0)).toBe(problem);
+  const problem = why === null ? null : `GlusterFS is not prepared: ${why}; ${remedy}`;
+  expect(await preparing(local, units).pollAfter(0)).toBe(problem);
 });
 
 test('what could not be prepared is tried again each minute, until it is', async () => {
   const answers = [fails('exit 1'), fails('exit 1'), async () => undefined];
   let restarts = 0;
   const restart = async () => answers[restarts++]?.();
-  const { lookAfter, warnings } = preparing({}, { restart });
+  const { pollAfter, warnings } = preparing({}, { restart });
   const what = 'GlusterFS is not prepared: exit 1';
-  const problem = `${what}; ${todo}`;
+  const problem = `${what}; ${remedy}`;
   const seen: unknown[] = [];
-  for (const ms of [0, 59_000, 1000, 60_000, 60_000]) seen.push([await lookAfter(ms), restarts]);
+  for (const ms of [0, 59_000, 1000, 60_000, 60_000]) seen.push([await pollAfter(ms), restarts]);
   expect(seen).toEqual([
     [problem, 1],
     [problem, 1],

@@ -20,7 +20,7 @@ import type { StorageTaskPorts } from './ports.ts';
 
 type SeedPorts = Pick<
   StorageTaskPorts,
-  'files' | 'local' | 'clock' | 'monotonicMs' | 'brickSeed' | 'jobs' | 'storageState' | 'say'
+  'files' | 'local' | 'clock' | 'monotonicMs' | 'brickSeed' | 'jobs' | 'storageState' | 'log'
 >;
 
 /** `init` uses a seed within seconds. */
@@ -30,7 +30,7 @@ const markTimeoutMs = 5000;
 
 /** Follows the order of an `init` that seeds a new brick, and deletes a seed that is left over. */
 export function seedBrick(ports: SeedPorts): Task {
-  const { files, local, clock, monotonicMs, brickSeed, jobs, storageState, say } = ports;
+  const { files, local, clock, monotonicMs, brickSeed, jobs, storageState, log } = ports;
   let lastOrderId = '';
   let workedAtMs = monotonicMs();
 
@@ -67,7 +67,7 @@ export function seedBrick(ports: SeedPorts): Task {
   const follow = async (order: SeedOrder, addresses: readonly Ip[]): Promise<void> => {
     const { id, from, to } = order;
     if (lastOrderId !== id) {
-      say(`seeding the brick on ${to} from the one on ${from}`);
+      log(`seeding the brick on ${to} from the one on ${from}`);
       // A comparison proves the result once the heal is over.
       await recordComparison(local, { atMs: 0, awaitsHeal: true });
       lastOrderId = id;

@@ -28,8 +28,8 @@ export const watchSplitBrain = ({
     const files = await brick.findSplitBrains();
     if (files.length === 0) return {};
     const what = `the volume has ${count(files.length, 'file')} in split-brain, such as ${files[0]}`;
-    const todo =
+    const remedy =
       'wait for the repair by the agent. If it stays so, see "krillmanager compare-copies"';
-    return { faults: [fault('copies-differ', what, todo)] };
+    return { faults: [fault('copies-differ', what, remedy)] };
   },
 });

@@ -14,11 +14,11 @@ const brick = { report: async () => ({ complete: true, aheadOf: [] }), lookUpUnh
 function storageWatch(ports: StorageTaskPorts) {
   let isPoller = false;
   const tried = tryTasks(storageTasks, { ...ports, isChosen: () => isPoller });
-  const lookAs = (view: NodeView, polls: boolean) => {
+  const pollAs = (view: NodeView, polls: boolean) => {
     isPoller = polls;
-    return tried.look(view);
+    return tried.poll(view);
   };
-  return Object.assign(tried, { lookAs });
+  return Object.assign(tried, { pollAs });
 }
 
 const settled = () => new Promise((resolve) => setImmediate(resolve));
@@ -33,15 +33,15 @@ test('glusterd gets no new question before it has answered the last one', async 
     pool: { volume: answer },
   } as unknown as StorageTaskPorts;
   const watch = storageWatch(ports);
-  for (let look = 0; look < 10; look += 1) {
-    watch.lookAs(view, true);
+  for (let poll = 0; poll < 10; poll += 1) {
+    watch.pollAs(view, true);
     await settled();
     now += storagePollMs;
   }
   expect(asked).toHaveLength(1);
   asked[0]?.();
   await settled();
-  watch.lookAs(view, true);
+  watch.pollAs(view, true);
   await settled();
   expect(asked).toHaveLength(2);
 });
@@ -61,7 +61,7 @@ test('a copy counts as down after two failed questions, not after one', async ()
   const watch = storageWatch(ports);
   const seen: string[] = [];
   for (fails of [false, true, true, false, true]) {
-    watch.lookAs(view, true);
+    watch.pollAs(view, true);
     await settled();
     seen.push(watch.ports.storageState().health);
     now += storagePollMs;
@@ -89,7 +89,10 @@ test('a node that has just joined is not called without a copy for long', async 
   const seen: string[] = [];
   for (const settings of [null, { nodes: [self] }]) {
     const mount = { mounted: true, answering: true, sinceMs: 0 };
-    watch.lookAs({ mount, addresses: [self], memory: { settings } } as unknown as NodeView, false);
+    watch.pollAs(
+      { mount, addresses: [self], localState: { settings } } as unknown as NodeView,
+      false,
+    );
     await settled();
     seen.push(watch.ports.storageState().health);
     now += storagePollMs / 6;
@@ -116,12 +119,12 @@ test('a full volume is reported, and its copies still count as up', async () => 
   const mounted = {
     mount: { mounted: true, answering: true, sinceMs: 0 },
     addresses: [self],
-    memory: { settings: { nodes: [self] } },
+    localState: { settings: { nodes: [self] } },
   } as unknown as NodeView;
   const watch = storageWatch(ports);
   const seen: unknown[] = [];
   for (full of [false, true, true, true, false]) {
-    watch.lookAs(mounted, true);
+    watch.pollAs(mounted, true);
     await settled();
     seen.push([watch.ports.storageState().health, problemIn(watch)]);
     now += storagePollMs;
@@ -152,8 +155,8 @@ test.each([
   } as unknown as StorageTaskPorts;
   const watch = storageWatch(ports);
   const mount = { mounted: true, answering: true, sinceMs: 0 };
-  watch.lookAs(
-    { mount, addresses: [self], memory: { settings: { nodes } } } as unknown as NodeView,
+  watch.pollAs(
+    { mount, addresses: [self], localState: { settings: { nodes } } } as unknown as NodeView,
     true,
   );
   await settled();
@@ -180,8 +183,8 @@ test('a node whose copy runs asks no glusterd while another agent polls', async 
   } as unknown as StorageTaskPorts;
   const watch = storageWatch(ports);
   const mount = { mounted: true, answering: true, sinceMs: 0 };
-  const memory = { settings: { nodes: [self] } };
-  watch.lookAs({ mount, addresses: [self], memory } as unknown as NodeView, false);
+  const localState = { settings: { nodes: [self] } };
+  watch.pollAs({ mount, addresses: [self], localState } as unknown as NodeView, false);
   await settled();
   expect([watch.ports.storageState().health, problemIn(watch)]).toEqual(['ok', null]);
 });
@@ -200,10 +203,10 @@ test('a copy that is being filled is noted, with what it lacks', async () => {
   } as unknown as StorageTaskPorts;
   const watch = storageWatch(ports);
   const mount = { mounted: true, answering: true, sinceMs: 0 };
-  const view = { mount, addresses: [self], memory: { settings: { nodes: [self] } } };
+  const view = { mount, addresses: [self], localState: { settings: { nodes: [self] } } };
   const notes: unknown[] = [];
   for (healPending of [12, 0]) {
-    watch.lookAs(view as unknown as NodeView, false);
+    watch.pollAs(view as unknown as NodeView, false);
     await settled();
     notes.push(watch.notes[0] ?? null);
     now += storagePollMs;
@@ -242,8 +245,8 @@ test.each([
     } as unknown as StorageTaskPorts;
     const watch = storageWatch(ports);
     const mount = { mounted: true, answering: true };
-    await watch.lookAs(
-      { mount, addresses: [nodes[0]], memory: { settings: { nodes } } } as unknown as NodeView,
+    await watch.pollAs(
+      { mount, addresses: [nodes[0]], localState: { settings: { nodes } } } as unknown as NodeView,
       false,
     );
     expect([complete, watch.ports.storageState().health]).toEqual([
@@ -269,8 +272,8 @@ test('a copy that does not run is noticed while the volume lacks its quorum', as
   } as unknown as StorageTaskPorts;
   const watch = storageWatch(ports);
   const mount = { mounted: true, answering: true, sinceMs: 0 };
-  await watch.lookAs(
-    { mount, memory: { settings: { nodes: [self] } }, addresses: [self] } as never,
+  await watch.pollAs(
+    { mount, localState: { settings: { nodes: [self] } }, addresses: [self] } as never,
     false,
   );
   await settled();
@@ -294,8 +297,8 @@ test.each([
     },
   } as unknown as StorageTaskPorts);
   const mount = { mounted, answering: false };
-  const memory = { settings: { nodes: [h1, h2] } };
-  await watch.lookAs({ mount, memory, addresses: [h1] } as never, false);
+  const localState = { settings: { nodes: [h1, h2] } };
+  await watch.pollAs({ mount, localState, addresses: [h1] } as never, false);
   // No heal was counted, so none is announced.
   expect([watch.ports.storageState().health, watch.notes]).toEqual([health, []]);
 });
@@ -321,8 +324,8 @@ test('while a brick is down, its growing backlog is written once a minute, and n
   } as unknown as StorageTaskPorts;
   const watch = storageWatch(ports);
   const mount = { mounted: true, answering: true };
-  const view = { mount, addresses: [nodes[0]], memory: { settings: { nodes } } };
-  for (; now <= 150_000; now += 10_000) await watch.lookAs(view as unknown as NodeView, true);
+  const view = { mount, addresses: [nodes[0]], localState: { settings: { nodes } } };
+  for (; now <= 150_000; now += 10_000) await watch.pollAs(view as unknown as NodeView, true);
   expect(reports.map((text) => JSON.parse(text).atMs / 1000)).toEqual([0, 60, 120, 140]);
 });
 
@@ -342,7 +345,7 @@ test.each([
       files: { read: async () => JSON.stringify(report) },
     } as unknown as StorageTaskPorts;
     const [mount, nodes] = [{ mounted: true, answering: true }, ['10.55.0.1']];
-    const view = { mount, addresses: nodes, memory: { settings: { nodes } } };
+    const view = { mount, addresses: nodes, localState: { settings: { nodes } } };
     await pollStorage(ports, view as unknown as NodeView, false);
     expect(renewFullHeals).toHaveBeenCalledTimes(times);
   },

@@ -34,9 +34,9 @@ const faultPollMs = storagePollMs / 6;
 /** Polls the state of the volume. */
 export function storageTasks(
   ports: StoragePorts &
-    Pick<StorageTaskPorts, 'isChosen' | 'monotonicMs' | 'storageState' | 'setStorageState' | 'say'>,
+    Pick<StorageTaskPorts, 'isChosen' | 'monotonicMs' | 'storageState' | 'setStorageState' | 'log'>,
 ): readonly Task[] {
-  const { isChosen, storageState, setStorageState, say } = ports;
+  const { isChosen, storageState, setStorageState, log } = ports;
   const healingText = healProgress(ports.monotonicMs);
   let isSettled = false;
   let hadWriteFailure = false;
@@ -51,7 +51,7 @@ export function storageTasks(
     run: async (view) => {
       const result = await pollStorage(ports, view, isChosen('lowest-address', view));
       const { health, bricks, isIdle, allRun, volume, writeFailure, rejected } = result;
-      if (health !== storageState().health) say(`storage: ${health}`);
+      if (health !== storageState().health) log(`storage: ${health}`);
       setStorageState({ health, bricks, isIdle, allRun, replicaCount: volume?.bricks.length });
       allowedIps = volume?.options['auth.allow']?.split(',') ?? [];
       isSettled = result.isWhole && (health === 'ok' || health === 'client');

@@ -63,7 +63,7 @@ async function lookAt(change: Partial<typeof usual>) {
     },
   });
   tried.actions.isPaused = node.isPaused;
-  await tried.look();
+  await tried.poll();
   return { calls, notes: tried.notes, status: tried.status, events: tried.actions.recorded };
 }
 

@@ -7,7 +7,7 @@
  */
 import {
   type ClusterSettings,
-  hasPart,
+  hasComponent,
   mebibyte,
   membersOnly,
   minuteMs,
@@ -108,7 +108,7 @@ async function remount(ports: ClientPorts, { nodes }: ClusterSettings): Promise<
     if (stoppedIds.length === 0) return true;
     return [...(await statusOfAll(nodes, agents)).values()].some(
       (status) =>
-        hasPart(status, 'krill') && !status.parts.some(({ id }) => stoppedIds.includes(id)),
+        hasComponent(status, 'krill') && !status.parts.some(({ id }) => stoppedIds.includes(id)),
     );
   };
   await waitAWhile(isBack, { clock, timeoutMs: timeoutsMs.krillRunning, everyMs: 2000 });

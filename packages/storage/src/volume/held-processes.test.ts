@@ -83,9 +83,9 @@ const krill: HeldProcess = { id: '8:100', name: 'krill (8)' };
 const anotherCat: HeldProcess = { id: '7:900', name: 'cat (7)' };
 
 /** For each look: its time in seconds, the processes found, and the message. */
-type Look = readonly [atS: number, seen: readonly HeldProcess[], said: string | null];
+type Poll = readonly [atS: number, seen: readonly HeldProcess[], output: string | null];
 
-test.each<[string, readonly Look[]]>([
+test.each<[string, readonly Poll[]]>([
   [
     'nobody is held',
     [
@@ -132,11 +132,11 @@ test.each<[string, readonly Look[]]>([
       [45, [anotherCat], null],
     ],
   ],
-])('%s', async (_what, looks) => {
-  for (const [at, said] of await saidBy(looks)) expect(at).toEqual(said);
+])('%s', async (_what, polls) => {
+  for (const [at, output] of await saidBy(polls)) expect(at).toEqual(output);
 });
 
-async function saidBy(looks: readonly Look[]): Promise<readonly [string | null, string | null][]> {
+async function saidBy(polls: readonly Poll[]): Promise<readonly [string | null, string | null][]> {
   let now = 0;
   let seen: readonly HeldProcess[] = [];
   const watch = heldWatch(
@@ -145,10 +145,10 @@ async function saidBy(looks: readonly Look[]): Promise<readonly [string | null, 
     () => now,
   );
   const all: [string | null, string | null][] = [];
-  for (const [atS, found, said] of looks) {
+  for (const [atS, found, output] of polls) {
     now = atS * 1000;
     seen = found;
-    all.push([await watch.tooLong(), said]);
+    all.push([await watch.tooLong(), output]);
   }
   return all;
 }
@@ -175,12 +175,12 @@ test('a process that a new mount did not free causes no second mount; another pr
 
 test('processes are checked every few seconds, for any number of calls', async () => {
   let now = 0;
-  let looks = 0;
-  const look = async (): Promise<readonly HeldProcess[]> => {
-    looks += 1;
+  let polls = 0;
+  const poll = async (): Promise<readonly HeldProcess[]> => {
+    polls += 1;
     return [];
   };
-  const watch = heldWatch(look, 45_000, () => now);
+  const watch = heldWatch(poll, 45_000, () => now);
   for (; now < 10_000; now += 250) await watch.tooLong();
-  expect(looks).toBe(2);
+  expect(polls).toBe(2);
 });

@@ -1,10 +1,10 @@
 import { ifAnswered, type KrillApi } from '@krillmanager/krill-api';
 import { type Exchange, readExchange, readRunningTasks } from '@krillmanager/krill-data';
-import type { Places } from '../paths.ts';
+import type { KrillPaths } from '../paths.ts';
 
 export interface ExchangingKrill {
   readonly api: KrillApi;
-  readonly places: Pick<Places, 'data'>;
+  readonly paths: Pick<KrillPaths, 'data'>;
   /** Krill makes no request for a parent or repository below this URI. */
   readonly serviceUri: string;
 }
@@ -50,12 +50,12 @@ export async function findRemote(
 export function waitFinder(krill: ExchangingKrill): () => Promise<readonly Wait[]> {
   let lastNames = new Set<string>();
   return async () => {
-    const tasks = await readRunningTasks(krill.places.data);
+    const tasks = await readRunningTasks(krill.paths.data);
     const lastingTasks = tasks.filter(({ name }) => lastNames.has(name));
     lastNames = new Set(tasks.map(({ name }) => name));
     const waits: Wait[] = [];
     for (const task of lastingTasks) {
-      const exchange = await readExchange(krill.places.data, 'runningTasks', task);
+      const exchange = await readExchange(krill.paths.data, 'runningTasks', task);
       const remote = exchange && (await findRemote(krill, exchange));
       if (remote) waits.push({ ...remote, task: task.name });
     }

@@ -28,7 +28,7 @@ function supervise(waits = [waitOf()]) {
     revokeOldKey: async (ca: string) => Buffer.of(revocations.push(ca)),
   };
   let nowMs = 0;
-  const check = oldKeyRevoker({ api, places: { served }, repository, say() {} }, () => nowMs);
+  const check = oldKeyRevoker({ api, paths: { served }, repository, log() {} }, () => nowMs);
   return {
     krill,
     served,

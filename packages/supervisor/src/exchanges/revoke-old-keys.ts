@@ -16,7 +16,7 @@ import {
 } from '@krillmanager/core';
 import { monotonicMs } from '@krillmanager/host';
 import type { KrillApi, RevocationWait } from '@krillmanager/krill-api';
-import type { Places } from '../paths.ts';
+import type { KrillPaths } from '../paths.ts';
 import { readGuarded } from '../records.ts';
 
 /** The `max-age` of our notification. The rsync tree follows sooner. */
@@ -29,10 +29,10 @@ const longWaitMs = 15 * minuteMs;
 
 interface Krill {
   readonly api: Pick<KrillApi, 'revocationWaits' | 'revokeOldKey'>;
-  readonly places: Pick<Places, 'served'>;
+  readonly paths: Pick<KrillPaths, 'served'>;
   /** The rsync URI of the cluster's repository; null if it has none. */
   readonly repository: string | null;
-  readonly say: (line: string) => void;
+  readonly log: (line: string) => void;
 }
 
 interface Progress {
@@ -43,7 +43,7 @@ interface Progress {
 }
 
 /** @returns a function to call regularly, which gives the remaining waits for `status` */
-export function oldKeyRevoker({ api, places, repository, say }: Krill, nowMs = monotonicMs) {
+export function oldKeyRevoker({ api, paths, repository, log }: Krill, nowMs = monotonicMs) {
   let progressOf = new Map<string, Progress>();
   const idOf = ({ ca, since }: RevocationWait): string => `${ca} ${since}`;
 
@@ -66,13 +66,13 @@ export function oldKeyRevoker({ api, places, repository, say }: Krill, nowMs = m
 
   return async (): Promise<{ faults: Fault[]; notes: string[] }> => {
     const { waits, version } = await api.revocationWaits();
-    const served = await readGuarded(places.served, servedVersionsSchema).catch(() => null);
+    const served = await readGuarded(paths.served, servedVersionsSchema).catch(() => null);
     progressOf = new Map(waits.map(idOf).map((id) => [id, progressOf.get(id) ?? {}]));
     const oldestFirst = waits.toSorted((a, b) => Date.parse(a.since) - Date.parse(b.since));
     const byReason = Map.groupBy(oldestFirst, (wait) => whyWait(wait, version, served));
     for (const { ca } of byReason.get(null) ?? []) {
       await api.revokeOldKey(ca);
-      say(`CA ${ca} has its old key revoked, because the new key's objects are published`);
+      log(`CA ${ca} has its old key revoked, because the new key's objects are published`);
     }
     return describeWaits(byReason);
   };
@@ -97,9 +97,9 @@ function describeWaits(byReason: ReadonlyMap<string | null, readonly RevocationW
     const { ca, since, until } = oldest;
     const more = others.length === 0 ? '' : ` (and ${others.length} more)`;
     const what = `Krill's CA ${ca}${more} keeps its old key until ${timeText(Date.parse(until))} at the latest: ${reason}`;
-    const todo = `repair that, or run "krillmanager revoke-old-key ${ca}", which may invalidate its ROAs`;
+    const remedy = `repair that, or run "krillmanager revoke-old-key ${ca}", which may invalidate its ROAs`;
     if (Date.now() - Date.parse(since) < longWaitMs) notes.push(what);
-    else faults.push(fault('revocation-waits', what, todo));
+    else faults.push(fault('revocation-waits', what, remedy));
   }
   return { faults, notes };
 }

@@ -142,13 +142,13 @@ test('a TLS handshake goes on while Krill renews the manifests of 100 CAs', asyn
 
 test('a CA whose parent gets another server no longer waits for the silent one', async () => {
   const krill = await start();
-  const [former, present] = [await krill.relay(), await krill.relay()];
+  const [former, current] = [await krill.relay(), await krill.relay()];
   await krill.addCas(['member'], { parent: former.host });
   former.silence();
   await krill.grantAsn(['member']);
   await former.holdsOne();
   const contact = await krill.api.parent('member', 'testbed');
-  const service_uri = contact.service_uri.replace(former.host, present.host);
+  const service_uri = contact.service_uri.replace(former.host, current.host);
   await krill.api.addParent('member', 'testbed', { ...contact, service_uri });
   await krill.haveAsn(['member']);
 });

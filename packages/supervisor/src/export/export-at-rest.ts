@@ -7,11 +7,9 @@ import { holdKrill } from '../locks/hold-krill.ts';
 /** Exports the data of a Krill that does not run, and keeps it from starting meanwhile. */
 export async function exportAtRest(volume: string = paths.volume): Promise<Readable> {
   const held = await holdKrill(0, volume);
-  const standStill = async () => ({ release: () => !held.lost.aborted });
+  const freeze = async () => ({ release: () => !held.lost.aborted });
   const copy = new PassThrough();
-  void withoutLinks(volume, (view) =>
-    writeExport(`${view}/${onVolume.krillData}`, standStill, copy),
-  )
+  void withoutLinks(volume, (view) => writeExport(`${view}/${onVolume.krillData}`, freeze, copy))
     .then(
       () => copy.end(),
       (error: Error) => copy.destroy(error),

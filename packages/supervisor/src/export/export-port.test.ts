@@ -16,7 +16,7 @@ afterEach(() => stage.end());
 
 const copy = (): Promise<IncomingMessage> =>
   new Promise((resolve, reject) => {
-    const asked = request({ socketPath: stage.places.exports, agent: false });
+    const asked = request({ socketPath: stage.paths.exports, agent: false });
     asked.once('response', resolve).once('error', reject).end();
   });
 
@@ -25,15 +25,15 @@ const stateOf = (pid: number): string =>
 
 /** Too much for the socket's buffers, so that the export waits for its reader. */
 async function addLargeFile(): Promise<void> {
-  await mkdir(join(stage.places.data, 'ca_objects'));
-  await writeFile(join(stage.places.data, 'ca_objects/a.json'), Buffer.alloc(20_000_000));
+  await mkdir(join(stage.paths.data, 'ca_objects'));
+  await writeFile(join(stage.paths.data, 'ca_objects/a.json'), Buffer.alloc(20_000_000));
 }
 
 test('the supervisor copies the data, one copy at a time, and Krill goes on', async () => {
   const { supervisor, krill } = await stage.running();
-  await writeFile(join(stage.places.data, 'cas/ca/command-0.json'), '{"first":"command"}');
+  await writeFile(join(stage.paths.data, 'cas/ca/command-0.json'), '{"first":"command"}');
   await addLargeFile();
-  await waitUntil(() => existsSync(stage.places.exports), 'the socket');
+  await waitUntil(() => existsSync(stage.paths.exports), 'the socket');
   const answers = await Promise.all([copy(), copy()]);
   expect(answers.map(({ statusCode }) => statusCode).toSorted()).toEqual([200, 409]);
   const texts = await Promise.all(answers.map((answer) => text(answer)));
@@ -45,7 +45,7 @@ test('the supervisor copies the data, one copy at a time, and Krill goes on', as
 test('Krill goes on if the reader disappears, and ends with its supervisor', async () => {
   const { supervisor, krill } = await stage.running();
   await addLargeFile();
-  await waitUntil(() => existsSync(stage.places.exports), 'the socket');
+  await waitUntil(() => existsSync(stage.paths.exports), 'the socket');
   (await copy()).destroy();
   await supervisor.says("Krill's data was not copied");
   expect(stateOf(krill)).not.toBe('T');

@@ -1,15 +1,15 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { StandStill } from '@krillmanager/krill-data';
+import type { Freeze } from '@krillmanager/krill-data';
 import type { KrillProcess } from '../krill/krill-process.ts';
 
 /** Krill's clients wait meanwhile. Its health check and NGINX are more patient than this. */
 const timeoutMs = 10_000;
-const lookEveryMs = 5;
+const pollIntervalMs = 5;
 
 /** Stops Krill as a power cut would, but for a moment. Krill goes on after `timeoutMs` at the latest. */
-export const standStillOf =
-  (krill: Pick<KrillProcess, 'pid' | 'freeze' | 'thaw'>, proc = '/proc'): StandStill =>
+export const freezeOf =
+  (krill: Pick<KrillProcess, 'pid' | 'freeze' | 'thaw'>, proc = '/proc'): Freeze =>
   async () => {
     let still = true;
     const release = (): boolean => {
@@ -23,7 +23,7 @@ export const standStillOf =
     krill.freeze();
     try {
       // A thread that writes to the volume stops only after this call.
-      while (still && !(await isStopped(`${proc}/${krill.pid}`))) await pause(lookEveryMs);
+      while (still && !(await isStopped(`${proc}/${krill.pid}`))) await pause(pollIntervalMs);
       return { release };
     } catch (error) {
       release();

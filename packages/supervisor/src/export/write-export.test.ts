@@ -12,12 +12,12 @@ import {
   type ExportList,
   exportAtQuietMoment,
   exportList,
-  type StandStill,
+  type Freeze,
   writeExport,
 } from '@krillmanager/krill-data';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { waitUntil } from '@krillmanager/testkit/until';
-import { standStillOf } from './stand-still.ts';
+import { freezeOf } from './stand-still.ts';
 
 let root: string;
 let data: string;
@@ -37,7 +37,7 @@ async function store(path: string, text: string): Promise<void> {
 }
 
 /** Unpacks a copy as a backup does. */
-async function copied(standStill: StandStill, begun = (): void => undefined): Promise<string> {
+async function copied(freeze: Freeze, begun = (): void => undefined): Promise<string> {
   const to = join(root, 'copy');
   await mkdir(to);
   const tar = spawn('tar', ['--extract', '--ignore-zeros', `--directory=${to}`], {
@@ -46,7 +46,7 @@ async function copied(standStill: StandStill, begun = (): void => undefined): Pr
   const stream = new PassThrough();
   const unpacked = Promise.all([pipeline(stream, tar.stdin), once(tar, 'close')]);
   stream.once('data', begun);
-  await writeExport(data, standStill, stream);
+  await writeExport(data, freeze, stream);
   stream.end();
   await unpacked;
   return to;
@@ -73,15 +73,15 @@ test('only what changed is read again', async () => {
   await store('cas/a/command-0.json', '0');
   await store('ca_objects/a.json', '0');
   await store('repo/rrdp/notification.xml', '0');
-  const look = changedFiles(data);
+  const poll = changedFiles(data);
   const all = ['ca_objects/a.json', 'cas/a/command-0.json'];
-  expect((await look()).changed.toSorted()).toEqual(all);
-  expect(await look()).toEqual({ changed: [], files: expect.arrayContaining(all) });
+  expect((await poll()).changed.toSorted()).toEqual(all);
+  expect(await poll()).toEqual({ changed: [], files: expect.arrayContaining(all) });
   await store('ca_objects/a.json', '1');
   await store('cas/a/command-1.json', '1');
-  expect((await look()).changed.toSorted()).toEqual(['ca_objects/a.json', 'cas/a/command-1.json']);
+  expect((await poll()).changed.toSorted()).toEqual(['ca_objects/a.json', 'cas/a/command-1.json']);
   await rm(join(data, 'cas'), { recursive: true });
-  expect(await look()).toEqual({ changed: [], files: ['ca_objects/a.json'] });
+  expect(await poll()).toEqual({ changed: [], files: ['ca_objects/a.json'] });
 });
 
 test('a copy has what there was when Krill stood still', async () => {
@@ -138,7 +138,7 @@ test('copies of a busy program are always as after a power cut', async () => {
     await waitUntil(() => existsSync(join(data, 'cas/a/command-1.json')), 'the first command');
     for (let round = 0; round < 5; round += 1) {
       await pause(50);
-      const copy = await copied(standStillOf(krill));
+      const copy = await copied(freezeOf(krill));
       const { files } = await listOf(copy);
       const commands = files.filter((file) => file.startsWith('cas/a/')).length;
       const objects = Number(await readFile(join(copy, 'ca_objects/a.json'), 'utf8'));

@@ -7,7 +7,7 @@ import { expect, test } from '@jest/globals';
 import { killedWithSupervisor } from '@krillmanager/core';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { waitUntil } from '@krillmanager/testkit/until';
-import { placesBelow } from '../paths.ts';
+import { krillPathsBelow } from '../paths.ts';
 import { awaitOpenCalls, hasOomKill, withPhases } from './end-krill.ts';
 import type { KrillProcess } from './krill-process.ts';
 
@@ -20,22 +20,22 @@ async function openCall() {
   return { server, port, call };
 }
 
-function supervised(port: number, places = placesBelow(temporaryDirectory())) {
-  mkdirSync(dirname(places.phase), { recursive: true });
+function supervised(port: number, paths = krillPathsBelow(temporaryDirectory())) {
+  mkdirSync(dirname(paths.phase), { recursive: true });
   const log: string[] = [];
   const exit = Promise.withResolvers<Awaited<KrillProcess['ended']>>();
   const child = { ended: exit.promise, stop: () => log.push('TERM'), kill: () => log.push('KILL') };
   const krill = withPhases(child as unknown as KrillProcess, port, {
-    places,
-    say: (line) => log.push(line),
+    paths,
+    log: (line) => log.push(line),
   });
-  const phase = () => JSON.parse(readFileSync(places.phase, 'utf8')).phase;
-  return { krill, log, exit, places, phase };
+  const phase = () => JSON.parse(readFileSync(paths.phase, 'utf8')).phase;
+  return { krill, log, exit, paths, phase };
 }
 
 test('a planned stop waits for the open call, and leaves no phase', async () => {
   const { server, port, call } = await openCall();
-  const { krill, log, exit, places, phase } = supervised(port);
+  const { krill, log, exit, paths, phase } = supervised(port);
   krill.stop();
   server.close();
   await pause(400);
@@ -45,7 +45,7 @@ test('a planned stop waits for the open call, and leaves no phase', async () => 
   exit.resolve({ code: null, how: 'SIGTERM' });
   await krill.ended;
   krill.kill();
-  expect(existsSync(places.phase)).toBe(false);
+  expect(existsSync(paths.phase)).toBe(false);
 });
 
 test('a kill does not wait, even during a planned stop', async () => {
@@ -67,7 +67,7 @@ test('the wait ends if nobody closes the port, and a call stays open', async () 
 });
 
 test('a phase that was left behind shows a killed supervisor', () => {
-  expect(supervised(1, supervised(1).places).log).toEqual([killedWithSupervisor]);
+  expect(supervised(1, supervised(1).paths).log).toEqual([killedWithSupervisor]);
 });
 
 test.each([
@@ -75,8 +75,8 @@ test.each([
   ['memory.events', 'oom 1\noom_kill 0\n', false],
   ['memory/memory.oom_control', 'oom_kill_disable 0\nunder_oom 0\noom_kill 2\n', true],
 ])('%s with %j shows a lack of memory: %s', async (name, text, isOom) => {
-  const places = placesBelow(temporaryDirectory());
-  mkdirSync(join(places.cgroup, 'memory'), { recursive: true });
-  writeFileSync(join(places.cgroup, name), text);
-  expect(await hasOomKill(places)).toBe(isOom);
+  const paths = krillPathsBelow(temporaryDirectory());
+  mkdirSync(join(paths.cgroup, 'memory'), { recursive: true });
+  writeFileSync(join(paths.cgroup, name), text);
+  expect(await hasOomKill(paths)).toBe(isOom);
 });

@@ -11,7 +11,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { count, type KrillPhase, killedWithSupervisor, messageOf } from '@krillmanager/core';
 import { countConnections, tcpAnswers } from '@krillmanager/host';
 import { actionsOf } from '../actions.ts';
-import type { Places } from '../paths.ts';
+import type { KrillPaths } from '../paths.ts';
 import { openCallsMs, portClosedMs } from '../policy.ts';
 import type { Supervision } from '../supervision.ts';
 import type { KrillProcess } from './krill-process.ts';
@@ -22,24 +22,23 @@ const pollEveryMs = 100;
 export function withPhases(
   krill: KrillProcess,
   port: number,
-  { places, say }: Pick<Supervision, 'places' | 'say'>,
+  { paths, log }: Pick<Supervision, 'paths' | 'log'>,
 ): KrillProcess {
   let phase: KrillPhase | null = null;
   const enter = (nextPhase: KrillPhase | null): void => {
     phase = nextPhase;
     try {
       if (phase === null) {
-        rmSync(places.phase, { force: true });
+        rmSync(paths.phase, { force: true });
         return;
       }
-      writeFileSync(`${places.phase}.new`, JSON.stringify({ phase }), { mode: 0o644 });
-      renameSync(`${places.phase}.new`, places.phase);
+      writeFileSync(`${paths.phase}.new`, JSON.stringify({ phase }), { mode: 0o644 });
+      renameSync(`${paths.phase}.new`, paths.phase);
     } catch (error) {
-      say(`Krill's phase is not reported: ${messageOf(error)}`);
+      log(`Krill's phase is not reported: ${messageOf(error)}`);
     }
   };
-  if (existsSync(places.phase))
-    actionsOf({ places, say }).record('krill-exit', killedWithSupervisor);
+  if (existsSync(paths.phase)) actionsOf({ paths, log }).record('krill-exit', killedWithSupervisor);
   enter('running');
   return {
     ...krill,
@@ -54,9 +53,9 @@ export function withPhases(
       void awaitOpenCalls(port)
         .then(
           (openCalls) =>
-            openCalls > 0 && say(`stopping Krill with ${count(openCalls, 'open call')}`),
+            openCalls > 0 && log(`stopping Krill with ${count(openCalls, 'open call')}`),
         )
-        .catch((error: unknown) => say(`open calls are not known: ${messageOf(error)}`))
+        .catch((error: unknown) => log(`open calls are not known: ${messageOf(error)}`))
         .then(() => phase !== null && krill.stop());
     },
   };
@@ -82,7 +81,7 @@ export async function awaitOpenCalls(
 }
 
 /** Whether the kernel has killed a process of this container for lack of memory. */
-export async function hasOomKill({ cgroup }: Places): Promise<boolean> {
+export async function hasOomKill({ cgroup }: KrillPaths): Promise<boolean> {
   const counters = ['memory.events', 'memory/memory.oom_control'].map((name) =>
     readFile(join(cgroup, name), 'utf8').catch(() => ''),
   );

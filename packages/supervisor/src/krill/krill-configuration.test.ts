@@ -11,7 +11,7 @@ import {
   whyClusterOwns,
 } from '@krillmanager/core';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
-import { placesBelow } from '../paths.ts';
+import { krillPathsBelow } from '../paths.ts';
 import { krillKeys, secondsBetweenSerials } from './krill-configuration.ts';
 
 const node = parseIp('10.0.0.1');
@@ -26,7 +26,7 @@ const settings = {
 const keysOf = (change: Partial<ClusterSettings> = {}) =>
   krillKeys(
     { ...settings, ...change },
-    { places: placesBelow('/'), adminToken: 'token', secrets: {}, secondsBetweenSerials: 0 },
+    { paths: krillPathsBelow('/'), adminToken: 'token', secrets: {}, secondsBetweenSerials: 0 },
   );
 
 const withLogs = { log: { ...settings.log, remote: 's3:bucket' } };

@@ -18,12 +18,12 @@ import {
   withStoredUsers,
 } from '@krillmanager/core';
 import { snapshotBytes } from '@krillmanager/krill-data';
-import type { Places } from '../paths.ts';
+import type { KrillPaths } from '../paths.ts';
 import type { Permission } from '../supervision.ts';
 import { type KrillKeys, withSecrets } from './krill-secrets.ts';
 
 interface Start {
-  readonly places: Pick<Places, 'data' | 'socket' | 'pid'>;
+  readonly paths: Pick<KrillPaths, 'data' | 'socket' | 'pid'>;
   readonly adminToken: string;
   /** The keys of `krill.secretsFile`. */
   readonly secrets: KrillKeys;
@@ -35,7 +35,7 @@ export const serviceUriOf = ({ domains }: ClusterSettings): string => `https://$
 
 /** The keys of krill.conf, without the addresses on which Krill listens. */
 export function krillKeys(settings: ClusterSettings, start: Start): KrillKeys {
-  const { places, adminToken, secrets, users = {}, secondsBetweenSerials } = start;
+  const { paths, adminToken, secrets, users = {}, secondsBetweenSerials } = start;
   const { logLevel, messages } = settingsForKrill(settings);
   const { api, publication, provisioning } = messageBytes(settings);
   const deltaSeconds = defaultOf('deltaSeconds', settings);
@@ -51,12 +51,12 @@ export function krillKeys(settings: ClusterSettings, start: Start): KrillKeys {
     }),
     ...operatorKeys,
     // `whyClusterOwns` names the keys from here on.
-    data_dir: `${places.data}/`,
+    data_dir: `${paths.data}/`,
     port: krillPortOf(settings),
     log_type: 'stderr',
     log_level: logLevel,
-    pid_file: places.pid,
-    unix_socket: places.socket,
+    pid_file: paths.pid,
+    unix_socket: paths.socket,
     service_uri: serviceUriOf(settings),
     admin_token: adminToken,
     bgp_riswhois_enabled: comparesWithBgp(settings),
@@ -132,13 +132,13 @@ const ownObjects = 3;
 
 /** The minimum of seconds between two serials. A single change is published at once. */
 export async function secondsBetweenSerials(
-  places: Pick<Places, 'data'>,
+  paths: Pick<KrillPaths, 'data'>,
   krill: KrillSettings,
   as: Permission,
 ): Promise<number> {
   const makesTestbed = as !== 'run' && krill.mode === 'testbed';
   const bytes = makesTestbed
     ? krill.cas * (krill.roas + ownObjects) * usualObjectBytes
-    : await snapshotBytes(places.data);
+    : await snapshotBytes(paths.data);
   return serialSeconds({ krill }, bytes);
 }

@@ -45,19 +45,19 @@ export async function runKrill(
   keeper: LockKeeper,
   task: Task,
 ): Promise<number> {
-  const { places, say, signal } = supervision;
+  const { paths, log, signal } = supervision;
   // A Krill that does not answer yet counts as healthy, because reading large data takes long.
-  await writeFile(places.waiting, 'Krill is starting');
-  say(startMessages[task.as]);
+  await writeFile(paths.waiting, 'Krill is starting');
+  log(startMessages[task.as]);
   // There must be no await between this check of the time and the listener below.
   keeper.check().throwIfAborted();
   signal.throwIfAborted();
-  const dump = dumpWatch(places.data);
+  const dump = dumpWatch(paths.data);
   const onLine = (line: string): void => {
     process.stderr.write(`${line}\n`);
     dump.read(line);
   };
-  const child = startKrill(places.configuration, {
+  const child = startKrill(paths.configuration, {
     environment: krillEnvironment(task.settings),
     ...(comparesWithBgp(task.settings) && { onLine }),
   });
@@ -89,15 +89,15 @@ export async function runKrill(
   );
   if (failure === undefined) openExportPort(supervision, krill, exitSignal);
   else child.stop();
-  const everyMs = supervision.lookEveryMs;
+  const everyMs = supervision.pollIntervalMs;
   const backgroundTasks =
     failure === undefined
       ? [
           watchCa(supervision, task.settings.krill, exitSignal),
           reissuer.run(everyMs),
           publishers.run(everyMs / 4),
-          repeat(exitSignal, everyMs, () => suspensions.look()),
-          repeat(exitSignal, everyMs / 4, () => standIn.look()),
+          repeat(exitSignal, everyMs, () => suspensions.poll()),
+          repeat(exitSignal, everyMs / 4, () => standIn.poll()),
           ...(can.worksWhileWaiting ? [] : [repeat(exitSignal, everyMs / 4, postpone)]),
         ]
       : [];
@@ -109,10 +109,10 @@ export async function runKrill(
   if (failure !== undefined) throw initialisationRefusal(failure, task);
   await Promise.all([faultWatch, ...backgroundTasks]);
   if (signal.aborted) {
-    for (const report of [places.troubles, places.ca]) await rm(report, { force: true });
+    for (const report of [paths.troubles, paths.ca]) await rm(report, { force: true });
     return 0;
   }
-  if (task.hasNewSettings && (await orWhenMissing(null, stat(places.former))) !== null) {
+  if (task.hasNewSettings && (await orWhenMissing(null, stat(paths.former))) !== null) {
     throw new RefusalAfterStart('krill-settings-fail', `it exits with its new settings (${how})`, {
       todo: 'see why in "krillmanager logs krill"; "krillmanager init" brings the former ones back',
       settings: task.settings,
@@ -125,11 +125,11 @@ export async function runKrill(
 const killedForHang = 'it hung, and was killed';
 
 async function describeExit(
-  { places, signal }: Supervision,
+  { paths, signal }: Supervision,
   { code, how }: Awaited<KrillProcess['ended']>,
   failure: unknown,
 ): Promise<string> {
-  if (how === 'SIGKILL' && (await hasOomKill(places)))
+  if (how === 'SIGKILL' && (await hasOomKill(paths)))
     return 'the kernel killed it for lack of memory; see limits.krillMiB';
   if (signal.reason instanceof MountsDetached) return signal.reason.message;
   if (signal.aborted) return 'Docker has stopped its container';
@@ -139,17 +139,17 @@ async function describeExit(
 
 /** If a report fails, the log still has the message. @throws Refusal if the data is damaged */
 async function reportEnd(
-  { places }: Supervision,
+  { paths }: Supervision,
   { code, how }: Awaited<KrillProcess['ended']>,
   signal: AbortSignal,
 ): Promise<void> {
-  const isRepeated = await countEnd(places, how).catch(() => false);
+  const isRepeated = await countEnd(paths, how).catch(() => false);
   // A full disk, too little memory or a hang is no reason for a restore, whatever file is empty.
   const hasOtherCause = code === failedWriteCode || how === 'SIGKILL' || how === killedForHang;
   // A single end may happen, and the search would delay the next Krill.
-  const emptyFiles = isRepeated && !hasOtherCause ? await findEmptyFiles(places.data, signal) : [];
-  const ends = emptyFiles.length > 0 ? [] : await repeatedEnds(places).catch(() => []);
-  await reportTroubles(places, ends, emptyFiles).catch(() => undefined);
+  const emptyFiles = isRepeated && !hasOtherCause ? await findEmptyFiles(paths.data, signal) : [];
+  const ends = emptyFiles.length > 0 ? [] : await repeatedEnds(paths).catch(() => []);
+  await reportTroubles(paths, ends, emptyFiles).catch(() => undefined);
   if (emptyFiles.length === 0) return;
   throw new RefusalAfterStart(
     'data-damaged',
@@ -160,11 +160,11 @@ async function reportEnd(
   );
 }
 
-function killNow(krill: KrillProcess, { lost }: LockKeeper, { places, say }: Supervision): void {
+function killNow(krill: KrillProcess, { lost }: LockKeeper, { paths, log }: Supervision): void {
   krill.kill();
   const because = messageOf(lost.reason);
-  actionsOf({ places, say }).record('krill-fence', `Krill is killed: ${because}`);
-  reportKilled(places, because);
+  actionsOf({ paths, log }).record('krill-fence', `Krill is killed: ${because}`);
+  reportKilled(paths, because);
 }
 
 function exitSignalOf(krill: KrillProcess): AbortSignal {
@@ -175,7 +175,7 @@ function exitSignalOf(krill: KrillProcess): AbortSignal {
 
 /** Waits until Krill answers, and completes its initialisation if there is one. */
 async function awaitStart(
-  { places, api, say }: Supervision,
+  { paths, api, log }: Supervision,
   { as, settings, hasLostTasks, hasNewSettings, removeLeftovers }: Task,
   pid: number,
   exitSignal: AbortSignal,
@@ -183,26 +183,26 @@ async function awaitStart(
   const { krill } = settings;
   const makesTestbed = as !== 'run' && krill.mode === 'testbed';
   const describe = () =>
-    makesTestbed ? describeTestbed(pid, places.data, krill.cas) : describeStart(pid);
+    makesTestbed ? describeTestbed(pid, paths.data, krill.cas) : describeStart(pid);
   const startup = new AbortController();
-  const stallSignal = followStart(describe, places, AbortSignal.any([exitSignal, startup.signal]));
+  const stallSignal = followStart(describe, paths, AbortSignal.any([exitSignal, startup.signal]));
   const signal = AbortSignal.any([exitSignal, stallSignal]);
   try {
     if (as !== 'run') {
       const resumed = as === 'resume';
       const initialisation = completeInitialisation({
-        places,
+        paths,
         settings,
         api,
         wanted: signal,
         resumed,
       });
       await unlessAborted(signal, initialisation);
-      say('Krill is initialised');
+      log('Krill is initialised');
     } else {
       const beganMs = performance.now();
       const logAnswer = () =>
-        say(`Krill answers after ${((performance.now() - beganMs) / 1000).toFixed(1)} s`);
+        log(`Krill answers after ${((performance.now() - beganMs) / 1000).toFixed(1)} s`);
       // If Krill never answers, the health check decides.
       const firstAnswer = awaitAnswer(api.health, signal);
       await unlessAborted(signal, firstAnswer).then(logAnswer, () => undefined);
@@ -211,8 +211,8 @@ async function awaitStart(
     startup.abort();
   }
   // It has answered, so the former settings are not needed any more.
-  if (hasNewSettings && !signal.aborted) void rm(places.former).catch(() => undefined);
-  await rm(places.waiting, { force: true });
+  if (hasNewSettings && !signal.aborted) void rm(paths.former).catch(() => undefined);
+  await rm(paths.waiting, { force: true });
   if (hasLostTasks) void ifAnswered(api.syncAll('repo'));
   // This may take any time. If files are left, the supervisor of the next Krill removes them.
   void removeLeftovers().catch(() => undefined);
@@ -228,10 +228,10 @@ const startMessages: Readonly<Record<Task['as'], string>> = {
 function initialisationRefusal(error: unknown, { as, settings }: Task): Refusal {
   const because = `its initialisation failed: ${error instanceof Error ? error.message : error}`;
   if (settings.krill.mode === 'testbed' || as === 'resume') {
-    const todo = 'remove the cause and run "krillmanager init": it offers to start over';
-    return new RefusalAfterStart('krill-init-failed', because, { todo, startOver: true });
+    const remedy = 'remove the cause and run "krillmanager init": it offers to start over';
+    return new RefusalAfterStart('krill-init-failed', because, { todo: remedy, startOver: true });
   }
-  const todo =
+  const remedy =
     'remove the cause: the initialisation and "krillmanager init" then go on by themselves';
-  return new RefusalAfterStart('krill-init-failed', because, { todo });
+  return new RefusalAfterStart('krill-init-failed', because, { todo: remedy });
 }

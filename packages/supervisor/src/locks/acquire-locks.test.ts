@@ -13,8 +13,8 @@ beforeEach(async () => {
 afterEach(() => stage.end());
 
 test('a supervisor that waits long for the locks reports that to the agent', async () => {
-  const over = new AbortController();
-  const contender = { places: stage.places, say: () => undefined, signal: over.signal };
+  const signal = new AbortController();
+  const contender = { paths: stage.paths, log: () => undefined, signal: signal.signal };
   const first = await acquireLocks(contender);
   const second = acquireLocks(contender, 0);
   const told = () => stage.refusal().then(({ because }) => because, String);
@@ -25,10 +25,14 @@ test('a supervisor that waits long for the locks reports that to the agent', asy
 });
 
 test('if the locks cannot be reached, no other server is blamed', async () => {
-  const { places, root } = stage;
-  const over = new AbortController();
+  const { paths, root } = stage;
+  const signal = new AbortController();
   const locks = [join(root, 'nowhere/a'), join(root, 'nowhere/b')] as const;
-  const contender = { places: { ...places, locks }, say: () => over.abort(), signal: over.signal };
+  const contender = {
+    paths: { ...paths, locks },
+    log: () => signal.abort(),
+    signal: signal.signal,
+  };
   await expect(acquireLocks(contender, 0)).rejects.toThrow('aborted');
-  expect(existsSync(places.refusal)).toBe(false);
+  expect(existsSync(paths.refusal)).toBe(false);
 });

@@ -8,8 +8,8 @@ import type { Supervision } from '../supervision.ts';
 import type { NotHeld } from './lock-holder.ts';
 import { TwoLocks } from './two-locks.ts';
 
-/** `places` has the paths of the supervisor's files, and `say` writes to its log. */
-type Contender = Pick<Supervision, 'places' | 'say' | 'signal'>;
+/** `paths` has the paths of the supervisor's files, and `log` writes to its log. */
+type Contender = Pick<Supervision, 'paths' | 'log' | 'signal'>;
 
 /**
  * Waits until this supervisor holds the two locks on the shared volume, which allow it to run
@@ -20,7 +20,7 @@ type Contender = Pick<Supervision, 'places' | 'say' | 'signal'>;
  * @throws the signal's reason if it is aborted
  */
 export async function acquireLocks(
-  { places, say, signal }: Contender,
+  { paths, log, signal }: Contender,
   reportAfterMs = longWaitMs,
 ): Promise<TwoLocks> {
   const startedAt = performance.now();
@@ -33,7 +33,7 @@ export async function acquireLocks(
     ]);
     const outcome = await unlessAborted(
       attemptSignal,
-      TwoLocks.tryAcquire(places.locks, attemptSignal),
+      TwoLocks.tryAcquire(paths.locks, attemptSignal),
     );
     if (outcome.held) return outcome;
     if (outcome.why === 'taken') volumeAnsweredAt = performance.now();
@@ -44,12 +44,12 @@ export async function acquireLocks(
     if (because !== lastReason) {
       lastReason = because;
       // While this file exists, Docker's health check passes although Krill does not run.
-      await writeFile(places.waiting, because);
-      say(because);
+      await writeFile(paths.waiting, because);
+      log(because);
     }
     const isLongWait = performance.now() - startedAt >= reportAfterMs;
     // An unreachable volume is another fault, and soon ends this container.
-    if (isLongWait && outcome.why === 'taken') await reportWait(places, because);
+    if (isLongWait && outcome.why === 'taken') await reportWait(paths, because);
     await pause(acquireEveryMs, undefined, { signal });
   }
 }
@@ -60,14 +60,19 @@ const describeWait = ({ why, detail }: NotHeld): string =>
     : describeUnreachable(detail);
 
 const code: FaultCode = 'krill-locked';
-const todo =
+const remedy =
   'if it stays so, restart the server that ran Krill last: it may never release the locks';
 
 /** Without this report, `status` would show no Krill and no reason. */
-const reportWait = (places: Contender['places'], because: string): Promise<void> =>
-  report(places, { code, because, todo, startOver: false, waits: true, atMs: Date.now() }).catch(
-    () => undefined,
-  );
+const reportWait = (paths: Contender['paths'], because: string): Promise<void> =>
+  report(paths, {
+    code,
+    because,
+    todo: remedy,
+    startOver: false,
+    waits: true,
+    atMs: Date.now(),
+  }).catch(() => undefined);
 
 const describeUnreachable = (detail: string): string =>
   `the locks on the volume cannot be reached: ${detail}`;

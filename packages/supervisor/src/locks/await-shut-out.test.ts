@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { monotonicMs } from '@krillmanager/host';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
-import { placesBelow } from '../paths.ts';
+import { krillPathsBelow } from '../paths.ts';
 import { maxRenewalAgeMs } from '../policy.ts';
 import { awaitShutOutKrill } from './await-shut-out.ts';
 
@@ -31,12 +31,11 @@ test.each([
 );
 
 function waitsAfter(record: object): Promise<boolean> {
-  const places = placesBelow(temporaryDirectory());
-  for (const file of [places.majority, places.waiting])
-    mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(places.majority, JSON.stringify(record));
-  const over = new AbortController();
-  return awaitShutOutKrill({ places, say: () => over.abort() }, over.signal).then(
+  const paths = krillPathsBelow(temporaryDirectory());
+  for (const file of [paths.majority, paths.waiting]) mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(paths.majority, JSON.stringify(record));
+  const signal = new AbortController();
+  return awaitShutOutKrill({ paths, log: () => signal.abort() }, signal.signal).then(
     () => false,
     () => true,
   );

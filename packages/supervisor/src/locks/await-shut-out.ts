@@ -26,10 +26,10 @@ const mayMissShutOut = ({ isDispensable, seenAt, since }: MajorityRecord, nowMs:
  * shut-out, or may have missed one.
  */
 export async function awaitShutOutKrill(
-  { places, say }: Pick<Supervision, 'places' | 'say'>,
+  { paths, log }: Pick<Supervision, 'paths' | 'log'>,
   signal: AbortSignal,
 ): Promise<void> {
-  const record = await readFile(places.majority, 'utf8')
+  const record = await readFile(paths.majority, 'utf8')
     .then(parseMajority)
     .catch(() => null);
   const nowMs = monotonicMs();
@@ -39,7 +39,7 @@ export async function awaitShutOutKrill(
   // A monotonic time in the future was recorded before a reboot.
   if (remainingMs <= 0 || remainingMs > maxShutOutKillMs) return;
   const because = `a node ${isUnknown ? 'may be' : 'is'} shut out: waiting until no Krill can run there any more`;
-  await writeFile(places.waiting, because);
-  say(because);
+  await writeFile(paths.waiting, because);
+  log(because);
   await pause(remainingMs, undefined, { signal });
 }

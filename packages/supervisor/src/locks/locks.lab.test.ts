@@ -36,9 +36,9 @@ describe('Krill under its supervisor, on two of three hosts', () => {
     'runs on the first, whichever brick restarts, and no other gets the locks',
     async () => {
       await start('h1');
-      await said('h1', 'starting Krill');
+      await output('h1', 'starting Krill');
       await start('h2');
-      await said('h2', 'another Krill holds the locks');
+      await output('h2', 'another Krill holds the locks');
       const contending = contend('h3', rounds * 30_000);
       for (let round = 0; round < rounds; round++) {
         for (const host of hosts) await restartBrick(host);
@@ -60,7 +60,7 @@ describe('Krill under its supervisor, on two of three hosts', () => {
   test('is taken over within 2 s when the supervisor dies', async () => {
     const atMs = now();
     await lab.sh('h1', 'systemctl kill --kill-who=main --signal=KILL stage');
-    const startedMs = await said('h2', 'starting Krill');
+    const startedMs = await output('h2', 'starting Krill');
     const diedMs = await lastBeatMs('h1');
     tell(
       `killed: Krill dead after ${diedMs - atMs} ms, the next starts after ${startedMs - atMs} ms`,
@@ -71,11 +71,11 @@ describe('Krill under its supervisor, on two of three hosts', () => {
 
   test('is killed on a partitioned host before it starts elsewhere', async () => {
     await start('h1');
-    await said('h1', 'another Krill holds the locks');
+    await output('h1', 'another Krill holds the locks');
     const atMs = now();
     await lab.cut('h2');
-    const startedMs = await said('h1', 'starting Krill');
-    const killedMs = await said('h2', 'Krill is killed');
+    const startedMs = await output('h1', 'starting Krill');
+    const killedMs = await output('h2', 'Krill is killed');
     const diedMs = await lastBeatMs('h2');
     tell(
       `cut: Krill killed after ${killedMs - atMs} ms, dead after ${diedMs - atMs} ms, ` +
@@ -90,7 +90,7 @@ describe('Krill under its supervisor, on two of three hosts', () => {
   test('is killed at once when a paused host resumes', async () => {
     await answering('h2');
     await start('h2');
-    await said('h2', 'another Krill holds the locks');
+    await output('h2', 'another Krill holds the locks');
     const atMs = now();
     await lab.freeze('h1');
     // Without the cut, the kernel of a frozen host would still answer for it.
@@ -99,8 +99,8 @@ describe('Krill under its supervisor, on two of three hosts', () => {
     const thawedMs = now();
     await lab.join('h1');
     await lab.thaw('h1');
-    const startedMs = await said('h2', 'starting Krill');
-    await said('h1', 'Krill is killed');
+    const startedMs = await output('h2', 'starting Krill');
+    await output('h1', 'Krill is killed');
     const diedMs = await lastBeatMs('h1');
     tell(
       `frozen: the next starts after ${startedMs - atMs} ms; ` +
@@ -113,9 +113,9 @@ describe('Krill under its supervisor, on two of three hosts', () => {
   test('is dead, and its supervisor gone, where the volume hangs for ever', async () => {
     await answering('h1');
     await start('h1');
-    await said('h1', 'another Krill holds the locks');
+    await output('h1', 'another Krill holds the locks');
     const atMs = await stopIdleClient('h2');
-    const killedMs = await said('h2', 'Krill is killed');
+    const killedMs = await output('h2', 'Krill is killed');
     const isActive = ['systemctl', 'is-active', '--quiet', 'stage'];
     await until(async () => (await lab.tryExec('h2', isActive)).code !== 0);
     tell(`hung: Krill killed after ${killedMs - atMs} ms, all ended after ${now() - atMs} ms`);
@@ -123,7 +123,7 @@ describe('Krill under its supervisor, on two of three hosts', () => {
     expect((await lastBeatMs('h2')) - killedMs).toBeLessThan(1000);
     expect(await lines('h1')).toHaveLength(1);
     await lab.sh('h2', `kill -CONT ${client}`);
-    expect(await said('h1', 'starting Krill')).toBeGreaterThan(killedMs);
+    expect(await output('h1', 'starting Krill')).toBeGreaterThan(killedMs);
   });
 });
 
@@ -224,7 +224,7 @@ async function lines(host: LabHost): Promise<readonly string[]> {
  * Waits for a message of the supervisor, and returns its time: milliseconds of the monotonic clock,
  * which all hosts share.
  */
-async function said(host: LabHost, words: string): Promise<number> {
+async function output(host: LabHost, words: string): Promise<number> {
   let line: string | undefined;
   await until(async () => {
     line = (await lines(host)).find((candidate) => candidate.includes(words));
@@ -275,8 +275,8 @@ async function stopIdleClient(host: LabHost): Promise<number> {
 
 /** Waits until the volume answers on a host again. */
 async function answering(host: LabHost): Promise<void> {
-  const look = ['timeout', '-s', 'KILL', '1', 'ls', krill];
-  await until(async () => (await lab.tryExec(host, look)).code === 0);
+  const poll = ['timeout', '-s', 'KILL', '1', 'ls', krill];
+  await until(async () => (await lab.tryExec(host, poll)).code === 0);
 }
 
 const until = (check: () => Promise<boolean>) => waitUntil(check, String(check), 30_000);

@@ -76,11 +76,11 @@ describe('a contender for the locks', () => {
 
   test(`never gets them, nor keeps the holder from renewing, ${renewals} times`, async () => {
     const locks = await hold();
-    const over = new AbortController();
+    const signal = new AbortController();
     let [attempts, stolen, refusals, slowestMs] = [0, 0, 0, 0];
     // One contender without a pause, and one as in the product.
     const contenders = [0, acquireEveryMs].map(async (pauseMs) => {
-      for (; !over.signal.aborted; attempts++) {
+      for (; !signal.signal.aborted; attempts++) {
         await pause(pauseMs);
         const outcome = await TwoLocks.tryAcquire(files, wanted);
         if (!outcome.held) continue;
@@ -95,7 +95,7 @@ describe('a contender for the locks', () => {
       slowestMs = Math.max(slowestMs, performance.now() - before);
       await pause(10);
     }
-    over.abort();
+    signal.abort();
     await Promise.all(contenders);
     await locks.release();
     // Proves that both competed for the locks.

@@ -62,13 +62,13 @@ test("nothing is removed if the repository's own URI is the cause", () => {
 });
 
 test("a stranger's URI becomes part of a command only if a shell takes it as it is", () => {
-  const todoFor = (path: string) => {
+  const remedyFor = (path: string) => {
     const refused = find([path]).map((each) => ({ ...each, obstacle: 'off' as const }));
     return publisherFindings({ refused, removals: [], oversized: [] }, 0).faults[0]?.todo;
   };
-  expect(todoFor('a/.x')).toContain(`"krillc pubserver delete ${base}a/.x"`);
-  expect(todoFor('a/.$(id)')).toContain('"krillc pubserver publishers remove --publisher a"');
-  expect(todoFor('a/.$(id)')).not.toContain('$');
+  expect(remedyFor('a/.x')).toContain(`"krillc pubserver delete ${base}a/.x"`);
+  expect(remedyFor('a/.$(id)')).toContain('"krillc pubserver publishers remove --publisher a"');
+  expect(remedyFor('a/.$(id)')).not.toContain('$');
 });
 
 test('a removal is a fault for an hour, and a note for a week', () => {

@@ -25,19 +25,19 @@ export class GrowthWatch {
     return can.keepsScratchLocal ? { krillMiB: settings.limits.krillMiB } : settings.limits;
   }
 
-  async look(repository: Repository): Promise<void> {
+  async poll(repository: Repository): Promise<void> {
     const oversized = await this.#findOversized(repository);
     this.#problems = { oversized, outgrown: this.#findOutgrown(repository) };
   }
 
   async #findOversized({ stats, localNames }: Repository): Promise<PublisherProblems['oversized']> {
     const { publishers, serial } = stats;
-    const { places, say } = this.#context;
+    const { paths, log } = this.#context;
     const atMs = performance.now();
     const isRecent = (each: { atMs: number; serial: number }) =>
       atMs - each.atMs < 10 * minuteMs && each.serial <= serial;
     this.#serials = [...this.#serials.filter(isRecent), { atMs, serial }];
-    const { bavail, bsize } = await statfs(places.data);
+    const { bavail, bsize } = await statfs(paths.data);
     const serials = serial - (this.#serials[0]?.serial ?? serial);
     const room = { limits: this.#limits, freeBytes: bavail * bsize, serials };
     const entries = [];
@@ -47,7 +47,7 @@ export class GrowthWatch {
       );
       const entry = { ...each, isOwn: localNames.has(each.publisher) };
       // The log still names it if the next message is too much for Krill.
-      if (!oldEntry) say(oversizedFault(entry).what);
+      if (!oldEntry) log(oversizedFault(entry).what);
       entries.push(entry);
     }
     return entries;

@@ -1,11 +1,11 @@
 import type { ClusterSettings, KrillCapabilities } from '@krillmanager/core';
 import type { RepositoryStats } from '@krillmanager/krill-api';
-import type { Places } from '../paths.ts';
+import type { KrillPaths } from '../paths.ts';
 import type { Supervision } from '../supervision.ts';
 
-export interface GuardContext extends Pick<Supervision, 'api' | 'say'> {
-  readonly places: Pick<
-    Places,
+export interface GuardContext extends Pick<Supervision, 'api' | 'log'> {
+  readonly paths: Pick<
+    KrillPaths,
     'data' | 'removed' | 'refusedDeltas' | 'publisherList' | 'actions' | 'pause'
   >;
   readonly settings: Pick<ClusterSettings, 'krill' | 'limits' | 'defaultsVersion'>;

@@ -56,7 +56,7 @@ export class ObjectRemover {
   }
 
   /** @param snapshot null if it was checked before, and had no refused object */
-  async look(
+  async poll(
     snapshot: OpenSnapshot | null,
     repository: Repository,
     notification: string,
@@ -75,8 +75,8 @@ export class ObjectRemover {
 
   /** A publisher is restricted as long as it has a recorded removal. A failure stops no removal. */
   async restrict({ stats, localNames }: Repository): Promise<void> {
-    const { api, can, places, settings, say } = this.#context;
-    const removals = await readRemovals(places.removed).catch(() => this.#problems.removals);
+    const { api, can, paths, settings, log } = this.#context;
+    const removals = await readRemovals(paths.removed).catch(() => this.#problems.removals);
     this.#problems = { ...this.#problems, removals };
     const oldRestrictions = this.#problems.restrictions ?? new Map();
     if (!can.limitsObjects || !removesRefusedObjects(settings)) return;
@@ -89,7 +89,7 @@ export class ObjectRemover {
       const restrictions = await restrictPublishers(api, customers, stats, maxUriLength);
       this.#problems = { ...this.#problems, restrictions };
     } catch (error) {
-      say(`cannot tell Krill which objects to refuse, and will try again: ${messageOf(error)}`);
+      log(`cannot tell Krill which objects to refuse, and will try again: ${messageOf(error)}`);
     }
   }
 
@@ -160,15 +160,15 @@ export class ObjectRemover {
     repository: Repository,
     notification: string,
   ): Promise<Obstacle> {
-    const { api, places } = this.#context;
+    const { api, paths } = this.#context;
     const actions = actionsOf(this.#context);
     const isBegun = this.#removingSince.get(refused.publisher) === notification;
     if (!isBegun && !actions.permits('object-remove'))
       return isOverBudget('object-remove', lastActions(this.#context), Date.now())
         ? 'budget'
         : 'paused';
-    const removal = await keepCopy(places.removed, snapshot, refused, this.#exitSignal);
-    await recordRemoval(places.removed, removal, this.#exitSignal);
+    const removal = await keepCopy(paths.removed, snapshot, refused, this.#exitSignal);
+    await recordRemoval(paths.removed, removal, this.#exitSignal);
     // Before the deletion, or the object may be back at once.
     await this.restrict(repository);
     this.#awaitedSince.delete(refused.publisher);

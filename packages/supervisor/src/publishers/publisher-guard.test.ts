@@ -4,7 +4,7 @@ import { afterEach, expect, jest, test } from '@jest/globals';
 import { dayMs, defaultsVersion, minuteMs, usualSettings } from '@krillmanager/core';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import * as fc from 'fast-check';
-import { placesBelow } from '../paths.ts';
+import { krillPathsBelow } from '../paths.ts';
 import { apiWith } from '../testing/answers-of-krill.ts';
 import { type GuardContext, PublisherGuard } from './publisher-guard.ts';
 
@@ -20,8 +20,8 @@ function put(path: string, text: string): void {
 
 /** A Krill with one publisher, which may have an object that validators refuse. */
 function guardedKrill(formedWith = defaultsVersion) {
-  const places = placesBelow(temporaryDirectory());
-  for (const path of [places.state, places.actions]) put(path, '');
+  const paths = krillPathsBelow(temporaryDirectory());
+  for (const path of [paths.state, paths.actions]) put(path, '');
   const krill = {
     nowMs: Date.parse('2026-12-01T12:00:00Z'),
     serial: 0,
@@ -44,9 +44,9 @@ function guardedKrill(formedWith = defaultsVersion) {
     const object = hasObject
       ? `<publish uri="${krill.uri}">\n${'AAAA'.repeat(40)}\n</publish>\n`
       : '';
-    put(join(places.data, 'repo/rrdp', snapshot), `<snapshot version="1">\n${object}</snapshot>`);
+    put(join(paths.data, 'repo/rrdp', snapshot), `<snapshot version="1">\n${object}</snapshot>`);
     put(
-      join(places.data, 'repo/rrdp/notification.xml'),
+      join(paths.data, 'repo/rrdp/notification.xml'),
       `<notification session_id="${session()}" serial="${krill.serial}"><snapshot uri="https://rrdp.example/rrdp/${snapshot}" hash="0"/></notification>`,
     );
   };
@@ -76,32 +76,32 @@ function guardedKrill(formedWith = defaultsVersion) {
     new PublisherGuard(
       {
         api,
-        places,
+        paths,
         settings,
         delayMs: 0,
         can: { limitsObjects: true, keepsScratchLocal: false },
-        say() {},
+        log() {},
       },
       new AbortController().signal,
     );
   let guard = start();
   publish(false);
-  const look = async (times = 1, everyMs = 5000) => {
+  const poll = async (times = 1, everyMs = 5000) => {
     for (let done = 0; done < times; done++) {
       krill.nowMs += everyMs;
-      await guard.look().catch((error: Error) => expect(error.message).toContain('session_reset'));
+      await guard.poll().catch((error: Error) => expect(error.message).toContain('session_reset'));
     }
     return guard.findings.faults.map(({ code }) => code);
   };
   const pauseFor = (ms: number): void =>
     put(
-      places.pause,
+      paths.pause,
       JSON.stringify({ version: 1, atMs: krill.nowMs, untilMs: krill.nowMs + ms, login: 'a' }),
     );
   const restart = (): void => {
     guard = start();
   };
-  return { krill, places, publish, look, pauseFor, restart };
+  return { krill, paths, publish, poll, pauseFor, restart };
 }
 
 test.each([
@@ -112,56 +112,56 @@ test.each([
 ])(
   'with defaults %i, a URI of %i characters causes %i deletions',
   async (version, length, deletions) => {
-    const { krill, publish, look } = guardedKrill(version);
+    const { krill, publish, poll } = guardedKrill(version);
     krill.uri = `${`${base}customer/`.padEnd(length - 1, 'd/')}a`;
     publish(true);
-    await look(2);
+    await poll(2);
     expect(krill.deletions).toBe(deletions);
   },
 );
 
 test('a session reset whose answer comes too late is not repeated', async () => {
-  const { krill, publish, look } = guardedKrill();
+  const { krill, publish, poll } = guardedKrill();
   krill.isSlow = true;
   publish(true);
-  await look(20);
+  await poll(20);
   expect(krill.resetsAtMs).toHaveLength(1);
 });
 
 test('a session past its budget is a fault, and the next supervisor begins it', async () => {
-  const { krill, publish, look, restart } = guardedKrill();
+  const { krill, publish, poll, restart } = guardedKrill();
   for (let times = 0; times < 4; times++) {
     publish(true);
-    await look(2);
+    await poll(2);
   }
   expect(krill.resetsAtMs).toHaveLength(3);
   restart();
-  expect(await look()).toContain('action-over-budget');
-  expect(await look(10, minuteMs)).not.toContain('action-over-budget');
+  expect(await poll()).toContain('action-over-budget');
+  expect(await poll(10, minuteMs)).not.toContain('action-over-budget');
   expect(krill.resetsAtMs).toHaveLength(4);
 });
 
 test(
   'a removal past its budget waits',
   async () => {
-    const { krill, publish, look } = guardedKrill();
+    const { krill, publish, poll } = guardedKrill();
     for (let times = 0; times < 35; times++) {
       publish(true);
-      await look();
+      await poll();
     }
-    expect([krill.deletions, await look()]).toEqual([30, ['object-refused', 'action-over-budget']]);
-    await look(10, minuteMs);
+    expect([krill.deletions, await poll()]).toEqual([30, ['object-refused', 'action-over-budget']]);
+    await poll(10, minuteMs);
     expect(krill.hasObject).toBe(false);
   },
   5 * minuteMs,
 );
 
 test('during a pause, a refused object is only reported', async () => {
-  const { krill, publish, look, pauseFor } = guardedKrill();
+  const { krill, publish, poll, pauseFor } = guardedKrill();
   pauseFor(5 * minuteMs);
   publish(true);
-  expect([await look(4, minuteMs), krill.deletions]).toEqual([['object-refused'], 0]);
-  expect(await look(2, minuteMs)).toEqual(['object-removed']);
+  expect([await poll(4, minuteMs), krill.deletions]).toEqual([['object-refused'], 0]);
+  expect(await poll(2, minuteMs)).toEqual(['object-removed']);
 });
 
 test.each([
@@ -171,12 +171,12 @@ test.each([
 ])(
   'if the publisher exists (%s), its copies are kept after %i days: %s',
   async (hasPublisher, days, isKept) => {
-    const { krill, places, publish, look } = guardedKrill();
+    const { krill, paths, publish, poll } = guardedKrill();
     publish(true);
-    await look(2);
+    await poll(2);
     krill.hasPublisher = hasPublisher;
-    await look(1, days * dayMs);
-    expect(existsSync(join(places.removed, 'customer'))).toBe(isKept);
+    await poll(1, days * dayMs);
+    expect(existsSync(join(paths.removed, 'customer'))).toBe(isKept);
   },
 );
 
@@ -187,18 +187,18 @@ test(
       'publish',
       'publish',
       'publish',
-      'look',
-      'look',
+      'poll',
+      'poll',
       'restart',
       'slow',
       'pause',
       'resume',
     );
     const holds = fc.property(fc.array(step, { minLength: 20, maxLength: 40 }), async (steps) => {
-      const { krill, publish, look, pauseFor, restart } = guardedKrill();
+      const { krill, publish, poll, pauseFor, restart } = guardedKrill();
       const effects = {
         publish: () => publish(true),
-        look: () => look(1, minuteMs),
+        poll: () => poll(1, minuteMs),
         restart,
         slow: () => Object.assign(krill, { isSlow: !krill.isSlow }),
         pause: () => pauseFor(minuteMs),
@@ -206,9 +206,9 @@ test(
       };
       for (const each of steps) {
         await effects[each]();
-        await look();
+        await poll();
       }
-      await look(12, minuteMs);
+      await poll(12, minuteMs);
       const { hasRefusedDelta, resetsAtMs, deletions } = krill;
       expect(hasRefusedDelta).toBe(false);
       expect(resetsAtMs.length).toBeLessThanOrEqual(deletions);
@@ -222,10 +222,10 @@ test(
 );
 
 test("an upgraded cluster keeps the copies of a former publisher's objects", async () => {
-  const { krill, places, publish, look } = guardedKrill(4);
+  const { krill, paths, publish, poll } = guardedKrill(4);
   publish(true);
-  await look(3);
+  await poll(3);
   krill.hasPublisher = false;
-  await look(1, 91 * dayMs);
-  expect(existsSync(join(places.removed, 'customer'))).toBe(true);
+  await poll(1, 91 * dayMs);
+  expect(existsSync(join(paths.removed, 'customer'))).toBe(true);
 });

@@ -70,7 +70,7 @@ export class PublisherGuard {
     if (this.#context.settings.krill.mode === 'third-party') return;
     while (!this.#exitSignal.aborted) {
       try {
-        await unlessAborted(this.#exitSignal, this.look());
+        await unlessAborted(this.#exitSignal, this.poll());
         this.#failures = { count: 0, why: '' };
       } catch (error) {
         this.#failures = { count: this.#failures.count + 1, why: messageOf(error) };
@@ -80,9 +80,9 @@ export class PublisherGuard {
   }
 
   /** Checks Krill's latest snapshot once. A removal is confirmed by the next check. */
-  async look(): Promise<void> {
-    const { places, say } = this.#context;
-    const notification = await readNotification(places.data);
+  async poll(): Promise<void> {
+    const { paths, log } = this.#context;
+    const notification = await readNotification(paths.data);
     if (notification === null) return;
     const isChecked = notification === this.#lastCheck.notification;
     const isPending = this.#problems.refused.some(({ obstacle }) => obstacle === 'pending');
@@ -91,10 +91,10 @@ export class PublisherGuard {
     // A Krill that has just started knows no restrictions, and a large snapshot takes long to read.
     if (this.#lastCheck.notification === '')
       await this.#remover.restrict(await this.#readRepository());
-    await using snapshot = isClean ? null : await openSnapshot(places.data, notification);
+    await using snapshot = isClean ? null : await openSnapshot(paths.data, notification);
     const repository = await this.#readRepository();
-    await this.#growth.look(repository);
-    await this.#remover.look(snapshot, repository, notification);
+    await this.#growth.poll(repository);
+    await this.#remover.poll(snapshot, repository, notification);
     if (snapshot) this.#snapshotBytes = snapshot.objects.at(-1)?.end ?? 0;
     this.#manifests = snapshot?.objects.filter(({ times }) => times) ?? this.#manifests;
     await this.#writeList({
@@ -102,12 +102,12 @@ export class PublisherGuard {
       ...repository,
       manifests: this.#manifests,
       refusals: refusalsOf(this.#problems, Date.now()),
-    }).catch((error: unknown) => say(`cannot list the publishers: ${messageOf(error)}`));
+    }).catch((error: unknown) => log(`cannot list the publishers: ${messageOf(error)}`));
     await this.#remover.dropDeltas();
     this.#lastCheck = { notification, atMs: performance.now() };
     if (defaultOf('pruneCopies', this.#context.settings))
       await dropFormerPublishers(
-        places.removed,
+        paths.removed,
         this.#problems.removals,
         repository.stats.publishers,
       );
@@ -118,9 +118,9 @@ export class PublisherGuard {
   }
 
   async #readRepository(): Promise<Repository> {
-    const { api, places } = this.#context;
+    const { api, paths } = this.#context;
     const stats = await api.repositoryStats();
-    const anchor = (await hasTrustAnchor(places.data)) ? ['ta'] : [];
+    const anchor = (await hasTrustAnchor(paths.data)) ? ['ta'] : [];
     const localNames = new Set([...anchor, ...(await findOwnPublishers(api, stats)).keys()]);
     return { stats, localNames };
   }

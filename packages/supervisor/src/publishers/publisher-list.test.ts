@@ -24,12 +24,12 @@ test.each<[readonly Step[], string | undefined]>([
   [['ca', 'objects', 'three days', 'objects'], 'remote'],
 ])('after %j, the origin of a publisher is %s', async (steps, origin) => {
   const data = temporaryDirectory();
-  const places = { data, publisherList: join(data, 'publishers.json') };
+  const paths = { data, publisherList: join(data, 'publishers.json') };
   mkdirSync(join(data, 'cas'));
   let [nowMs, names] = [Date.now(), ['p']];
   jest.spyOn(Date, 'now').mockImplementation(() => nowMs);
   const api = { publishers: async () => names } as KrillApi;
-  const start = () => publisherListWriter({ api, places }, new AbortController().signal);
+  const start = () => publisherListWriter({ api, paths }, new AbortController().signal);
   let write = start();
   const version = { session: 's', serial: 1 };
   const check = (step: Step) => {
@@ -45,5 +45,5 @@ test.each<[readonly Step[], string | undefined]>([
     else if (step === 'three days') nowMs += 72 * hourMs;
     else await check(step);
   }
-  expect(JSON.parse(readFileSync(places.publisherList, 'utf8')).publishers[0]?.origin).toBe(origin);
+  expect(JSON.parse(readFileSync(paths.publisherList, 'utf8')).publishers[0]?.origin).toBe(origin);
 });

@@ -21,7 +21,7 @@ import {
 import { orWhenMissing, readText, writeDurably } from '@krillmanager/host';
 import type { RepositoryStats } from '@krillmanager/krill-api';
 import { layout, type SnapshotObject } from '@krillmanager/krill-data';
-import type { Places } from '../paths.ts';
+import type { KrillPaths } from '../paths.ts';
 import type { Supervision } from '../supervision.ts';
 import { directoryOwners } from './own-publishers.ts';
 
@@ -41,8 +41,8 @@ interface Observation {
 export function publisherListWriter(
   {
     api,
-    places,
-  }: Pick<Supervision, 'api'> & { readonly places: Pick<Places, 'data' | 'publisherList'> },
+    paths,
+  }: Pick<Supervision, 'api'> & { readonly paths: Pick<KrillPaths, 'data' | 'publisherList'> },
   exitSignal: AbortSignal,
 ) {
   let list: PublisherList | null = null;
@@ -57,12 +57,12 @@ export function publisherListWriter(
     refusals,
   }: Observation): Promise<void> => {
     list ??= parseOrNull(
-      await orWhenMissing(null, readText(places.publisherList)),
+      await orWhenMissing(null, readText(paths.publisherList)),
       publisherListSchema,
     );
     const nowMs = Date.now();
     const names = new Set(await api.publishers());
-    const casStamp = (await orWhenMissing(null, stat(join(places.data, layout.cas))))?.mtimeMs ?? 0;
+    const casStamp = (await orWhenMissing(null, stat(join(paths.data, layout.cas))))?.mtimeMs ?? 0;
     const formerByName = new Map(list?.publishers.map((each) => [each.name, each]));
     const owners = directoryOwners(stats);
     const manifestsByName = Map.groupBy(
@@ -99,7 +99,7 @@ export function publisherListWriter(
       isFresh(nowMs - list.atMs, publisherListEveryMs) &&
       text === JSON.stringify({ ...list, atMs: nowMs });
     if (!isStored) {
-      await writeDurably(places.publisherList, text, { mode: 0o600, wanted: exitSignal });
+      await writeDurably(paths.publisherList, text, { mode: 0o600, wanted: exitSignal });
       list = newList;
     }
     lastCasStamp = casStamp;

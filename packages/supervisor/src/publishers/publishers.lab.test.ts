@@ -14,7 +14,7 @@ import { freePorts } from '@krillmanager/testkit/free-ports';
 import { OutsidePublisher, refusedObjects } from '@krillmanager/testkit/outside-publisher';
 import { eventually } from '@krillmanager/testkit/until';
 import { krillCapabilities } from '../krill/krill-capabilities.ts';
-import { placesBelow } from '../paths.ts';
+import { krillPathsBelow } from '../paths.ts';
 import { krillBuild } from '../testing/krill-build.ts';
 import { settingsWith, startLocalKrill, useRealKrill } from '../testing/local-krill.ts';
 import { type GuardContext, PublisherGuard } from './publisher-guard.ts';
@@ -94,10 +94,14 @@ async function start(secondsBetweenSerials = 0, port = 0) {
     passesSoon(async () => expect((await snapshot()).includes(`"${uri}"`)).toBe(is));
   const guard = (changes: Partial<ClusterSettings> = {}, more: Partial<GuardContext> = {}) => {
     // It has no directory for its actions, and so no budget.
-    const places = { ...placesBelow(at('supervisor')), data: krill.data, removed: at('removed') };
-    const given = { api: krill.api, say() {}, places, delayMs: secondsBetweenSerials * 1000 };
-    const over = new AbortController();
-    ends.defer(() => over.abort());
+    const paths = {
+      ...krillPathsBelow(at('supervisor')),
+      data: krill.data,
+      removed: at('removed'),
+    };
+    const given = { api: krill.api, log() {}, paths, delayMs: secondsBetweenSerials * 1000 };
+    const signal = new AbortController();
+    ends.defer(() => signal.abort());
     const made = new PublisherGuard(
       // As with an unpatched Krill, so that one customer can show each removal.
       {
@@ -106,16 +110,16 @@ async function start(secondsBetweenSerials = 0, port = 0) {
         settings: { ...settings, ...changes },
         ...more,
       },
-      over.signal,
+      signal.signal,
     );
     const told = () =>
       made.findings.faults.map((each) => `${each.code}: ${describeFault(each)}`).join('\n');
     const tells = (text: string) =>
       passesSoon(async () => {
-        await made.look();
+        await made.poll();
         expect(told()).toContain(text);
       });
-    return { look: () => made.look(), told, tells, notes: () => made.findings.notes };
+    return { poll: () => made.poll(), told, tells, notes: () => made.findings.notes };
   };
   return { at, krill, settings, customer, validate, isPublished, guard };
 }
@@ -187,7 +191,7 @@ withPatch(
         /permission_failure.*relying parties would reject the repository: \S+customer/s,
       );
     }
-    await first.look();
+    await first.poll();
     expect([(await customer.list()).size, await validate()]).toEqual([1, roas]);
     expect(await krill.api.repositoryStats()).toMatchObject({ session });
     const second = guard({}, { can });
@@ -203,7 +207,7 @@ withPatch(
     fs.rmSync(at('removed/customer'), { recursive: true });
     await customer.publish({ 'large.roa': null });
     await isPublished(`${customer.base}large.roa`, false);
-    await second.look();
+    await second.poll();
     expect(await customer.misbehave('hidden')).toContain('.partial');
   },
 );
@@ -268,8 +272,8 @@ test('objects just within the limits stay, and rpki-client takes them', async ()
   const long = `${'d'.repeat(255)}/`.repeat(3).padEnd(uriMaxLength - customer.base.length, 'n');
   await customer.publish({ 'large.roa': objectMaxBytes, 'small.roa': 100, [long]: 2000 });
   await isPublished(`${customer.base}large.roa`);
-  const { look, told, notes } = guard();
-  await look();
+  const { poll, told, notes } = guard();
+  await poll();
   expect(notes()).toEqual([
     expect.stringMatching(/customer has an object near the limit.*large.roa/),
   ]);
@@ -297,7 +301,7 @@ test('it only names the object in an upgraded cluster, for an own CA, or without
   expect(upgraded.told()).toContain('krill.removeRefusedObjects: true');
   await guard(
     {},
-    { places: { ...placesBelow(at('supervisor')), data: krill.data, removed: at('ta.tal') } },
+    { paths: { ...krillPathsBelow(at('supervisor')), data: krill.data, removed: at('ta.tal') } },
   ).tells('its removal has failed');
   await krill.api.addCa('customer');
   await guard().tells('it belongs to a CA of this Krill');
@@ -307,19 +311,19 @@ test('it only names the object in an upgraded cluster, for an own CA, or without
   krill.krillc('delete', '--ca', 'customer');
   await upgraded.tells('"krillc pubserver delete');
   krill.krillc(...(/"krillc (.*)"/.exec(upgraded.told())?.[1] ?? '').split(' '));
-  await upgraded.look();
+  await upgraded.poll();
   expect(upgraded.told()).toBe('');
 });
 
 test('between the serials of a large repository, a removal comes out, and a correction stays', async () => {
   const { customer, isPublished, guard } = await start(4);
-  const { look, tells } = guard();
+  const { poll, tells } = guard();
   await isPublished(await customer.misbehave('hidden'));
   await tells('object-removed');
   const uri = await customer.misbehave('tiny');
   await isPublished(uri);
   await customer.publish({ [uri]: 2000 });
-  await look();
+  await poll();
   await tells('object-removed');
   expect([...(await customer.list()).keys()]).toEqual([uri]);
 });
@@ -327,11 +331,11 @@ test('between the serials of a large repository, a removal comes out, and a corr
 test("a growing publisher is named while Krill's memory has room", async () => {
   const { krill, settings, customer, isPublished, guard } = await start();
   const limits = { ...settings.limits, krillMiB: 256 };
-  const { look, told } = guard({ limits });
+  const { poll, told } = guard({ limits });
   for (let n = 0; n < 30 && told() === ''; n += 1) {
     await customer.publish({ [`${n}.roa`]: 1_000_000 });
     await isPublished(`${customer.base}${n}.roa`);
-    await look();
+    await poll();
   }
   expect(told()).toMatch(/^publisher-too-large: the publisher customer has \d+ objects/);
   const status = fs.readFileSync(`/proc/${krill.process.pid}/status`, 'utf8');

@@ -3,21 +3,22 @@ import { field, parseOrNull, type RecordOf, recordOf } from '@krillmanager/core'
 import { orWhenMissing, readText, writeDurably } from '@krillmanager/host';
 import type { Actor } from '../actions.ts';
 import { leaveSession } from '../leave-session.ts';
-import type { Places } from '../paths.ts';
+import type { KrillPaths } from '../paths.ts';
 import type { Supervision } from '../supervision.ts';
 
 /** The publishers whose refused objects may be in the deltas of this session. */
 type RefusedRecord = RecordOf<typeof recordSchema>;
 const recordSchema = recordOf(() => ({ session: field.text, publishers: field.texts }));
 
-type Krill = Actor & Pick<Supervision, 'api'> & { readonly places: Pick<Places, 'refusedDeltas'> };
+type Krill = Actor &
+  Pick<Supervision, 'api'> & { readonly paths: Pick<KrillPaths, 'refusedDeltas'> };
 
 /**
  * With a cache, rpki-client fails on some refused deltas for as long as they are listed. So a session
  * has to end once such an object is gone. The volume keeps that need, because it may outlast a failover.
  */
-export function refusedDeltas(krill: Krill, over: AbortSignal) {
-  const path = krill.places.refusedDeltas;
+export function refusedDeltas(krill: Krill, signal: AbortSignal) {
+  const path = krill.paths.refusedDeltas;
   let record: RefusedRecord | null | undefined;
   const load = async (): Promise<RefusedRecord | null> => {
     if (record === undefined)
@@ -32,7 +33,7 @@ export function refusedDeltas(krill: Krill, over: AbortSignal) {
       if (publishers.every((each) => known.includes(each))) return;
       record = { session, publishers: [...new Set([...known, ...publishers])] };
       // On a full volume, the objects still have to be reported.
-      await writeDurably(path, JSON.stringify(record), { mode: 0o600, wanted: over }).catch(
+      await writeDurably(path, JSON.stringify(record), { mode: 0o600, wanted: signal }).catch(
         () => undefined,
       );
     },
@@ -43,7 +44,7 @@ export function refusedDeltas(krill: Krill, over: AbortSignal) {
       const because = 'its deltas had objects that validators refuse';
       const outcome = await leaveSession(krill, { session: due.session, because });
       if (outcome !== 'left') return outcome;
-      over.throwIfAborted();
+      signal.throwIfAborted();
       await rm(path, { force: true });
       record = null;
       return outcome;

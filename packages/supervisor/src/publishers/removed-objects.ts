@@ -96,10 +96,10 @@ export async function readRemovals(directory: string): Promise<readonly Removal[
 export async function dropFormerPublishers(
   directory: string,
   removals: readonly Removal[],
-  present: object,
+  current: object,
 ): Promise<void> {
   for (const { publisher, atMs } of removals) {
-    if (Object.hasOwn(present, publisher) || Date.now() - atMs < keptMs) continue;
+    if (Object.hasOwn(current, publisher) || Date.now() - atMs < keptMs) continue;
     await rm(join(directory, directoryOf(publisher)), { recursive: true, force: true });
   }
 }

@@ -4,23 +4,23 @@ import { expect, test } from '@jest/globals';
 import { allNodesWereDown } from '@krillmanager/core';
 import { monotonicMs } from '@krillmanager/host';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
-import { placesBelow } from '../paths.ts';
+import { krillPathsBelow } from '../paths.ts';
 import { awaitWitnesses } from './await-witnesses.ts';
 
 function bootedNode() {
-  const places = placesBelow(temporaryDirectory());
-  for (const file of [places.clock, places.waiting]) mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(places.clock, JSON.stringify({ state: 'synchronised', offsetMs: 0 }));
+  const paths = krillPathsBelow(temporaryDirectory());
+  for (const file of [paths.clock, paths.waiting]) mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(paths.clock, JSON.stringify({ state: 'synchronised', offsetMs: 0 }));
   const stop = new AbortController();
   return {
-    places,
+    paths,
     stop,
     report: (doubt: string | null, agoMs = 0) =>
-      writeFileSync(places.witnesses, JSON.stringify({ askedAtMs: monotonicMs() - agoMs, doubt })),
+      writeFileSync(paths.witnesses, JSON.stringify({ askedAtMs: monotonicMs() - agoMs, doubt })),
     /** @param onWait what happens once the supervisor waits */
     start: (onWait: () => void, timeoutMs?: number) => {
-      const say = (line: string) => line.startsWith('waiting') && onWait();
-      return awaitWitnesses({ places, say }, stop.signal, timeoutMs);
+      const log = (line: string) => line.startsWith('waiting') && onWait();
+      return awaitWitnesses({ paths, log }, stop.signal, timeoutMs);
     },
   };
 }
@@ -30,9 +30,9 @@ const failIfWaiting = (): never => {
 };
 
 test('a failover waits for nobody, whatever the last report says', async () => {
-  const { places, report, start } = bootedNode();
+  const { paths, report, start } = bootedNode();
   report(allNodesWereDown);
-  writeFileSync(places.krillSeen, '');
+  writeFileSync(paths.krillSeen, '');
   expect(await start(failIfWaiting)).toBeNull();
 });
 
@@ -46,22 +46,22 @@ test.each([
   { before: null, after: 'b has booted' },
   { before: 'b does not answer', after: null },
 ])('only answers from after the locks count: %j', async ({ before, after }) => {
-  const { places, report, start } = bootedNode();
+  const { paths, report, start } = bootedNode();
   report(before, 1000);
   expect(await start(() => report(after))).toBe(after);
   // Otherwise Docker's health check fails meanwhile.
-  expect(existsSync(places.waiting)).toBe(true);
+  expect(existsSync(paths.waiting)).toBe(true);
 });
 
 test('the wait ends if the agent has seen the former Krill, and asks no more', async () => {
-  const { places, start } = bootedNode();
-  expect(await start(() => writeFileSync(places.krillSeen, ''))).toBeNull();
+  const { paths, start } = bootedNode();
+  expect(await start(() => writeFileSync(paths.krillSeen, ''))).toBeNull();
 });
 
 test.each<[string, (node: ReturnType<typeof bootedNode>) => void]>([
   ['has release 1.4.0', () => undefined],
   ['has stopped', ({ report }) => report(null, 1000)],
-  ['has left a damaged report', ({ places }) => writeFileSync(places.witnesses, '{"doubt":null}')],
+  ['has left a damaged report', ({ paths }) => writeFileSync(paths.witnesses, '{"doubt":null}')],
 ])('if the agent %s, a session begins', async (_how, prepare) => {
   const node = bootedNode();
   prepare(node);

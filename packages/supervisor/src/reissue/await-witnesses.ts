@@ -17,25 +17,25 @@ const readEveryMs = 200;
  * @returns why Krill's data may have been reverted; null if that is ruled out
  */
 export async function awaitWitnesses(
-  { places, say }: Pick<Supervision, 'places' | 'say'>,
+  { paths, log }: Pick<Supervision, 'paths' | 'log'>,
   signal: AbortSignal,
   timeoutMs = witnessesAwaitedMs,
 ): Promise<string | null> {
   const sinceMs = monotonicMs();
-  if ((await readClock(places)) === null) return null;
-  for (let isFirst = true; !existsSync(places.krillSeen); isFirst = false) {
-    const report = await readGuarded(places.witnesses, witnessReportSchema).catch(() => null);
+  if ((await readClock(paths)) === null) return null;
+  for (let isFirst = true; !existsSync(paths.krillSeen); isFirst = false) {
+    const report = await readGuarded(paths.witnesses, witnessReportSchema).catch(() => null);
     if (report?.doubt === allNodesWereDown) return report.doubt;
     if (report !== null && report.askedAtMs >= sinceMs) {
-      if (report.doubt === null) say('the other nodes rule out a revert');
+      if (report.doubt === null) log('the other nodes rule out a revert');
       return report.doubt;
     }
     if (monotonicMs() - sinceMs >= timeoutMs)
       return "a revert cannot be ruled out: this node's agent has neither seen Krill nor asked the other nodes";
     if (isFirst) {
       const because = 'waiting until the agent has asked the other nodes whether they stayed up';
-      await writeFile(places.waiting, because);
-      say(because);
+      await writeFile(paths.waiting, because);
+      log(because);
     }
     await pause(readEveryMs, undefined, { signal });
   }

@@ -8,7 +8,7 @@ import {
   hasClockJumped,
 } from '@krillmanager/core';
 import { monotonicMs } from '@krillmanager/host';
-import type { Places } from '../paths.ts';
+import type { KrillPaths } from '../paths.ts';
 import { refusalEveryMs } from '../policy.ts';
 import { readGuarded, report } from '../records.ts';
 import type { Supervision } from '../supervision.ts';
@@ -16,27 +16,34 @@ import type { Supervision } from '../supervision.ts';
 export const clockOffsetMs = (): number => Date.now() - monotonicMs();
 
 /** Null under an agent of an earlier release. */
-export const readClock = ({ clock }: Places): Promise<ClockReport | null> =>
+export const readClock = ({ clock }: KrillPaths): Promise<ClockReport | null> =>
   readGuarded(clock, clockReportSchema).catch(() => null);
 
-export async function isSynchronised(places: Places): Promise<boolean> {
-  const clock = await readClock(places);
+export async function isSynchronised(paths: KrillPaths): Promise<boolean> {
+  const clock = await readClock(paths);
   return clock?.state === 'synchronised' && !hasClockJumped(clockOffsetMs(), clock.offsetMs);
 }
 
 /** A clock is most often wrong at a boot. What Krill signs with it may be invalid. */
-export async function awaitClock({ places, say, signal }: Supervision): Promise<void> {
+export async function awaitClock({ paths, log, signal }: Supervision): Promise<void> {
   const endMs = monotonicMs() + clockAwaitedMs;
   const isAwaited = async () =>
-    monotonicMs() < endMs && (await readClock(places))?.state === 'awaited';
+    monotonicMs() < endMs && (await readClock(paths))?.state === 'awaited';
   if (!(await isAwaited())) return;
   const code: FaultCode = 'clock-awaited';
   const because = 'the clock is not synchronised yet';
-  const todo = `see "timedatectl"; Krill starts ${durationText(clockAwaitedMs)} after the boot at the latest`;
-  say(`waiting: ${because}`);
-  await writeFile(places.waiting, because);
+  const remedy = `see "timedatectl"; Krill starts ${durationText(clockAwaitedMs)} after the boot at the latest`;
+  log(`waiting: ${because}`);
+  await writeFile(paths.waiting, because);
   do {
-    await report(places, { code, because, todo, startOver: false, waits: true, atMs: Date.now() });
+    await report(paths, {
+      code,
+      because,
+      todo: remedy,
+      startOver: false,
+      waits: true,
+      atMs: Date.now(),
+    });
     await pause(refusalEveryMs, undefined, { signal });
   } while (await isAwaited());
 }

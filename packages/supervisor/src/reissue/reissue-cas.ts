@@ -1,6 +1,6 @@
 import { type KrillCapabilities, minuteMs } from '@krillmanager/core';
 import { isOutdated, issuingTasks, outdateManifests, runTasksNow } from '@krillmanager/krill-data';
-import type { Places } from '../paths.ts';
+import type { KrillPaths } from '../paths.ts';
 import type { Supervision } from '../supervision.ts';
 
 /** The trust anchor of a test bed. Without one, it is ignored. */
@@ -17,7 +17,7 @@ export type ReissueCas = (
 ) => Promise<ReadonlyMap<string, unknown>>;
 
 interface Krill extends Pick<Supervision, 'api'> {
-  readonly places: Pick<Places, 'data'>;
+  readonly paths: Pick<KrillPaths, 'data'>;
   readonly can: Pick<KrillCapabilities, 'replacesPostdated'>;
   /** Krill renews a manifest this long before its end. */
   readonly renewalMs: number;
@@ -28,24 +28,24 @@ const timeoutMs = minuteMs;
 
 /** The same for every Krill, by the means with which `restore` prepares older data (docs/adr/0035). */
 export const reissueCas =
-  ({ places: { data }, api, can, renewalMs }: Krill, over: AbortSignal): ReissueCas =>
+  ({ paths: { data }, api, can, renewalMs }: Krill, signal: AbortSignal): ReissueCas =>
   async (all, requireClock) => {
     const errors = new Map<string, unknown>();
     const cas = all.filter((ca) => ca !== anchor);
     for (const ca of cas) {
       await requireClock();
       try {
-        await outdateManifests(data, ca, { least: Date.now(), renewalMs }, over);
+        await outdateManifests(data, ca, { least: Date.now(), renewalMs }, signal);
         if (can.replacesPostdated) await api.replacePostdated(ca);
       } catch (error) {
-        over.throwIfAborted();
+        signal.throwIfAborted();
         errors.set(ca, error);
       }
     }
     const tasks = [issuingTasks.cas, ...(all.includes(anchor) ? [issuingTasks.anchor] : [])];
     const late = AbortSignal.timeout(timeoutMs);
     try {
-      await runTasksNow(data, tasks, AbortSignal.any([over, late]));
+      await runTasksNow(data, tasks, AbortSignal.any([signal, late]));
     } catch (error) {
       if (late.aborted) return errors;
       throw error;

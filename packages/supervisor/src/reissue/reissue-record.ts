@@ -2,13 +2,13 @@ import type { ReissueRecord } from '@krillmanager/core';
 import { reissueSchema } from '@krillmanager/core';
 import { writeDurably } from '@krillmanager/host';
 import { raiseAnchor } from '@krillmanager/krill-data';
-import type { Places } from '../paths.ts';
+import type { KrillPaths } from '../paths.ts';
 import { readGuarded } from '../records.ts';
 import { Refusal } from '../refusal.ts';
 
-export async function readReissue(places: Places): Promise<ReissueRecord> {
+export async function readReissue(paths: KrillPaths): Promise<ReissueRecord> {
   try {
-    return (await readGuarded(places.reissue, reissueSchema)) ?? { because: null, order: null };
+    return (await readGuarded(paths.reissue, reissueSchema)) ?? { because: null, order: null };
   } catch (error) {
     // One reissue too many does no harm, and replaces the damaged record.
     if (error instanceof Refusal) return { because: 'boot', order: null };
@@ -16,8 +16,8 @@ export async function readReissue(places: Places): Promise<ReissueRecord> {
   }
 }
 
-export const writeReissue = (places: Places, record: ReissueRecord, wanted: AbortSignal) =>
-  writeDurably(places.reissue, JSON.stringify(record), { mode: 0o600, wanted });
+export const writeReissue = (paths: KrillPaths, record: ReissueRecord, wanted: AbortSignal) =>
+  writeDurably(paths.reissue, JSON.stringify(record), { mode: 0o600, wanted });
 
 /**
  * Nothing shows whether servers that were down have been reverted to a snapshot. So an RRDP session
@@ -25,12 +25,12 @@ export const writeReissue = (places: Places, record: ReissueRecord, wanted: Abor
  * @param doubt why no witness rules out a revert
  */
 export async function recordColdStart(
-  places: Places,
+  paths: KrillPaths,
   doubt: string,
   wanted: AbortSignal,
 ): Promise<void> {
-  const record = await readReissue(places);
+  const record = await readReissue(paths);
   const because = record.because ?? 'boot';
-  await writeReissue(places, { ...record, because, needsSession: true, doubt }, wanted);
-  await raiseAnchor(places.data, Date.now(), wanted);
+  await writeReissue(paths, { ...record, because, needsSession: true, doubt }, wanted);
+  await raiseAnchor(paths.data, Date.now(), wanted);
 }

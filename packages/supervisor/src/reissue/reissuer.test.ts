@@ -5,7 +5,7 @@ import type { ClockState } from '@krillmanager/core';
 import { allNodesWereDown, hourMs, minuteMs } from '@krillmanager/core';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { lastActions } from '../actions.ts';
-import { placesBelow } from '../paths.ts';
+import { krillPathsBelow } from '../paths.ts';
 import { apiWith } from '../testing/answers-of-krill.ts';
 import { clockOffsetMs } from './clock.ts';
 import { readReissue, recordColdStart } from './reissue-record.ts';
@@ -14,12 +14,12 @@ import { Reissuer } from './reissuer.ts';
 const never = new AbortController().signal;
 
 function krillWith(count: number, publishes = true) {
-  const places = placesBelow(temporaryDirectory());
+  const paths = krillPathsBelow(temporaryDirectory());
   const put = (path: string, record: object | string = ''): void => {
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, JSON.stringify(record));
   };
-  put(places.state);
+  put(paths.state);
   const state = {
     serialAtMs: Date.now(),
     session: 1,
@@ -43,25 +43,24 @@ function krillWith(count: number, publishes = true) {
     const failed = cas.filter((ca) => ca === state.failing);
     return new Map(failed.map((ca) => [ca, new Error(`${ca} cannot sign`)]));
   };
-  const start = () =>
-    new Reissuer({ places, api, publishes, reissue, say: () => undefined }, never);
+  const start = () => new Reissuer({ paths, api, publishes, reissue, log: () => undefined }, never);
   let reissuer = start();
   const clockIs = (state: ClockState, jumpedMs = 0) =>
-    put(places.clock, { state, offsetMs: clockOffsetMs() + jumpedMs });
+    put(paths.clock, { state, offsetMs: clockOffsetMs() + jumpedMs });
   clockIs('synchronised');
   return {
-    places,
+    paths,
     state,
     put,
     clockIs,
     findings: () => reissuer.findings,
     start: async (doubt: string | null = allNodesWereDown) => {
-      if (doubt !== null) await recordColdStart(places, doubt, never);
+      if (doubt !== null) await recordColdStart(paths, doubt, never);
       reissuer = start();
     },
     /** The calls of a look after so many minutes. */
     at: async (minutes: number) => {
-      await reissuer.look(minutes * minuteMs);
+      await reissuer.poll(minutes * minuteMs);
       return calls.splice(0);
     },
   };
@@ -78,18 +77,18 @@ test('after all nodes were down, a session begins, and each CA reissues twice', 
 });
 
 test('the events give the reason for the doubt, also after a failover', async () => {
-  const { start, at, put, places } = krillWith(1);
-  put(places.actions, { actions: [] });
+  const { start, at, put, paths } = krillWith(1);
+  put(paths.actions, { actions: [] });
   await start('b does not answer');
   await start(null);
   await at(0);
-  const events = lastActions({ places, say: () => undefined });
+  const events = lastActions({ paths, log: () => undefined });
   expect(events.map(({ text }) => text)).toEqual([
     'beginning a new RRDP session after 1, because b does not answer',
     'reissuing all manifests: b does not answer',
   ]);
   await at(7);
-  expect(await readReissue(places)).toEqual({ because: null, order: null, needsSession: false });
+  expect(await readReissue(paths)).toEqual({ because: null, order: null, needsSession: false });
 });
 
 test('a second power cut during the reissue begins another session', async () => {
@@ -108,14 +107,14 @@ test('a session that takes longer than its answer may is not begun again', async
 });
 
 test('past its budget, a session stays due. An order of the operator does not wait', async () => {
-  const { start, at, put, places, findings } = krillWith(1);
+  const { start, at, put, paths, findings } = krillWith(1);
   const spent = { number: 1, atMs: Date.now(), code: 'session-reset', text: '' };
-  put(places.actions, { actions: [spent, spent, spent] });
+  put(paths.actions, { actions: [spent, spent, spent] });
   await start();
   expect(await at(0)).toEqual([]);
   expect(findings().faults).toMatchObject([{ code: 'action-over-budget' }]);
-  expect(await readReissue(places)).toMatchObject({ needsSession: true });
-  put(places.reissueOrder, { id: 'now', atMs: Date.now() });
+  expect(await readReissue(paths)).toMatchObject({ needsSession: true });
+  put(paths.reissueOrder, { id: 'now', atMs: Date.now() });
   expect([await at(1), findings().faults]).toEqual([inNewSession, []]);
 });
 
@@ -158,7 +157,7 @@ test.each<[ClockState, number]>([
 ])(
   'with a clock that is %s and has jumped by %i ms, only the command reissues',
   async (state, jumpedMs) => {
-    const { start, at, findings, clockIs, put, places } = krillWith(1);
+    const { start, at, findings, clockIs, put, paths } = krillWith(1);
     clockIs(state, jumpedMs);
     await start();
     expect(await at(0)).toEqual(['session_reset']);
@@ -166,17 +165,17 @@ test.each<[ClockState, number]>([
       faults: [],
       notes: [expect.stringContaining('"krillmanager reissue"')],
     });
-    put(places.reissueOrder, { id: 'by another clock', atMs: Date.now() - hourMs });
+    put(paths.reissueOrder, { id: 'by another clock', atMs: Date.now() - hourMs });
     expect(await at(1)).toEqual([]);
-    put(places.reissueOrder, { id: 'now', atMs: Date.now() });
+    put(paths.reissueOrder, { id: 'now', atMs: Date.now() });
     expect([await at(2), await at(9), await at(20)]).toEqual([inNewSession, round, []]);
-    expect(await readReissue(places)).toMatchObject({ because: null, order: 'now' });
+    expect(await readReissue(paths)).toMatchObject({ because: null, order: 'now' });
   },
 );
 
 test('a clock behind the data is a fault. Once it is synchronised, tasks come forward', async () => {
-  const { at, findings, clockIs, put, places, state } = krillWith(1);
-  const pending = `${places.data}/tasks/pending`;
+  const { at, findings, clockIs, put, paths, state } = krillWith(1);
+  const pending = `${paths.data}/tasks/pending`;
   state.serialAtMs += 2 * hourMs;
   put(`${pending}/${state.serialAtMs + 10 * hourMs}-sync_c0_with_parent_p`);
   clockIs('unsynchronised');
@@ -192,9 +191,9 @@ test('a clock behind the data is a fault. Once it is synchronised, tasks come fo
 });
 
 test("the usual difference between two nodes' clocks is no jump", async () => {
-  const { at, state, put, places } = krillWith(1);
+  const { at, state, put, paths } = krillWith(1);
   state.serialAtMs += 55_000;
-  put(`${places.data}/tasks/pending/${state.serialAtMs + hourMs}-all_cas_renew_objects_if_needed`);
+  put(`${paths.data}/tasks/pending/${state.serialAtMs + hourMs}-all_cas_renew_objects_if_needed`);
   expect(await at(0)).toEqual([]);
 });
 
@@ -214,8 +213,8 @@ test('a CA that fails holds up no other, and is a fault until it is gone', async
 });
 
 test('a damaged record does not keep Krill from starting', async () => {
-  const { start, at, put, places } = krillWith(1);
-  put(places.reissue, 'damaged');
+  const { start, at, put, paths } = krillWith(1);
+  put(paths.reissue, 'damaged');
   await start();
   expect(await at(0)).toEqual(afterBoot);
 });

@@ -34,9 +34,9 @@ const repeatAfterMs = 5 * minuteMs + 10_000;
 /** An older order says nothing about the clock. */
 const confirmsForMs = 5 * minuteMs;
 
-const retriesPerLook = 5;
+const retriesPerPoll = 5;
 
-interface Krill extends Pick<Supervision, 'places' | 'api' | 'say'> {
+interface Krill extends Pick<Supervision, 'paths' | 'api' | 'log'> {
   /** It has its own repository. */
   readonly publishes: boolean;
   readonly reissue: ReissueCas;
@@ -55,7 +55,7 @@ interface Round {
  */
 export class Reissuer {
   readonly #krill: Krill;
-  readonly #over: AbortSignal;
+  readonly #signal: AbortSignal;
   #record: ReissueRecord = { because: null, order: null };
   #isLoaded = false;
   #round: Round | null = null;
@@ -71,21 +71,21 @@ export class Reissuer {
   #failure: { readonly why: string; readonly times: number } | null = null;
 
   /** @param over aborts when Krill has exited */
-  constructor(krill: Krill, over: AbortSignal) {
+  constructor(krill: Krill, signal: AbortSignal) {
     this.#krill = krill;
-    this.#over = over;
+    this.#signal = signal;
   }
 
   /** Until Krill ends. Never rejects. */
   async run(everyMs: number): Promise<void> {
-    while (!this.#over.aborted) {
-      await this.look();
-      await pause(everyMs, undefined, { signal: this.#over }).catch(() => undefined);
+    while (!this.#signal.aborted) {
+      await this.poll();
+      await pause(everyMs, undefined, { signal: this.#signal }).catch(() => undefined);
     }
   }
 
   /** @param nowMs monotonic */
-  async look(nowMs = performance.now()): Promise<void> {
+  async poll(nowMs = performance.now()): Promise<void> {
     try {
       await this.#advance(nowMs);
     } catch (error) {
@@ -108,12 +108,12 @@ export class Reissuer {
   }
 
   async #advance(nowMs: number): Promise<void> {
-    const { places, api, publishes } = this.#krill;
-    if (!this.#isLoaded) [this.#record, this.#isLoaded] = [await readReissue(places), true];
+    const { paths, api, publishes } = this.#krill;
+    if (!this.#isLoaded) [this.#record, this.#isLoaded] = [await readReissue(paths), true];
     await this.#takeOrder();
     const stats = publishes ? await api.repositoryStats() : null;
     const serialAheadMs = stats === null ? 0 : Date.parse(stats.last_update) - Date.now();
-    this.#aheadMs = Math.max(serialAheadMs, (await readSchedulersTime(places.data)) - Date.now());
+    this.#aheadMs = Math.max(serialAheadMs, (await readSchedulersTime(paths.data)) - Date.now());
     if (this.#aheadMs > toleratedMs) await this.#demand('clock');
     const { because } = this.#record;
     if (because === null) {
@@ -128,13 +128,13 @@ export class Reissuer {
   }
 
   async #advanceRound(because: Reason, nowMs: number): Promise<void> {
-    const { places } = this.#krill;
+    const { paths } = this.#krill;
     if (this.#round === null) {
       actionsOf(this.#krill).record(
         'reissue',
         `reissuing all manifests: ${this.#explain(because)}`,
       );
-      if (this.#aheadMs > toleratedMs) await advanceTasks(places.data, this.#aheadMs, Date.now());
+      if (this.#aheadMs > toleratedMs) await advanceTasks(paths.data, this.#aheadMs, Date.now());
       this.#round = { left: await this.#listCas(), isRepeat: false, dueMs: nowMs };
     }
     await this.#continueRound(this.#round, nowMs);
@@ -152,8 +152,8 @@ export class Reissuer {
    * same moment, and the serials of the reissue replace them.
    * @returns whether it has begun
    */
-  async #beginSession(present: string, because: Reason): Promise<boolean> {
-    this.#leaving ??= present;
+  async #beginSession(current: string, because: Reason): Promise<boolean> {
+    this.#leaving ??= current;
     const end = {
       session: this.#leaving,
       because: this.#explain(because),
@@ -174,7 +174,7 @@ export class Reissuer {
   }
 
   async #takeOrder(): Promise<void> {
-    const order = await readGuarded(this.#krill.places.reissueOrder, reissueOrderSchema).catch(
+    const order = await readGuarded(this.#krill.paths.reissueOrder, reissueOrderSchema).catch(
       () => null,
     );
     if (order === null || order.id === (this.#order?.id ?? this.#record.order)) return;
@@ -191,15 +191,15 @@ export class Reissuer {
   async #trustsClock(): Promise<boolean> {
     const confirmed = this.#order?.offsetMs ?? null;
     const isConfirmed = confirmed !== null && !hasClockJumped(clockOffsetMs(), confirmed);
-    this.#isInDoubt = !isConfirmed && !(await isSynchronised(this.#krill.places));
+    this.#isInDoubt = !isConfirmed && !(await isSynchronised(this.#krill.paths));
     return !this.#isInDoubt;
   }
 
   async #continueRound(round: Round, nowMs: number): Promise<void> {
-    const [present, beganMs] = [await this.#listCas(), performance.now()];
+    const [current, beganMs] = [await this.#listCas(), performance.now()];
     const due = nowMs < round.dueMs ? [] : [...round.left].slice(0, reissuePace.cas);
-    const turn = new Set([...due, ...[...this.#failed].slice(0, retriesPerLook)]);
-    const errors = await this.#reissue([...turn.intersection(present)], round);
+    const turn = new Set([...due, ...[...this.#failed].slice(0, retriesPerPoll)]);
+    const errors = await this.#reissue([...turn.intersection(current)], round);
     for (const ca of due) round.left.delete(ca);
     for (const ca of turn) this.#failed.delete(ca);
     for (const ca of errors.keys()) this.#failed.add(ca);
@@ -207,11 +207,11 @@ export class Reissuer {
     if (this.#order !== null) await this.#store({ order: this.#order.id });
     if (round.left.size === 0 && !round.isRepeat) {
       const dueMs = nowMs + (performance.now() - beganMs) + repeatAfterMs;
-      this.#round = { left: present, isRepeat: true, dueMs };
+      this.#round = { left: current, isRepeat: true, dueMs };
     } else if (round.left.size + this.#failed.size === 0) {
       await this.#store({ because: null, doubt: undefined });
       this.#round = null;
-      this.#krill.say('all manifests are reissued');
+      this.#krill.log('all manifests are reissued');
     }
     if (errors.size > 0) throw errors.values().next().value;
     this.#failure = null;
@@ -237,7 +237,7 @@ export class Reissuer {
   async #store(change: Partial<ReissueRecord>): Promise<void> {
     const record = { ...this.#record, ...change };
     if (isDeepStrictEqual(record, this.#record)) return;
-    await writeReissue(this.#krill.places, record, this.#over);
+    await writeReissue(this.#krill.paths, record, this.#signal);
     this.#record = record;
   }
 }
@@ -255,8 +255,8 @@ function describeDoubt(because: Reason, reason: string, aheadMs: number): Reissu
   const why =
     aheadMs > toleratedMs ? `the clock is ${durationText(aheadMs)} behind Krill's data` : reason;
   const what = `a reissue of all manifests is due, because ${why}. It waits for a synchronised clock`;
-  const todo = 'see "timedatectl". If the clock is right, run "krillmanager reissue"';
+  const remedy = 'see "timedatectl". If the clock is right, run "krillmanager reissue"';
   return because !== 'boot'
-    ? { faults: [fault('clock-behind', what, todo)], notes: [] }
-    : { faults: [], notes: [`${what}; ${todo}`] };
+    ? { faults: [fault('clock-behind', what, remedy)], notes: [] }
+    : { faults: [], notes: [`${what}; ${remedy}`] };
 }

@@ -15,7 +15,7 @@ import { actionsOf } from '../actions.ts';
 import { readGuarded } from '../records.ts';
 import type { Supervision } from '../supervision.ts';
 
-export type Repairer = Pick<Supervision, 'places' | 'api' | 'say'>;
+export type Repairer = Pick<Supervision, 'paths' | 'api' | 'log'>;
 
 /** A repair is two calls, and the child has no certificate between them. So it is stored first. */
 type Repair = RecordOf<typeof repairSchema>;
@@ -47,7 +47,7 @@ export async function repairChild(
   stale: StaleSuspension,
   wanted: AbortSignal,
 ): Promise<Obstacle | null> {
-  const { api, places } = krill;
+  const { api, paths } = krill;
   const { child, isLost } = stale;
   const obstacle = await (isLost ? checkUnsuspend : checkImport)(krill, ca, stale);
   if (obstacle !== null) return obstacle;
@@ -59,16 +59,16 @@ export async function repairChild(
   // The operator may have suspended it just now.
   if ((await api.child(ca, child)).state !== 'active') return null;
   const repair = { ca, child, exported: isLost ? null : await api.exportChild(ca, child) };
-  await writeDurably(places.childRepair, JSON.stringify(repair), { mode: 0o600, wanted });
+  await writeDurably(paths.childRepair, JSON.stringify(repair), { mode: 0o600, wanted });
   try {
     await (isLost ? api.suspendChild(ca, child, true) : api.removeChild(ca, child));
   } catch (error) {
     // The operator has removed it just now, so it must not come back.
-    if (messageOf(error).includes('ca-child-unknown')) await rm(places.childRepair);
+    if (messageOf(error).includes('ca-child-unknown')) await rm(paths.childRepair);
     throw error;
   }
   await secondCall(krill, repair);
-  await rm(places.childRepair);
+  await rm(paths.childRepair);
   const done = isLost ? 'has its lost certificate back' : 'is imported anew';
   actions.record(
     'child-repair',
@@ -82,8 +82,8 @@ const secondCall = ({ api }: Repairer, { ca, child, exported }: Repair) =>
 
 /** Finishes a repair that a crash or an error has interrupted. @throws Error that names the child */
 export async function resumeRepair(krill: Repairer): Promise<void> {
-  const { api, places, say } = krill;
-  const repair = await readGuarded(places.childRepair, repairSchema);
+  const { api, paths, log } = krill;
+  const repair = await readGuarded(paths.childRepair, repairSchema);
   if (repair === null) return;
   const { ca, child, exported } = repair;
   try {
@@ -93,12 +93,12 @@ export async function resumeRepair(krill: Repairer): Promise<void> {
       if (exported && !containsResources(info.resources, exported.resources))
         throw new Error(`the CA does not hold all of ${resourcesText(exported.resources)}`);
       await secondCall(krill, repair);
-      say(`the interrupted repair of child ${child} of CA ${ca} is finished`);
+      log(`the interrupted repair of child ${child} of CA ${ca} is finished`);
     }
   } catch (cause) {
     throw new Error(`child ${child} of CA ${ca}: ${messageOf(cause)}`, { cause });
   }
-  await rm(places.childRepair);
+  await rm(paths.childRepair);
 }
 
 /** With such a suspended certificate, an unsuspension would revoke the key for good. */

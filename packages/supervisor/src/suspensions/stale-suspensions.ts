@@ -4,8 +4,8 @@ import { lateChecks } from '../policy.ts';
 import { type Obstacle, type Repairer, repairChild, resumeRepair } from './repair-child.ts';
 
 /** Krill has no cheap list of the CAs with children, so each check asks some CAs. */
-const askedPerLook = 20;
-const repairsPerLook = 10;
+const askedPerPoll = 20;
+const repairsPerPoll = 10;
 
 interface Left extends StaleSuspension {
   readonly ca: string;
@@ -25,7 +25,7 @@ const seeLog = 'see "krillmanager logs krill"';
  */
 export class StaleSuspensions {
   readonly #krill: Krill;
-  readonly #over: AbortSignal;
+  readonly #signal: AbortSignal;
   readonly #parents = new Map<string, ChildCertificates>();
   /** The CA that was asked longest ago comes first. */
   #asked = new Set<string>();
@@ -34,13 +34,13 @@ export class StaleSuspensions {
   #interrupted: string | null = null;
 
   /** @param over aborts when Krill has exited */
-  constructor(krill: Krill, over: AbortSignal) {
+  constructor(krill: Krill, signal: AbortSignal) {
     this.#krill = krill;
-    this.#over = over;
+    this.#signal = signal;
   }
 
   /** Never rejects. */
-  async look(): Promise<void> {
+  async poll(): Promise<void> {
     const errors: unknown[] = [];
     const keep = (error: unknown): void => void errors.push(error);
     this.#interrupted = await resumeRepair(this.#krill).then(() => null, messageOf);
@@ -50,7 +50,7 @@ export class StaleSuspensions {
     }
     await this.#findParents().catch(keep);
     const left: Left[] = [];
-    const budget = { repairs: repairsPerLook };
+    const budget = { repairs: repairsPerPoll };
     for (const [ca, certificates] of this.#parents)
       await this.#repairChildren(ca, certificates, budget).then((some) => left.push(...some), keep);
     this.#left = left;
@@ -80,17 +80,17 @@ export class StaleSuspensions {
   }
 
   async #findParents(): Promise<void> {
-    const { api, places } = this.#krill;
+    const { api, paths } = this.#krill;
     const cas = new Set(await api.cas());
     for (const ca of this.#parents.keys()) if (!cas.has(ca)) this.#parents.delete(ca);
     this.#asked = new Set([...this.#asked].filter((ca) => cas.has(ca)));
     const turn = [...cas.difference(this.#asked), ...this.#asked];
-    const due = turn.filter((ca) => !this.#parents.has(ca)).slice(0, askedPerLook);
+    const due = turn.filter((ca) => !this.#parents.has(ca)).slice(0, askedPerPoll);
     for (const ca of due) {
       this.#asked.delete(ca);
       this.#asked.add(ca);
       const { children, parents } = await api.ca(ca);
-      if (children.length > 0) this.#parents.set(ca, new ChildCertificates(places.data, ca));
+      if (children.length > 0) this.#parents.set(ca, new ChildCertificates(paths.data, ca));
       // Among thousands of hosted CAs, this finds their parent at once.
       for (const { handle } of parents)
         if (cas.has(handle) && !this.#asked.has(handle) && !due.includes(handle)) due.push(handle);
@@ -104,8 +104,8 @@ export class StaleSuspensions {
     for (const isLost of this.#krill.can.keepsUnsuspended ? [true] : [true, false]) {
       for (const stale of await certificates.findStale()) {
         if (stale.isLost !== isLost || (!isLost && budget.repairs === 0)) continue;
-        this.#over.throwIfAborted();
-        const obstacle = await repairChild(this.#krill, ca, stale, this.#over).catch(
+        this.#signal.throwIfAborted();
+        const obstacle = await repairChild(this.#krill, ca, stale, this.#signal).catch(
           (error: unknown) => ({ why: `its repair fails: ${messageOf(error)}`, todo: seeLog }),
         );
         if (obstacle !== null) left.push({ ...stale, ca, obstacle });

@@ -3,7 +3,7 @@ import { existsSync, readdirSync, readFileSync, renameSync } from 'node:fs';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, jest, test } from '@jest/globals';
 import { type KrillTransport, krillApi, overSocket } from '@krillmanager/krill-api';
 import { ChildCertificates, readCertifiedKeys } from '@krillmanager/krill-data';
-import { placesBelow } from '../paths.ts';
+import { krillPathsBelow } from '../paths.ts';
 import { timeoutMs } from '../testing/killable.ts';
 import { krillBuild } from '../testing/krill-build.ts';
 import { LoneKrill } from '../testing/lone-krill.ts';
@@ -58,12 +58,12 @@ const recordFile = () => `${krill.root}/child-repair.json`;
 
 /** As a new supervisor. */
 function supervisor(through = (send: KrillTransport) => send) {
-  const places = { ...placesBelow(krill.root), data: krill.data, childRepair: recordFile() };
+  const paths = { ...krillPathsBelow(krill.root), data: krill.data, childRepair: recordFile() };
   const api = krillApi(through(overSocket(krill.socket, timeoutMs)));
   const can = { keepsUnsuspended: krill.program !== unpatched };
-  const suspensions = new StaleSuspensions({ places, api, can, say: () => undefined }, never);
+  const suspensions = new StaleSuspensions({ paths, api, can, log: () => undefined }, never);
   return async () => {
-    await suspensions.look();
+    await suspensions.poll();
     await krill.rests();
     return suspensions.findings;
   };
@@ -94,14 +94,14 @@ const events = [
 ] as const;
 
 test.each(events)('the child keeps its certificate at %s', async (_, event) => {
-  const [look, before] = [supervisor(), await krill.describe(parent)];
-  expect(await look()).toEqual(nothing);
+  const [poll, before] = [supervisor(), await krill.describe(parent)];
+  expect(await poll()).toEqual(nothing);
   expect(await krill.describe(parent)).toEqual(before);
   await event();
   expect(await isCertified()).toBe(true);
   await run('bulk refresh');
   const count = commands();
-  expect([await look(), commands()]).toEqual([nothing, count]);
+  expect([await poll(), commands()]).toEqual([nothing, count]);
   expect(await krill.read('bulk/cas/issues')).toEqual({ cas: {} });
 });
 
@@ -118,52 +118,52 @@ test.each(events)('the patched Krill needs no repair before %s', async (_, event
 test.each(events)('a certificate that was lost at %s comes back', async (_, event) => {
   await event();
   expect(await isCertified()).toBe(false);
-  const look = supervisor();
-  expect(await look()).toMatchObject({ faults: [] });
+  const poll = supervisor();
+  expect(await poll()).toMatchObject({ faults: [] });
   expect(await isCertified()).toBe(true);
 });
 
 test('a child with resources that the parent has lost is named until they are corrected', async () => {
   await transfer();
-  const look = supervisor();
-  expect((await look()).notes).toEqual([expect.stringContaining(`children update ${ofChild}`)]);
+  const poll = supervisor();
+  expect((await poll()).notes).toEqual([expect.stringContaining(`children update ${ofChild}`)]);
   await run(`children update ${ofChild} --ipv4 10.0.0.0/25`);
-  expect(await look()).toEqual(nothing);
+  expect(await poll()).toEqual(nothing);
   await rollKey(parent);
   expect(await isCertified()).toBe(true);
 });
 
 test('a suspended child stays suspended, and is repaired once it has called', async () => {
-  const look = supervisor();
+  const poll = supervisor();
   await run(`children suspend ${ofChild}`);
-  expect([await look(), await isCertified()]).toEqual([nothing, false]);
+  expect([await poll(), await isCertified()]).toEqual([nothing, false]);
   await run('bulk refresh');
-  await look();
+  await poll();
   await rollKey(parent);
   expect(await isCertified()).toBe(true);
 });
 
 test('with two resource classes, the child is named, and gets each lost certificate back', async () => {
   await adopt('benchmark-2', parent, '10.0.2.0/24');
-  const look = supervisor();
-  expect((await look()).notes).toEqual([expect.stringContaining('several resource classes')]);
+  const poll = supervisor();
+  expect((await poll()).notes).toEqual([expect.stringContaining('several resource classes')]);
   await rollKey(parent);
   expect(await isCertified()).toBe(false);
-  await look();
+  await poll();
   expect(await isCertified()).toBe(true);
   await rollKey(child);
-  expect(await look()).toEqual(nothing);
+  expect(await poll()).toEqual(nothing);
 });
 
 test('a loss that only a key rollover of the child repairs is a fault until then', async () => {
   await run(`children update ${ofChild} --ipv4 10.0.0.0/25`);
   await rollKey(parent);
-  const look = supervisor();
-  expect((await look()).faults).toMatchObject([
+  const poll = supervisor();
+  expect((await poll()).faults).toMatchObject([
     { code: 'child-certificate-lost', what: expect.stringContaining(`${child} of CA ${parent}`) },
   ]);
   await rollKey(child);
-  expect([await look(), await isCertified()]).toEqual([nothing, true]);
+  expect([await poll(), await isCertified()]).toEqual([nothing, true]);
 });
 
 test.each([
@@ -183,9 +183,9 @@ test.each([
       if (answer === null || left <= 0) throw new Error('Krill does not answer');
       return answer;
     };
-  const look = supervisor(dying);
-  await look();
-  expect((await look()).faults).toMatchObject([{ code: 'child-certificate-lost' }]);
+  const poll = supervisor(dying);
+  await poll();
+  expect((await poll()).faults).toMatchObject([{ code: 'child-certificate-lost' }]);
   await krill.restart();
   expect(await supervisor()()).toEqual(nothing);
   expect([(await krill.describe(parent)).children, existsSync(recordFile())]).toEqual([
@@ -197,12 +197,12 @@ test.each([
 });
 
 test('a child that the operator removes at that moment does not come back', async () => {
-  const look = supervisor((send) => async (path, method, body) => {
+  const poll = supervisor((send) => async (path, method, body) => {
     if (method === 'DELETE') await run(`children remove ${ofChild}`);
     return send(path, method, body);
   });
-  await look();
-  expect([await look(), (await krill.describe(parent)).children]).toEqual([nothing, {}]);
+  await poll();
+  expect([await poll(), (await krill.describe(parent)).children]).toEqual([nothing, {}]);
 });
 
 test("Krill's snapshot shows the same as its commands", async () => {

@@ -51,16 +51,16 @@ export function startKillable(root: string, argv: readonly string[]) {
     // In a process group of its own, because the kill takes the whole group.
     detached: true,
   });
-  let said = '';
+  let output = '';
   child.stderr.on('data', (chunk) => {
-    said += chunk;
+    output += chunk;
   });
   const ended = once(child, 'close');
   const runs = (): boolean => child.exitCode === null && child.signalCode === null;
   return {
     pid: child.pid,
     runs,
-    said: () => said,
+    said: () => output,
     /** @returns false if the program has ended first */
     reaches: async (condition: () => boolean | Promise<boolean>): Promise<boolean> => {
       let isReached = false;
@@ -68,7 +68,7 @@ export function startKillable(root: string, argv: readonly string[]) {
         isReached = runs() && (await condition());
         return isReached || !runs();
       };
-      await waitUntil(isOver, () => `${condition}\n${said}`, timeoutMs);
+      await waitUntil(isOver, () => `${condition}\n${output}`, timeoutMs);
       return isReached;
     },
     kill: async (): Promise<void> => {

@@ -6,7 +6,7 @@ import type { KrillRefusal } from '@krillmanager/core';
 import { isProcessRunning, ownAddresses } from '@krillmanager/host';
 import { waitUntil } from '@krillmanager/testkit/until';
 import { TwoLocks } from '../locks/two-locks.ts';
-import { type Places, placesBelow } from '../paths.ts';
+import { type KrillPaths, krillPathsBelow } from '../paths.ts';
 import { StagedSupervisor } from './staged-supervisor.ts';
 
 const clusterId = 'cluster-1';
@@ -44,33 +44,33 @@ echo "answer to $1 $2"
 /** A directory with all files of Krill's container, and scripts in place of Krill's programs. */
 export class KrillStage {
   readonly root: string;
-  readonly places: Places;
+  readonly paths: KrillPaths;
   readonly #log: string;
   readonly #started: StagedSupervisor[] = [];
 
   private constructor(root: string) {
     this.root = root;
-    this.places = placesBelow(root);
+    this.paths = krillPathsBelow(root);
     this.#log = join(root, 'log');
   }
 
   /** Prepares the stage for the first start, with a CA of its own. */
   static async prepare(): Promise<KrillStage> {
     const stage = new KrillStage(await mkdtemp(join(tmpdir(), 'stage-')));
-    const { places, root } = stage;
+    const { paths, root } = stage;
     const nodes = ownAddresses().slice(0, 1);
     const domains = { krill: 'k.test', rrdp: 'r.test', rsync: 's.test' };
-    for (const directory of [places.data, join(places.state, '..'), places.trustAnchor]) {
+    for (const directory of [paths.data, join(paths.state, '..'), paths.trustAnchor]) {
       await mkdir(directory, { recursive: true });
     }
     for (const name of ['tmp', 'bin', 'answers', 'run/supervisor']) {
       await mkdir(join(root, name), { recursive: true });
     }
-    await stage.write(places.sentinel, { id: clusterId, epoch: 1 });
+    await stage.write(paths.sentinel, { id: clusterId, epoch: 1 });
     const krills = { mode: 'own', ca: 'main' };
-    await stage.write(places.settings, { nodes, domains, krill: krills });
-    await stage.write(places.permit, { id: '1' });
-    await writeFile(places.token, `${adminToken}\n`);
+    await stage.write(paths.settings, { nodes, domains, krill: krills });
+    await stage.write(paths.permit, { id: '1' });
+    await writeFile(paths.token, `${adminToken}\n`);
     await stage.program('krill', krill(stage.#log));
     await stage.program('krillc', krillc(stage.#log));
     return stage;
@@ -95,17 +95,17 @@ export class KrillStage {
 
   /** Writes a notification to the path that Krill uses on the volume. */
   async published(notification: string): Promise<void> {
-    const rrdp = join(this.places.data, 'repo', 'rrdp');
+    const rrdp = join(this.paths.data, 'repo', 'rrdp');
     await mkdir(rrdp, { recursive: true });
     await replaceFile(join(rrdp, 'notification.xml'), notification);
   }
 
   /** Sets the state after a successful initialisation. */
   async initialised(): Promise<void> {
-    await this.write(this.places.state, { state: 'initialised' });
-    await rm(this.places.permit);
-    await mkdir(join(this.places.data, 'cas', 'ca'), { recursive: true });
-    await this.write(join(this.places.data, 'cas/ca/command-0.json'), {});
+    await this.write(this.paths.state, { state: 'initialised' });
+    await rm(this.paths.permit);
+    await mkdir(join(this.paths.data, 'cas', 'ca'), { recursive: true });
+    await this.write(join(this.paths.data, 'cas/ca/command-0.json'), {});
   }
 
   start(): StagedSupervisor {
@@ -121,7 +121,7 @@ export class KrillStage {
     const before = (await this.krills()).length;
     const supervisor = this.start();
     await waitUntil(async () => (await this.krills()).length > before, supervisor.said);
-    await waitUntil(() => !existsSync(this.places.waiting), 'the end of waiting');
+    await waitUntil(() => !existsSync(this.paths.waiting), 'the end of waiting');
     return { supervisor, krill: (await this.krills()).at(-1) ?? 0 };
   }
 
@@ -144,16 +144,16 @@ export class KrillStage {
 
   /** The supervisor's report to the agent. */
   async refusal(): Promise<KrillRefusal> {
-    await waitUntil(() => existsSync(this.places.refusal), 'the report of a refusal');
-    return JSON.parse(await readFile(this.places.refusal, 'utf8'));
+    await waitUntil(() => existsSync(this.paths.refusal), 'the report of a refusal');
+    return JSON.parse(await readFile(this.paths.refusal, 'utf8'));
   }
 
   async state(): Promise<unknown> {
-    return JSON.parse(await readFile(this.places.state, 'utf8').catch(() => 'null'));
+    return JSON.parse(await readFile(this.paths.state, 'utf8').catch(() => 'null'));
   }
 
   async locksAreFree(): Promise<boolean> {
-    const outcome = await TwoLocks.tryAcquire(this.places.locks, new AbortController().signal);
+    const outcome = await TwoLocks.tryAcquire(this.paths.locks, new AbortController().signal);
     if (outcome.held) await outcome.release();
     return outcome.held;
   }

@@ -34,16 +34,16 @@ export const settingsWith = (krill: Partial<ClusterSettings['krill']>): ClusterS
  * @param more keys of krill.conf
  */
 export async function startLocalKrill(settings: ClusterSettings, dir: string, more: object = {}) {
-  const places = { data: join(dir, 'data'), socket: join(dir, 'sock'), pid: join(dir, 'pid') };
+  const paths = { data: join(dir, 'data'), socket: join(dir, 'sock'), pid: join(dir, 'pid') };
   const keys = krillKeys(settings, {
-    places,
+    paths,
     adminToken: 't',
     secrets: {},
     secondsBetweenSerials: 0,
   });
   const users = Object(keys['unix_users']);
   const unix_users = { ...users, [userInfo().username]: users.root };
-  await mkdir(places.data, { recursive: true });
+  await mkdir(paths.data, { recursive: true });
   await writeFile(
     join(dir, 'krill.conf'),
     stringify({ ...keys, unix_users, ip: '127.0.0.1', port: 0, ...more }),
@@ -59,16 +59,16 @@ export async function startLocalKrill(settings: ClusterSettings, dir: string, mo
     environment,
     onLine: (line) => log.push(line),
   });
-  const api = krillApi(overSocket(places.socket));
+  const api = krillApi(overSocket(paths.socket));
   await awaitAnswer(api.health, AbortSignal.timeout(120_000)).catch((cause: unknown) => {
     krill.kill();
     throw new Error(`Krill does not answer. Its log ends:\n${log.slice(-10).join('\n')}`, {
       cause,
     });
   });
-  const env = { ...process.env, KRILL_CLI_SERVER: `unix://${places.socket}` };
+  const env = { ...process.env, KRILL_CLI_SERVER: `unix://${paths.socket}` };
   return {
-    ...places,
+    ...paths,
     api,
     log,
     process: krill,
@@ -76,7 +76,7 @@ export async function startLocalKrill(settings: ClusterSettings, dir: string, mo
       execFileSync('krillc', argv, { env, encoding: 'utf8', stdio: 'pipe' }),
     /** A file of a test bed's trust anchor. */
     anchorFile: (name: 'ta.tal' | 'ta.cer'): Buffer =>
-      execFileSync('curl', ['-sf', '--unix-socket', places.socket, `http://localhost/ta/${name}`]),
+      execFileSync('curl', ['-sf', '--unix-socket', paths.socket, `http://localhost/ta/${name}`]),
     stop: () => {
       krill.kill();
       return krill.ended;

@@ -92,12 +92,12 @@ export class LoneKrill {
   async whileTraced<T>(options: readonly string[], work: () => Promise<T>): Promise<T> {
     const argv = ['-f', ...options, '-p', String(this.process.pid)];
     const strace = spawn('strace', argv, { stdio: ['ignore', 'ignore', 'pipe'] });
-    const over = once(strace, 'exit');
+    const signal = once(strace, 'exit');
     await once(strace.stderr, 'data');
     const result = await work();
     await this.rests();
     strace.kill();
-    await over;
+    await signal;
     return result;
   }
 

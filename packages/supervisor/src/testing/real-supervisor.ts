@@ -1,7 +1,7 @@
 import { flushCompileCache } from 'node:module';
 import { krillApi, overSocket } from '@krillmanager/krill-api';
-import { placesBelow } from '../paths.ts';
-import { lookEveryMs } from '../policy.ts';
+import { krillPathsBelow } from '../paths.ts';
+import { pollIntervalMs } from '../policy.ts';
 import { supervise } from '../supervise.ts';
 
 /** A supervisor for a real Krill on any directory: ROOT CLUSTER */
@@ -12,17 +12,17 @@ process.once('SIGTERM', () => stop.abort());
 // Node writes its cache at the exit, but tests kill this process.
 flushCompileCache();
 
-const places = placesBelow(root);
+const paths = krillPathsBelow(root);
 
 process.exit(
   await supervise({
-    places,
+    paths,
     clusterId,
-    say: (line) => process.stderr.write(`${line}\n`),
+    log: (line) => process.stderr.write(`${line}\n`),
     signal: stop.signal,
     isVolume: async () => true,
-    api: krillApi(overSocket(places.socket)),
+    api: krillApi(overSocket(paths.socket)),
     majoritySeen: () => 'unknown',
-    lookEveryMs,
+    pollIntervalMs,
   }),
 );

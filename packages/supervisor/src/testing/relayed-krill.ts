@@ -23,7 +23,7 @@ import { eventually, waitUntil } from '@krillmanager/testkit/until';
 import { oldKeyRevoker } from '../exchanges/revoke-old-keys.ts';
 import { krillCapabilities } from '../krill/krill-capabilities.ts';
 import { serviceUriOf } from '../krill/krill-configuration.ts';
-import { placesBelow } from '../paths.ts';
+import { krillPathsBelow } from '../paths.ts';
 import { lateChecks } from '../policy.ts';
 import { checkup } from '../watch/checkup.ts';
 import { settingsWith, startLocalKrill, useRealKrill } from './local-krill.ts';
@@ -72,9 +72,9 @@ export async function startRelayedKrill(ends: AsyncDisposableStack, options: Opt
     });
   const supervised = {
     api,
-    places: { ...placesBelow(dir), data },
+    paths: { ...krillPathsBelow(dir), data },
     serviceUri: serviceUriOf(settings),
-    say() {},
+    log() {},
   };
   const written = async () => sessionAndSerial((await readNotification(data)) ?? '');
   let nowMs = 0;
@@ -98,8 +98,8 @@ export async function startRelayedKrill(ends: AsyncDisposableStack, options: Opt
     /** Two checks of the supervisor, a minute apart. By default, the node serves Krill's files. */
     superviseOldKeys: async (served?: RepositoryVersion): Promise<string> => {
       const nodes = [{ ip: '192.0.2.1', ...(served ?? (await written())) }];
-      mkdirSync(dirname(supervised.places.served), { recursive: true });
-      writeFileSync(supervised.places.served, JSON.stringify({ atMs: Date.now(), nodes }));
+      mkdirSync(dirname(supervised.paths.served), { recursive: true });
+      writeFileSync(supervised.paths.served, JSON.stringify({ atMs: Date.now(), nodes }));
       await revoke();
       nowMs += minuteMs;
       return (await revoke()).notes.join();
@@ -167,13 +167,13 @@ export async function startRelayedKrill(ends: AsyncDisposableStack, options: Opt
       krill = await launch(next);
     },
     watch: () => {
-      const look = checkup(
+      const poll = checkup(
         { ...supervised, can: krillCapabilities(), publishes: true, delayMs: 0 },
         0,
       );
-      return async (looks = lateChecks) => {
-        for (let count = 1; count < looks; count++) await look();
-        return (await look())?.map(describeFault).join('\n');
+      return async (checks = lateChecks) => {
+        for (let count = 1; count < checks; count++) await poll();
+        return (await poll())?.map(describeFault).join('\n');
       };
     },
   };

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { krillApi } from '@krillmanager/krill-api';
 import { isOnFuse } from '../guard-volume.ts';
 import { majorityReader } from '../locks/lock-keeper.ts';
-import { placesBelow } from '../paths.ts';
+import { krillPathsBelow } from '../paths.ts';
 import { supervise, volumeTroubleCode } from '../supervise.ts';
 
 /** A supervisor with the `krill` in PATH, and Krill's answers in files: ROOT CLUSTER [fuse] */
@@ -19,19 +19,19 @@ const monotonicMs = (): bigint => process.hrtime.bigint() / 1_000_000n;
 // Node writes its cache at the exit, but tests kill this process.
 flushCompileCache();
 
-const places = placesBelow(root);
+const paths = krillPathsBelow(root);
 const code = await supervise({
-  places,
+  paths,
   clusterId,
-  say: (line) => process.stderr.write(`${monotonicMs()} ${line}\n`),
+  log: (line) => process.stderr.write(`${monotonicMs()} ${line}\n`),
   signal: stop.signal,
   isVolume: volume === 'fuse' ? isOnFuse : async () => !existsSync(join(root, 'not-a-volume')),
   api: krillApi(async (path, method) => {
     if (method === 'POST') await appendFile(join(root, 'log'), `POST ${path}\n`);
     return readFile(join(root, 'answers', path));
   }),
-  majoritySeen: majorityReader(places.majority),
-  lookEveryMs: 50,
+  majoritySeen: majorityReader(paths.majority),
+  pollIntervalMs: 50,
 });
 // The container's main function does the same.
 if (code === volumeTroubleCode) process.kill(process.pid, 'SIGKILL');

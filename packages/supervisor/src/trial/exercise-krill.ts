@@ -22,7 +22,7 @@ import { isUnwritten, readPublication } from '../watch/publication.ts';
 const timeoutMs = 10 * minuteMs;
 
 interface Krill {
-  readonly places: { readonly data: string };
+  readonly paths: { readonly data: string };
   readonly api: KrillApi;
 }
 
@@ -38,12 +38,12 @@ export async function exerciseKrill(
   publishing: readonly string[],
   wanted: AbortSignal,
 ): Promise<string | null> {
-  const { api, places } = krill;
+  const { api, paths } = krill;
   const publishes = settings.krill.mode !== 'third-party';
   const cas = await step('listing the CAs', api.cas);
   await step('listing the issues', async () => Object.entries(await api.issues()));
   await step("reading the CAs' children", async () => {
-    for (const ca of cas) await new ChildCertificates(places.data, ca).findStale();
+    for (const ca of cas) await new ChildCertificates(paths.data, ca).findStale();
   });
   // A backup has no RRDP files.
   if (publishes) await step('beginning an RRDP session', api.resetSession);
@@ -57,7 +57,7 @@ export async function exerciseKrill(
       for (const error of (await reissue([ca], async () => undefined)).values()) throw error;
       // With many CAs, Krill's task takes longer than the supervisor waits.
       const endMs = performance.now() + timeoutMs;
-      while (await isOutdated(places.data, ca, renewalMs)) {
+      while (await isOutdated(paths.data, ca, renewalMs)) {
         if (performance.now() > endMs) throw new Error('Krill does not renew it');
         await pause(restsAfterMs, undefined, { signal: wanted });
       }
@@ -88,13 +88,13 @@ async function findSigner(api: KrillApi, cas: readonly string[]) {
 const restsAfterMs = 3000;
 
 /** Waits until Krill has no change left to publish, and reads its snapshot. */
-async function awaitSnapshot({ api, places }: Krill, wanted: AbortSignal): Promise<void> {
+async function awaitSnapshot({ api, paths }: Krill, wanted: AbortSignal): Promise<void> {
   const endMs = performance.now() + timeoutMs;
   for (let before = ''; ; await pause(restsAfterMs, undefined, { signal: wanted })) {
-    const now = await readPublication(api, places);
+    const now = await readPublication(api, paths);
     if (now === null || Number.isNaN(now.recordedMs)) throw new Error('/stats/repo is not known');
     // The statistics also count objects that wait for the next serial.
-    const isBusy = (await readPendingPublishing(places.data)).some(
+    const isBusy = (await readPendingPublishing(paths.data)).some(
       ({ dueMs, kind }) => dueMs < Date.now() || kind === 'update_rrdp_if_needed',
     );
     const version = JSON.stringify(now);
@@ -102,10 +102,7 @@ async function awaitSnapshot({ api, places }: Krill, wanted: AbortSignal): Promi
     if (performance.now() > endMs) throw new Error('Krill does not write its RRDP files');
     before = version;
   }
-  await using snapshot = await openSnapshot(
-    places.data,
-    (await readNotification(places.data)) ?? '',
-  );
+  await using snapshot = await openSnapshot(paths.data, (await readNotification(paths.data)) ?? '');
   const { publishers } = await api.repositoryStats();
   const objects = Object.values(publishers).reduce((sum, each) => sum + each.objects, 0);
   if (snapshot.objects.length !== objects)

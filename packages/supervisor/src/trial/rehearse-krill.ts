@@ -9,7 +9,7 @@ import type { KrillKeys } from '../krill/krill-secrets.ts';
 import { exerciseKrill } from './exercise-krill.ts';
 import { scratchKeys, withScratchKrill } from './scratch-krill.ts';
 
-export interface Rehearsal {
+export interface DryRun {
   /** Why this data cannot work; null if it does. */
   readonly refusal: string | null;
   /** CAs that do not publish. That can be fixed in a running Krill, and there may be no other backup. */
@@ -19,7 +19,7 @@ export interface Rehearsal {
 }
 
 /** As the container of a rehearsal sees them. */
-export const rehearsalPlaces = {
+export const dryRunPaths = {
   data: '/var/krill/data',
   trustAnchor: '/var/krill/ta',
   work: '/tmp',
@@ -30,11 +30,11 @@ export const rehearsalPlaces = {
  * The caller keeps it from the network, because it would talk to the real parents.
  * @param exercises see `exerciseKrill`
  */
-export async function rehearseKrill(
+export async function dryRunKrill(
   settings: ClusterSettings,
-  { data, trustAnchor, work }: typeof rehearsalPlaces,
+  { data, trustAnchor, work }: typeof dryRunPaths,
   exercises = false,
-): Promise<Rehearsal> {
+): Promise<DryRun> {
   // Another version of Krill may refuse the operator's keys. Signers and logins are out of reach.
   const tried = Object.entries(exercises ? (settings.krill.settings ?? {}) : {}).filter(
     ([key]) => !/^auth_|signers?$|^rrdp_delta_interval/.test(key),
@@ -47,14 +47,14 @@ export async function rehearseKrill(
   const onLine = (line: string): void => {
     lastError = /\[ERROR\] (.+)/.exec(line)?.[1] ?? (/panicked/.test(line) ? line : lastError);
   };
-  const tryAll = async (api: KrillApi, wanted: AbortSignal): Promise<Rehearsal> => {
+  const tryAll = async (api: KrillApi, wanted: AbortSignal): Promise<DryRun> => {
     const address = String(keys['service_uri']);
     const { publishing, warnings } = await tryCas(await listCas(data), api, address);
     if (settings.krill.mode === 'repository') await tryRepository(api);
     if (settings.krill.mode === 'testbed')
-      await keepTrustAnchor({ places: { trustAnchor }, api, wanted });
+      await keepTrustAnchor({ paths: { trustAnchor }, api, wanted });
     if (!exercises) return { refusal: null, warnings };
-    const withRoa = await exerciseKrill({ places: { data }, api }, settings, publishing, wanted);
+    const withRoa = await exerciseKrill({ paths: { data }, api }, settings, publishing, wanted);
     return { refusal: null, warnings, withRoa };
   };
   const outcome = await withScratchKrill({ keys, work, timeoutMs: hourMs, onLine }, tryAll);
@@ -98,9 +98,9 @@ async function whyNotPublished(ca: string, api: KrillApi): Promise<string | null
 }
 
 /** The main function of a rehearsal's container. It reads the settings, and prints the result. */
-export async function runKrillRehearsal(argv: readonly string[]): Promise<number> {
+export async function runKrillDryRun(argv: readonly string[]): Promise<number> {
   const settings = (await json(process.stdin)) as ClusterSettings;
-  const result = await rehearseKrill(settings, rehearsalPlaces, argv.includes('exercise'));
+  const result = await dryRunKrill(settings, dryRunPaths, argv.includes('exercise'));
   process.stdout.write(JSON.stringify(result));
   return 0;
 }

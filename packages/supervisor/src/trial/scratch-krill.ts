@@ -16,8 +16,8 @@ export function scratchKeys(
   { data, work }: { readonly data: string; readonly work: string },
   secrets: KrillKeys = {},
 ): KrillKeys {
-  const places = { data, socket: socketIn(work), pid: join(work, 'pid') };
-  const given = { places, adminToken: 'unused', secrets, secondsBetweenSerials: 0 };
+  const paths = { data, socket: socketIn(work), pid: join(work, 'pid') };
+  const given = { paths, adminToken: 'unused', secrets, secondsBetweenSerials: 0 };
   const {
     benchmark: _b,
     rfc8181_log_dir: _p,
@@ -51,9 +51,9 @@ export async function withScratchKrill<T>(
   const configuration = join(work, 'krill.conf');
   await writeFile(configuration, stringify(keys), { mode: 0o600 });
   const krill = startKrill(configuration, options);
-  const over = new AbortController();
-  void krill.ended.then(() => over.abort());
-  const wanted = AbortSignal.any([over.signal, AbortSignal.timeout(timeoutMs)]);
+  const stop = new AbortController();
+  void krill.ended.then(() => stop.abort());
+  const wanted = AbortSignal.any([stop.signal, AbortSignal.timeout(timeoutMs)]);
   const api = krillApi(overSocket(socketIn(work), timeoutMs, 512 * mebibyte));
   try {
     const used = awaitAnswer(api.health, wanted).then(() => use(api, wanted));

@@ -23,7 +23,7 @@ const serverOf = ({ parent, host }: Remote): string =>
 
 /** @returns a function to call every few seconds */
 export function exchangePostponer(krill: ExchangingKrill & Actor, wanted: AbortSignal) {
-  const { data } = krill.places;
+  const { data } = krill.paths;
   const findWaits = waitFinder(krill);
   /** By the kind of task, for the present wait. */
   const servers = new Map<string, string | null>();

@@ -10,10 +10,10 @@ const uri = 'rsync://s.test/repo/ca/0/key.mft';
 /** @returns a function that publishes a manifest, or nothing new, and gives what the next look finds */
 function repository() {
   const data = temporaryDirectory();
-  const look = followManifests(data);
+  const poll = followManifests(data);
   let serial = 0;
   return async (der?: Buffer): Promise<readonly string[]> => {
-    if (der === undefined) return [...(await look())];
+    if (der === undefined) return [...(await poll())];
     const directory = `${session}/${++serial}/a1`;
     mkdirSync(`${data}/repo/rrdp/${directory}`, { recursive: true });
     const element = `  <publish uri="${uri}">\n    ${der.toString('base64')}\n  </publish>`;
@@ -21,7 +21,7 @@ function repository() {
     writeFileSync(`${data}/repo/rrdp/${directory}/snapshot.xml`, snapshot);
     const link = `<snapshot uri="https://r.test/rrdp/${directory}/snapshot.xml" hash="00"/>`;
     writeFileSync(`${data}/repo/rrdp/notification.xml`, link);
-    return [...(await look())];
+    return [...(await poll())];
   };
 }
 

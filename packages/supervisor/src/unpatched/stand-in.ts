@@ -17,7 +17,7 @@ import { findOwnPublishers } from '../publishers/own-publishers.ts';
 import type { Supervision } from '../supervision.ts';
 import { followManifests } from './same-second.ts';
 
-interface Krill extends Pick<Supervision, 'places' | 'api' | 'say'> {
+interface Krill extends Pick<Supervision, 'paths' | 'api' | 'log'> {
   /** It has its own repository. */
   readonly publishes: boolean;
   readonly can: KrillCapabilities;
@@ -31,20 +31,20 @@ const lastingFailures = 12;
 /** Repairs from outside what our patches prevent, while a Krill without them runs. */
 export class StandIn {
   readonly #krill: Krill;
-  readonly #over: AbortSignal;
+  readonly #signal: AbortSignal;
   readonly #findRepeated: ReturnType<typeof followManifests>;
   #repeated = new Set<string>();
   #failure: { readonly why: string; readonly times: number } | null = null;
 
   /** @param over aborts when Krill has exited, or the locks may be lost */
-  constructor(krill: Krill, over: AbortSignal) {
+  constructor(krill: Krill, signal: AbortSignal) {
     this.#krill = krill;
-    this.#over = over;
-    this.#findRepeated = followManifests(krill.places.data);
+    this.#signal = signal;
+    this.#findRepeated = followManifests(krill.paths.data);
   }
 
   /** Never rejects. */
-  async look(): Promise<void> {
+  async poll(): Promise<void> {
     const { can, publishes } = this.#krill;
     try {
       if (!can.leavesNoStrayLocks) await this.#dropLocks();
@@ -66,12 +66,12 @@ export class StandIn {
   }
 
   async #dropLocks(): Promise<void> {
-    const count = await dropStrayLocks(this.#krill.places.data);
-    if (count > 0) this.#krill.say(`removed the locks of ${count} requests for unknown CAs`);
+    const count = await dropStrayLocks(this.#krill.paths.data);
+    if (count > 0) this.#krill.log(`removed the locks of ${count} requests for unknown CAs`);
   }
 
   async #renewRepeated(): Promise<void> {
-    const { api, places, say, renewalMs } = this.#krill;
+    const { api, paths, log, renewalMs } = this.#krill;
     this.#repeated = this.#repeated.union(await this.#findRepeated());
     if (this.#repeated.size === 0) return;
     const stats = await api.repositoryStats();
@@ -82,13 +82,13 @@ export class StandIn {
     const own = await findOwnPublishers(api, stats);
     const cas = [...own].filter(([name]) => publishers.includes(name)).map(([, ca]) => ca);
     for (const ca of cas) {
-      say(`CA ${ca} reissues its manifest, because it may have the date of the one before`);
-      await outdateManifests(places.data, ca, { least: 0, renewalMs }, this.#over);
+      log(`CA ${ca} reissues its manifest, because it may have the date of the one before`);
+      await outdateManifests(paths.data, ca, { least: 0, renewalMs }, this.#signal);
     }
     this.#repeated.clear();
     // The task reads all CAs, and nothing is published meanwhile. It runs every five minutes anyway.
     if (cas.length === 0 || all.length > reissuePace.cas) return;
-    const wanted = AbortSignal.any([this.#over, AbortSignal.timeout(minuteMs)]);
-    await runTasksNow(places.data, [issuingTasks.cas], wanted);
+    const wanted = AbortSignal.any([this.#signal, AbortSignal.timeout(minuteMs)]);
+    await runTasksNow(paths.data, [issuingTasks.cas], wanted);
   }
 }

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { describeFault, type Fault } from '@krillmanager/core';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
-import { placesBelow } from '../paths.ts';
+import { krillPathsBelow } from '../paths.ts';
 import { lastingChecks, lateChecks } from '../policy.ts';
 import { answersOfKrill, apiWith } from '../testing/answers-of-krill.ts';
 import { checkup } from './checkup.ts';
@@ -13,7 +13,7 @@ const before = '2026-12-01T11:59:59.123456789Z';
 const since = '2026-12-01T12:00:01.123456789Z';
 let answers: Map<string, string>;
 let asked: string[];
-let look: ReturnType<typeof checkup>;
+let poll: ReturnType<typeof checkup>;
 let options: Parameters<typeof checkup>[0];
 let data: string;
 
@@ -32,19 +32,19 @@ beforeEach(() => {
   };
   options = {
     api: apiWith(answer),
-    say: () => undefined,
+    log: () => undefined,
     publishes: true,
-    places: { ...placesBelow(data), data },
+    paths: { ...krillPathsBelow(data), data },
     delayMs: 0,
     can: { worksWhileWaiting: true },
     serviceUri: 'https://krill.lab/',
   };
-  look = checkup(options, startedMs);
+  poll = checkup(options, startedMs);
 });
 
-async function looks(times: number): Promise<readonly string[] | null> {
+async function polls(times: number): Promise<readonly string[] | null> {
   let found: readonly Fault[] | null = null;
-  for (let count = 0; count < times; count++) found = await look();
+  for (let count = 0; count < times; count++) found = await poll();
   return found?.map(describeFault) ?? null;
 }
 
@@ -67,7 +67,7 @@ describe('a serial that Krill has not written is published again, repeatedly if 
     krill({ ...change, written: 10 });
     const seen: number[] = [];
     for (const times of [1, 1, lastingChecks - 2]) {
-      await looks(times);
+      await polls(times);
       seen.push(asked.length);
     }
     expect(seen).toEqual(counts);
@@ -75,7 +75,7 @@ describe('a serial that Krill has not written is published again, repeatedly if 
 
   test('in the same session, if there is no CA', async () => {
     krill({ recorded: 11, written: 10, at: before });
-    await looks(2);
+    await polls(2);
     expect(asked).toEqual(['/api/v1/pubd/delete']);
   });
 
@@ -88,31 +88,31 @@ describe('a serial that Krill has not written is published again, repeatedly if 
     const publishers = { main: { objects }, customer: { objects: 5 } };
     answers.set('/stats/repo', JSON.stringify({ ...stats, publishers }));
     answers.set('/api/v1/cas', JSON.stringify({ cas: [{ handle: 'main' }] }));
-    await looks(2);
+    await polls(2);
     expect(asked).toEqual([path]);
   });
 
   test('with a new session if there are no files, as after a restore', async () => {
     krill({ recorded: 11, at: before });
     rmSync(join(data, 'repo/rrdp/notification.xml'));
-    await looks(2);
+    await polls(2);
     expect(asked).toEqual(['/api/v1/pubd/session_reset']);
   });
 
   test('also if the Krill before this one has just been asked for that session', async () => {
-    mkdirSync(dirname(options.places.actions), { recursive: true });
+    mkdirSync(dirname(options.paths.actions), { recursive: true });
     krill({ recorded: 11, at: '2020-01-01T00:00:00Z' });
     rmSync(join(data, 'repo/rrdp/notification.xml'));
-    await looks(2);
-    look = checkup(options, Date.now() + 1);
-    await looks(2);
+    await polls(2);
+    poll = checkup(options, Date.now() + 1);
+    await polls(2);
     expect(asked).toHaveLength(2);
   });
 
   test('but not while the serial changes', async () => {
     for (let serial = 11; serial < 11 + 2 * lastingChecks; serial++) {
       krill({ recorded: serial, written: serial - 1, at: before });
-      expect(await look()).toEqual([]);
+      expect(await poll()).toEqual([]);
     }
     expect(asked).toEqual([]);
   });
@@ -121,18 +121,18 @@ describe('a serial that Krill has not written is published again, repeatedly if 
 describe('lasting problems are reported', () => {
   test('files that stay at an old serial', async () => {
     krill({ recorded: 11, written: 10, at: since });
-    expect(await looks(lateChecks - 1)).toEqual([]);
+    expect(await polls(lateChecks - 1)).toEqual([]);
     krill({ recorded: 12, written: 10, at: since });
-    expect(await looks(1)).toEqual([
+    expect(await polls(1)).toEqual([
       expect.stringContaining('Krill is at serial 12, but its files'),
     ]);
     krill({ recorded: 12, written: 12, at: since });
-    expect(await looks(1)).toEqual([]);
+    expect(await polls(1)).toEqual([]);
   });
 
   test('a Krill that writes its files elsewhere, so that there are none', async () => {
     rmSync(join(data, 'repo/rrdp/notification.xml'));
-    expect(await looks(lateChecks)).toEqual([expect.stringContaining('its files on the volume')]);
+    expect(await polls(lateChecks)).toEqual([expect.stringContaining('its files on the volume')]);
   });
 
   const [now, hour] = [Date.now(), 3_600_000];
@@ -142,25 +142,25 @@ describe('lasting problems are reported', () => {
     ['is for later', `${now + hour}-sync_main_with_parent_ta`, null],
   ])('a task that %s', async (_what, task, told) => {
     writeFileSync(join(data, 'tasks/pending', task), '');
-    expect(await looks(lateChecks - 1)).toEqual([]);
-    expect(await looks(1)).toEqual(told === null ? [] : [expect.stringContaining(told)]);
+    expect(await polls(lateChecks - 1)).toEqual([]);
+    expect(await polls(1)).toEqual(told === null ? [] : [expect.stringContaining(told)]);
     rmSync(join(data, 'tasks/pending', task));
-    expect(await looks(1)).toEqual([]);
+    expect(await polls(1)).toEqual([]);
   });
 
   const parent = (msg: string) => ({ parent_issues: [{ parent: 'up', issue: { msg } }] });
 
   test('a parent or a repository that a CA cannot reach', async () => {
     krill({ issues: { main: { repo_issue: { msg: 'refused' }, ...parent('late') } } });
-    expect(await looks(lastingChecks - 1)).toEqual([]);
+    expect(await polls(lastingChecks - 1)).toEqual([]);
     // Krill may have stopped trying.
     expect(asked).toEqual(['/api/v1/bulk/cas/sync/parent', '/api/v1/bulk/cas/sync/repo']);
     krill({ issues: { main: { repo_issue: null, ...parent('silent') } } });
-    expect(await looks(1)).toEqual([
+    expect(await polls(1)).toEqual([
       'Krill\'s CA main has a problem with its parent up: silent; see "krillc issues"',
     ]);
     krill({ issues: {} });
-    expect(await looks(1)).toEqual([]);
+    expect(await polls(1)).toEqual([]);
   });
 
   test.each([
@@ -177,18 +177,18 @@ describe('lasting problems are reported', () => {
     answers.set('/api/v1/cas/main/parents/up', JSON.stringify(server_info));
     const task = join(data, 'tasks/running/1-task');
     writeFileSync(task, JSON.stringify({ type, ca_handle: 'main', ...more }));
-    expect(await looks(lateChecks - 1)).toEqual([]);
-    expect(await looks(1)).toEqual(
+    expect(await polls(lateChecks - 1)).toEqual([]);
+    expect(await polls(1)).toEqual(
       whom ? [expect.stringContaining(`${whom}: rir.lab has not`)] : [],
     );
     rmSync(task);
-    expect(await looks(1)).toEqual([]);
+    expect(await polls(1)).toEqual([]);
   });
 
   test('no problem of a repository that Krill does not have', async () => {
     answers.delete('/stats/repo');
-    expect(await looks(lastingChecks)).toEqual([]);
+    expect(await polls(lastingChecks)).toEqual([]);
     answers.clear();
-    expect(await looks(1)).toBe(null);
+    expect(await polls(1)).toBe(null);
   });
 });

@@ -4,7 +4,7 @@ import { ifAnswered } from '@krillmanager/krill-api';
 import { actionsOf } from '../actions.ts';
 import { type ExchangingKrill, type Wait, waitFinder } from '../exchanges/find-waits.ts';
 import { leaveSession } from '../leave-session.ts';
-import type { Places } from '../paths.ts';
+import type { KrillPaths } from '../paths.ts';
 import { lastingChecks, lateChecks } from '../policy.ts';
 import type { Supervision } from '../supervision.ts';
 import {
@@ -16,10 +16,10 @@ import {
   waitingChanges,
 } from './publication.ts';
 
-interface CheckedKrill extends ExchangingKrill, Pick<Supervision, 'say'> {
+interface CheckedKrill extends ExchangingKrill, Pick<Supervision, 'log'> {
   /** Krill has its own repository. */
   readonly publishes: boolean;
-  readonly places: Pick<Places, 'data' | 'actions' | 'pause'>;
+  readonly paths: Pick<KrillPaths, 'data' | 'actions' | 'pause'>;
   readonly can: Pick<KrillCapabilities, 'worksWhileWaiting'>;
   /** How long Krill may collect changes for one serial. */
   readonly delayMs: number;
@@ -33,7 +33,7 @@ interface CheckedKrill extends ExchangingKrill, Pick<Supervision, 'say'> {
  * @returns a function that checks once, and gives the faults; null if Krill does not answer
  */
 export function checkup(krill: CheckedKrill, startedMs: number) {
-  const { api, publishes, places, delayMs, can } = krill;
+  const { api, publishes, paths, delayMs, can } = krill;
   const findWaits = waitFinder(krill);
   /** A reported wait stays reported after its timeout, when it has become an issue with the same key. */
   let reportedKeys: readonly string[] = [];
@@ -53,12 +53,12 @@ export function checkup(krill: CheckedKrill, startedMs: number) {
     const waits = await findWaits();
     const issues = await readIssues(api);
     const [blocker] = can.worksWhileWaiting ? [] : waits;
-    const publication = publishes ? await readPublication(api, places) : null;
+    const publication = publishes ? await readPublication(api, paths) : null;
     const unwrittenVersion = publication !== null && isUnwritten(publication) ? publication : null;
     const publishFaults = new Map([
       ...(publication === null
         ? []
-        : await waitingChanges(places, delayMs, blocker && blockedBy(blocker))),
+        : await waitingChanges(paths, delayMs, blocker && blockedBy(blocker))),
       ...(unwrittenVersion === null ? [] : [unwrittenFault(unwrittenVersion)]),
     ]);
     const issueKeys = [...(issues?.keys() ?? [])];
@@ -95,7 +95,7 @@ const versionKey = (version: Publication | null): string => JSON.stringify(versi
  * Without a CA that publishes here, there is no manifest to issue: it may have no parent yet.
  */
 async function publishAgain(
-  krill: Pick<CheckedKrill, 'api' | 'say' | 'places'>,
+  krill: Pick<CheckedKrill, 'api' | 'log' | 'paths'>,
   { recorded, written }: Publication,
   startedMs: number,
 ): Promise<unknown> {
@@ -153,10 +153,10 @@ function exchangeFault(
   ca: string,
   parent: string | undefined,
   { msg }: Issue,
-  todo = 'see "krillc issues"',
+  remedy = 'see "krillc issues"',
 ): [string, Fault] {
   const what = `Krill's CA ${ca} has a problem with ${otherSide(parent)}`;
-  return [what, fault('ca-exchange-fails', `${what}: ${msg.slice(0, maxMessageLength)}`, todo)];
+  return [what, fault('ca-exchange-fails', `${what}: ${msg.slice(0, maxMessageLength)}`, remedy)];
 }
 
 const askOperator = 'check the firewall and the proxy, and ask the operator of that server';

@@ -2,17 +2,17 @@ import { expect, test } from '@jest/globals';
 import { hangDetector, nothingToReport, type Verdict } from './detect-hang.ts';
 import type { Activity } from './krill-activity.ts';
 
-type Look = 'answers' | 'progresses' | Activity['state'];
+type Poll = 'answers' | 'progresses' | Activity['state'];
 
 /** The verdict after these phases, which last for some seconds each. */
-function after(phases: readonly (readonly [Look, number])[], hasHsm = false): Verdict {
+function after(phases: readonly (readonly [Poll, number])[], hasHsm = false): Verdict {
   const judge = hangDetector(1000, hasHsm);
   let switches = 0;
-  const looks = phases.flatMap(([look, seconds]) => Array<Look>(seconds).fill(look));
-  const verdicts = looks.map((look) => {
-    if (look === 'answers') return judge(null);
-    if (look === 'progresses') switches += 1;
-    return judge({ switches, state: look === 'progresses' ? 'asleep' : look });
+  const polls = phases.flatMap(([poll, seconds]) => Array<Poll>(seconds).fill(poll));
+  const verdicts = polls.map((poll) => {
+    if (poll === 'answers') return judge(null);
+    if (poll === 'progresses') switches += 1;
+    return judge({ switches, state: poll === 'progresses' ? 'asleep' : poll });
   });
   return verdicts.find(({ killReason }) => killReason) ?? verdicts.at(-1) ?? nothingToReport;
 }
@@ -35,13 +35,13 @@ test.each(['stopped', 'asleep'] as const)(
 
 test.each(['running', 'progresses'] as const)(
   'a busy Krill (%s) is killed only after an hour',
-  (look) => {
-    expect(after([answers, [look, 299]])).toMatchObject({ isBusy: true, faults: [] });
-    expect(after([answers, [look, 3599]])).toMatchObject({
+  (poll) => {
+    expect(after([answers, [poll, 299]])).toMatchObject({ isBusy: true, faults: [] });
+    expect(after([answers, [poll, 3599]])).toMatchObject({
       isBusy: true,
       faults: [{ code: 'krill-silent' }],
     });
-    expect(after([answers, [look, 3600]]).killReason).toContain('busy for 60 min');
+    expect(after([answers, [poll, 3600]]).killReason).toContain('busy for 60 min');
   },
 );
 
@@ -52,9 +52,9 @@ test('a start may take any time, but may not hang', () => {
 
 test.each(['answers', 'progresses', 'storage'] as const)(
   'the count begins anew at "%s"',
-  (look) => {
+  (poll) => {
     const pause = ['stopped', 19] as const;
-    expect(after([answers, pause, [look, 1], pause]).killReason).toBeUndefined();
+    expect(after([answers, pause, [poll, 1], pause]).killReason).toBeUndefined();
   },
 );
 

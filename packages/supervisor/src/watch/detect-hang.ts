@@ -85,9 +85,9 @@ function busyVerdict(silentMs: number, silenceText: string): Verdict {
     return hungVerdict(`it was busy for ${durationText(maxBusyMs)} without an answer`, silenceText);
   const what = `${silenceText}, because it is busy`;
   if (silentMs < busyFaultMs) return { faults: [], notes: [what], isBusy: true };
-  const todo =
+  const remedy =
     'wait if it got a call with thousands of ROAs. Otherwise run "krillmanager restart krill"';
-  return { faults: [fault('krill-silent', what, todo)], notes: [], isBusy: true };
+  return { faults: [fault('krill-silent', what, remedy)], notes: [], isBusy: true };
 }
 
 function describeIdle(

@@ -2,7 +2,7 @@ import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { listCas } from '@krillmanager/krill-data';
-import type { Places } from '../paths.ts';
+import type { KrillPaths } from '../paths.ts';
 import { progressEveryMs, standstillMs } from '../policy.ts';
 import { replaceRecord } from '../records.ts';
 
@@ -14,15 +14,15 @@ import { replaceRecord } from '../records.ts';
  */
 export function followStart(
   describe: () => Promise<string>,
-  { start }: Pick<Places, 'start'>,
-  over: AbortSignal,
+  { start }: Pick<KrillPaths, 'start'>,
+  signal: AbortSignal,
   timeoutMs = standstillMs,
 ): AbortSignal {
   const stuck = new AbortController();
   const follow = async (): Promise<void> => {
     let last = '';
     let movedAt = performance.now();
-    while (!over.aborted) {
+    while (!signal.aborted) {
       // The volume may be silent, and this process may be ending.
       const done = await describe().catch(() => last);
       if (done !== last) movedAt = performance.now();
@@ -32,7 +32,7 @@ export function followStart(
         break;
       }
       await replaceRecord(start, { done, atMs: Date.now() }).catch(() => undefined);
-      await pause(progressEveryMs, undefined, { signal: over }).catch(() => undefined);
+      await pause(progressEveryMs, undefined, { signal }).catch(() => undefined);
     }
     await rm(start, { force: true }).catch(() => undefined);
   };

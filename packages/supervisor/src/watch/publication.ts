@@ -2,7 +2,7 @@ import { type Fault, fault, type RepositoryVersion, sessionAndSerial } from '@kr
 import type { KrillApi } from '@krillmanager/krill-api';
 import { ifAnswered } from '@krillmanager/krill-api';
 import { publishedCa, readNotification, readPendingPublishing } from '@krillmanager/krill-data';
-import type { Places } from '../paths.ts';
+import type { KrillPaths } from '../paths.ts';
 
 /**
  * Krill first records a version in its data, and then writes its files. If it dies in between, or
@@ -22,7 +22,7 @@ export const nothingWritten: RepositoryVersion = { session: 'none', serial: 0 };
 /** Null if Krill does not answer, or has no repository. */
 export async function readPublication(
   api: KrillApi,
-  { data }: Pick<Places, 'data'>,
+  { data }: Pick<KrillPaths, 'data'>,
 ): Promise<Publication | null> {
   const stats = await ifAnswered(api.repositoryStats());
   // The volume hangs more often than Krill. So the file is read only if Krill answers.
@@ -53,7 +53,7 @@ const soonMs = 2000;
  * @param blocked why no task can begin, if that is known
  */
 export async function waitingChanges(
-  { data }: Pick<Places, 'data'>,
+  { data }: Pick<KrillPaths, 'data'>,
   delayMs: number,
   blocked: Fault | undefined,
 ): Promise<ReadonlyMap<string, Fault>> {

@@ -5,7 +5,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { waitUntil } from '@krillmanager/testkit/until';
-import { type Places, placesBelow } from '../paths.ts';
+import { type KrillPaths, krillPathsBelow } from '../paths.ts';
 import { apiWith } from '../testing/answers-of-krill.ts';
 import { judgeCa, watchCa } from './watch-ca.ts';
 
@@ -82,15 +82,15 @@ describe('while Krill runs', () => {
     return text === undefined ? null : Buffer.from(text);
   };
   const become = (info: object) => answers.set('/api/v1/cas/main', JSON.stringify(info));
-  const over = new AbortController();
+  const stopSignal = new AbortController();
   let root: string;
-  let places: Places;
+  let paths: KrillPaths;
   let watched: Promise<void>;
 
   beforeAll(async () => {
     root = temporaryDirectory();
-    places = placesBelow(root);
-    for (const path of [places.ca, places.childRequest]) {
+    paths = krillPathsBelow(root);
+    for (const path of [paths.ca, paths.childRequest]) {
       await mkdir(dirname(path), { recursive: true });
     }
     answers.set('/api/v1/cas', '{"cas":[{"handle":"main"}]}');
@@ -101,26 +101,30 @@ describe('while Krill runs', () => {
     become({ ...empty, repo_info: null });
     // The configuration has got another name since Krill made its CA.
     const krill = { mode: 'third-party', ca: 'renamed' } as const;
-    watched = watchCa({ places, lookEveryMs: 50, api: apiWith(answer) }, krill, over.signal);
+    watched = watchCa(
+      { paths, pollIntervalMs: 50, api: apiWith(answer) },
+      krill,
+      stopSignal.signal,
+    );
   });
 
   const reported = (lacks: string | null) =>
     waitUntil(async () => {
-      const text = await readFile(places.ca, 'utf8').catch(() => '{}');
+      const text = await readFile(paths.ca, 'utf8').catch(() => '{}');
       return JSON.parse(text).lacks === lacks;
     }, `a report that the CA lacks ${lacks}`);
 
   test('both requests are files before the agent hears that they are needed', async () => {
     await reported('repository');
-    expect(await readFile(places.publisherRequest, 'utf8')).toBe('<publisher_request/>');
-    expect(await readFile(places.childRequest, 'utf8')).toBe('<child_request/>');
+    expect(await readFile(paths.publisherRequest, 'utf8')).toBe('<publisher_request/>');
+    expect(await readFile(paths.childRequest, 'utf8')).toBe('<child_request/>');
   });
 
   test('the report follows each step, and the request follows the identity', async () => {
     answers.set('/api/v1/cas/main/id/child_request.xml', '<child_request again="yes"/>');
     become(empty);
     await reported('parent');
-    const again = async () => (await readFile(places.childRequest, 'utf8')).includes('again');
+    const again = async () => (await readFile(paths.childRequest, 'utf8')).includes('again');
     await waitUntil(again, 'the new request');
     become(certified(yearLater, prefixes));
     await reported('roas');
@@ -129,11 +133,11 @@ describe('while Krill runs', () => {
   });
 
   test('nothing is written after its end, even if that comes during a write', async () => {
-    const { signal } = over;
-    watch(dirname(places.ca), { signal }, () => existsSync(`${places.ca}.new`) && over.abort());
+    const { signal } = stopSignal;
+    watch(dirname(paths.ca), { signal }, () => existsSync(`${paths.ca}.new`) && stopSignal.abort());
     await watched;
-    rmSync(places.ca);
+    rmSync(paths.ca);
     await pause(100);
-    expect(existsSync(places.ca)).toBe(false);
+    expect(existsSync(paths.ca)).toBe(false);
   });
 });

@@ -13,29 +13,29 @@ import type { Supervision } from '../supervision.ts';
  * repository alone, it reports the number of publishers instead. Never rejects.
  */
 export async function watchCa(
-  { places, lookEveryMs, api }: Pick<Supervision, 'places' | 'lookEveryMs' | 'api'>,
+  { paths, pollIntervalMs, api }: Pick<Supervision, 'paths' | 'pollIntervalMs' | 'api'>,
   krill: KrillSettings,
-  over: AbortSignal,
+  signal: AbortSignal,
 ): Promise<void> {
   if (krill.mode === 'testbed') return;
-  const look =
+  const poll =
     krill.mode === 'repository'
       ? () => countPublishers(api)
-      : caChecker(krill.ca, { places, api, over });
+      : caChecker(krill.ca, { paths, api, over: signal });
   let isComplete = false;
-  while (!over.aborted) {
+  while (!signal.aborted) {
     // Krill continues to run after any failure here, and the next check may succeed.
-    const report = await unlessAborted<CaReport | PublisherCount | null>(over, look()).catch(
+    const report = await unlessAborted<CaReport | PublisherCount | null>(signal, poll()).catch(
       () => null,
     );
     // Not abortable: the caller removes this local file at the end, and no late write may bring it back.
     if (report !== null) {
       isComplete = 'publishers' in report ? report.publishers > 0 : report.lacks === null;
-      await replaceRecord(places.ca, { ...report, atMs: Date.now() }).catch(() => undefined);
+      await replaceRecord(paths.ca, { ...report, atMs: Date.now() }).catch(() => undefined);
     }
     // The operator takes a step and looks at the status right after it.
-    const pauseMs = isComplete ? lookEveryMs : lookEveryMs / 10;
-    await pause(pauseMs, undefined, { signal: over }).catch(() => undefined);
+    const pauseMs = isComplete ? pollIntervalMs : pollIntervalMs / 10;
+    await pause(pauseMs, undefined, { signal }).catch(() => undefined);
   }
 }
 
@@ -47,7 +47,7 @@ const countPublishers = async (api: KrillApi): Promise<PublisherCount> => ({
   publishers: (await api.publishers()).length,
 });
 
-function caChecker(configuredCa: string, { places, api, over }: Asked) {
+function caChecker(configuredCa: string, { paths, api, over: signal }: Asked) {
   let ca = configuredCa;
   let isComplete = false;
   return async (): Promise<CaReport | null> => {
@@ -58,9 +58,9 @@ function caChecker(configuredCa: string, { places, api, over }: Asked) {
     }
     const { lacks } = report;
     isComplete = lacks === null;
-    if (lacks === 'repository') await keepRequest('publisher', ca, { places, api, over });
+    if (lacks === 'repository') await keepRequest('publisher', ca, { paths, api, over: signal });
     if (lacks === 'repository' || lacks === 'parent') {
-      await keepRequest('child', ca, { places, api, over });
+      await keepRequest('child', ca, { paths, api, over: signal });
     }
     return report;
   };
@@ -72,7 +72,7 @@ async function onlyCa(api: KrillApi): Promise<string | null> {
   return others.length === 0 ? only : null;
 }
 
-interface Asked extends Pick<Supervision, 'places' | 'api'> {
+interface Asked extends Pick<Supervision, 'paths' | 'api'> {
   readonly over: AbortSignal;
 }
 
@@ -80,14 +80,14 @@ interface Asked extends Pick<Supervision, 'places' | 'api'> {
 async function keepRequest(
   what: 'child' | 'publisher',
   ca: string,
-  { places, api, over }: Asked,
+  { paths, api, over: signal }: Asked,
 ): Promise<void> {
   const request = await ifAnswered(api.request(ca, what));
   if (request === null) return;
-  const path = what === 'child' ? places.childRequest : places.publisherRequest;
+  const path = what === 'child' ? paths.childRequest : paths.publisherRequest;
   const kept = await readText(path).catch(() => '');
   if (kept === request.toString('utf8')) return;
-  await writeDurably(path, request, { mode: 0o600, wanted: over });
+  await writeDurably(path, request, { mode: 0o600, wanted: signal });
 }
 
 interface CaReport extends CaProgress {

@@ -6,7 +6,7 @@ import { krillCapabilities } from '../krill/krill-capabilities.ts';
 const standsMs = 15 * minuteMs;
 const longest = 300;
 
-const todo = 'Let it reach that server, or set krill.bgp: false';
+const remedy = 'Let it reach that server, or set krill.bgp: false';
 
 /** Tells from Krill's log and tasks whether it gets the dump of BGP. Krill's API does not say that. */
 export function dumpWatch(data: string, now: () => number = Date.now) {
@@ -23,12 +23,12 @@ export function dumpWatch(data: string, now: () => number = Date.now) {
           ? ''
           : ', and publishes nothing meanwhile';
         const what = `Krill still waits for the dump of BGP${effect}`;
-        return [`${what}. ${todo}. "krillmanager restart krill" ends the wait`];
+        return [`${what}. ${remedy}. "krillmanager restart krill" ends the wait`];
       }
       if (now() - failure.atMs > standsMs) return [];
       const what =
         'Krill does not get the dump of BGP, so it compares ROAs with an old one or none';
-      return [`${what}: ${failure.why}. ${todo}`];
+      return [`${what}: ${failure.why}. ${remedy}`];
     },
   };
 }

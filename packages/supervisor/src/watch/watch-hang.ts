@@ -12,11 +12,11 @@ import { readActivity } from './krill-activity.ts';
 /**
  * Polls Krill's health until the signal aborts. If Krill does not answer, its threads' activity
  * shows whether it is busy or hung. A hung Krill is killed. The agent learns of both from files in
- * `places`. Never rejects.
+ * `paths`. Never rejects.
  * @returns whether it has killed Krill
  */
 export async function watchHang(
-  { places, api, say }: Pick<Supervision, 'places' | 'api' | 'say'>,
+  { paths, api, log }: Pick<Supervision, 'paths' | 'api' | 'log'>,
   { settings }: Pick<Task, 'settings'>,
   krill: Pick<KrillProcess, 'pid' | 'kill'>,
   signal: AbortSignal,
@@ -30,16 +30,16 @@ export async function watchHang(
   const killKrill = async (because: string): Promise<void> => {
     isKilled = true;
     krill.kill();
-    actionsOf({ places, say }).record('krill-kill', `Krill hangs, and is killed: ${because}`);
+    actionsOf({ paths, log }).record('krill-kill', `Krill hangs, and is killed: ${because}`);
     const note = `Krill hung here, and was replaced at ${new Date().toISOString()}: ${because}`;
-    await replaceRecord(places.replaced, { notes: [note], atMs: Date.now() });
+    await replaceRecord(paths.replaced, { notes: [note], atMs: Date.now() });
   };
   const report = async ({ faults, notes, isBusy }: Verdict): Promise<void> => {
     // While this file exists, Docker's health check passes without an answer from Krill.
-    if (isBusy) await writeFile(places.waiting, 'Krill is busy');
-    else if (lastVerdict.isBusy) await rm(places.waiting, { force: true });
-    if (faults.length + notes.length === 0) await rm(places.silence, { force: true });
-    else await replaceRecord(places.silence, { faults, notes, atMs: Date.now() });
+    if (isBusy) await writeFile(paths.waiting, 'Krill is busy');
+    else if (lastVerdict.isBusy) await rm(paths.waiting, { force: true });
+    if (faults.length + notes.length === 0) await rm(paths.silence, { force: true });
+    else await replaceRecord(paths.silence, { faults, notes, atMs: Date.now() });
   };
   const check = async (): Promise<void> => {
     const verdict = detectHang(hasAnswered() ? null : await readActivity(krill.pid));
@@ -49,7 +49,7 @@ export async function watchHang(
   };
   const logError = (error: unknown): void => {
     if (!signal.aborted && messageOf(error) !== lastError)
-      say(`cannot check whether Krill hangs: ${messageOf(error)}`);
+      log(`cannot check whether Krill hangs: ${messageOf(error)}`);
     lastError = messageOf(error);
   };
 

@@ -14,7 +14,7 @@ beforeEach(async () => {
 afterEach(() => stage.end());
 
 const troubles = async (): Promise<string> =>
-  readFile(stage.places.troubles, 'utf8').catch(() => '');
+  readFile(stage.paths.troubles, 'utf8').catch(() => '');
 
 test('a serial that a killed Krill did not write is published by the next one', async () => {
   const left = answersOfKrill({ recorded: 11, written: 10, at: '2026-12-01T12:00:00Z' });
@@ -34,22 +34,22 @@ test('a Krill that ends repeatedly is reported, until one runs for a while', asy
   expect(await stage.start().ended).toBe(7);
   expect(await troubles()).toContain('Krill keeps crashing, 2 times so far (exit code 7)');
   await stage.program('krill', '#!/bin/sh\nexec sleep 60\n');
-  await rm(stage.places.troubles);
+  await rm(stage.paths.troubles);
   const supervisor = stage.start();
   await waitUntil(async () => (await troubles()).includes('2 times so far'), 'what went before');
   // A real Krill does its tasks.
-  await rm(join(stage.places.data, 'tasks'), { recursive: true });
+  await rm(join(stage.paths.data, 'tasks'), { recursive: true });
   const answers = answersOfKrill({});
   for (const [path, text] of answers) await stage.answers(path, text);
   await stage.published(answers.get('/rrdp/notification.xml') ?? '');
   await waitUntil(async () => (await troubles()).includes('"problems":[]'), 'the end of it');
   supervisor.kill('SIGTERM');
   expect(await supervisor.ended).toBe(0);
-  expect(existsSync(stage.places.troubles)).toBe(false);
+  expect(existsSync(stage.paths.troubles)).toBe(false);
 });
 
 async function putEmpty(...files: readonly string[]): Promise<void> {
-  for (const file of files.map((each) => join(stage.places.data, each))) {
+  for (const file of files.map((each) => join(stage.paths.data, each))) {
     await mkdir(dirname(file), { recursive: true });
     await writeFile(file, '');
   }
@@ -89,18 +89,18 @@ test.each([
 ])('a Krill that ends by "%s" is not taken for damaged', async (end, told) => {
   await stage.initialised();
   await putEmpty('keys/6A0D');
-  await stage.write(stage.places.ends, { times: 1, how: '', atMs: Date.now() });
+  await stage.write(stage.paths.ends, { times: 1, how: '', atMs: Date.now() });
   await stage.program('krill', `#!/bin/sh\n${end}\n`);
   stage.start();
   await waitUntil(async () => /keeps crashing|damage/.test(await troubles()), 'the report');
   expect(await troubles()).toContain(told);
-  expect(existsSync(stage.places.refusal)).toBe(false);
+  expect(existsSync(stage.paths.refusal)).toBe(false);
 });
 
 test('a check that keeps failing is logged and reported, until it succeeds', async () => {
   const answers = answersOfKrill({});
   for (const [path, text] of answers) await stage.answers(path, text);
-  const notification = join(stage.places.data, 'repo/rrdp/notification.xml');
+  const notification = join(stage.paths.data, 'repo/rrdp/notification.xml');
   const { supervisor } = await stage.running();
   await mkdir(notification, { recursive: true });
   await supervisor.says('the supervisor cannot check Krill: EISDIR');
@@ -121,7 +121,7 @@ test('if Krill stops listing its issues, the known ones stay, and the rest is no
 
 test('an interrupted deletion is reported until it is finished', async () => {
   for (const [path, text] of answersOfKrill({})) await stage.answers(path, text);
-  const ca = join(stage.places.data, 'cas/old');
+  const ca = join(stage.paths.data, 'cas/old');
   await mkdir(ca, { recursive: true });
   await writeFile(join(ca, 'deleting.json'), '"2026-12-01T12:00:00Z"');
   await stage.running();

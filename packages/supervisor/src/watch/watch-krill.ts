@@ -12,7 +12,7 @@ import { checkup } from './checkup.ts';
 
 /** Reports the problems of a running Krill to the agent until Krill ends. Never rejects. */
 export async function watchKrill(
-  { places, lookEveryMs, api, say }: Supervision,
+  { paths, pollIntervalMs, api, log: logLine }: Supervision,
   { settings, delayMs }: Task,
   exitSignal: AbortSignal,
   readOtherFindings: () => Promise<{
@@ -22,9 +22,12 @@ export async function watchKrill(
 ): Promise<void> {
   const publishes = settings.krill.mode !== 'third-party';
   const [can, serviceUri] = [krillCapabilities(), serviceUriOf(settings)];
-  const check = checkup({ api, say, publishes, places, delayMs, can, serviceUri }, Date.now());
+  const check = checkup(
+    { api, log: logLine, publishes, paths, delayMs, can, serviceUri },
+    Date.now(),
+  );
   const repository = publishes ? repositoryUris(settings).rsync : null;
-  const revokeOldKeys = oldKeyRevoker({ api, places, repository, say });
+  const revokeOldKeys = oldKeyRevoker({ api, paths, repository, log: logLine });
   let answerCount = 0;
   let emptyFiles: readonly string[] = [];
   let halfDeletedCas: readonly string[] = [];
@@ -35,7 +38,7 @@ export async function watchKrill(
   let oldKeys: typeof otherFindings = { faults: [], notes: [] };
   let searchState: 'due' | 'running' | 'done' = 'due';
   // Checks fail when Krill ends.
-  const log = (line: string): void => (exitSignal.aborted ? undefined : say(line));
+  const log = (line: string): void => (exitSignal.aborted ? undefined : logLine(line));
   const answers = failureCounter('Krill', log, unansweredChecks);
   const checks = failureCounter('Krill', log, failedChecks);
   const searches = failureCounter("Krill's files", log, failedChecks);
@@ -45,8 +48,8 @@ export async function watchKrill(
   const search = async (): Promise<void> => {
     searchState = 'running';
     const isDone = await searches.attempt(async () => {
-      emptyFiles = await findEmptyFiles(places.data, exitSignal);
-      halfDeletedCas = await findHalfDeleted(places.data, await listCas(places.data));
+      emptyFiles = await findEmptyFiles(paths.data, exitSignal);
+      halfDeletedCas = await findHalfDeleted(paths.data, await listCas(paths.data));
     });
     searchState = isDone ? 'done' : 'due';
   };
@@ -64,13 +67,13 @@ export async function watchKrill(
       });
     // A starting Krill has its own report.
     if (answerCount > 0) answers.count(faults === null ? 'it does not list its issues' : null);
-    deletions = (await findHalfDeleted(places.data, halfDeletedCas)).map(unfinishedDeletion);
-    if (answerCount >= steadyChecks) await rm(places.ends, { force: true });
+    deletions = (await findHalfDeleted(paths.data, halfDeletedCas)).map(unfinishedDeletion);
+    if (answerCount >= steadyChecks) await rm(paths.ends, { force: true });
     otherFindings = await readOtherFindings();
   };
   const report = async (): Promise<void> => {
     const checkFaults = [answers, checks, searches, rollovers].flatMap((each) => each.faults());
-    const ends = await repeatedEnds(places);
+    const ends = await repeatedEnds(paths);
     const faults = [
       ...ends,
       ...checkFaults,
@@ -79,11 +82,11 @@ export async function watchKrill(
       ...krillFaults,
       ...oldKeys.faults,
     ];
-    await reportTroubles(places, faults, emptyFiles, [...otherFindings.notes, ...oldKeys.notes]);
+    await reportTroubles(paths, faults, emptyFiles, [...otherFindings.notes, ...oldKeys.notes]);
   };
   for (;;) {
     // Unpublished changes of an earlier Krill are found at the second answer, so it comes early.
-    const pauseMs = answerCount < 2 ? lookEveryMs / 4 : lookEveryMs;
+    const pauseMs = answerCount < 2 ? pollIntervalMs / 4 : pollIntervalMs;
     await pause(pauseMs, undefined, { signal: exitSignal }).catch(() => undefined);
     if (exitSignal.aborted) return;
     // Krill continues to run after any failure here. Without a report, the agent has a fault.
@@ -93,14 +96,14 @@ export async function watchKrill(
 }
 
 /** Logs each new failure of one kind of check. After `limit` in a row, it is a fault. */
-function failureCounter(subject: string, say: Supervision['say'], limit: number) {
+function failureCounter(subject: string, logLine: Supervision['log'], limit: number) {
   let [times, what] = [0, ''];
   /** @param why null after a success */
   const count = (why: string | null): void => {
     const lastMessage = what;
     times = why === null ? 0 : times + 1;
     what = why === null ? '' : `the supervisor cannot check ${subject}: ${why}`;
-    if (what !== '' && what !== lastMessage) say(what);
+    if (what !== '' && what !== lastMessage) logLine(what);
   };
   return {
     count,

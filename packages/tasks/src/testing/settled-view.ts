@@ -5,7 +5,7 @@ export const h1 = parseIp('10.55.0.1');
 export const h2 = parseIp('10.55.0.2');
 export const cluster = { id: 'c1', epoch: 1 };
 export const settings = { ...usualSettings, nodes: [h1, h2] } as unknown as NonNullable<
-  NodeView['memory']['settings']
+  NodeView['localState']['settings']
 >;
 export const container = (name: string): ContainerSpec => ({ name, image: name }) as ContainerSpec;
 export const [krillsync, nginx] = [container('krillsync'), container('nginx')];
@@ -29,7 +29,7 @@ export const volumeRecords = { settings, member: { ip: h2, swarmNodeId: 'n2' }, 
 
 /** A slave that has joined and serves. */
 export const settledView: NodeView = {
-  memory: { cluster, settings, serving, loaded: 'f1', left: null },
+  localState: { cluster, settings, serving, loaded: 'f1', left: null },
   addresses: [h2],
   role: 'member',
   mount: { mounted: true, answering: true, sinceMs: 1000 },

@@ -40,14 +40,14 @@ export function tryTasks<Ports, View extends NodeView>(
     monotonicMs: (): number => ports.clock.now(),
     ...subjectReadings(),
     isDegraded,
-    say: (line: string) => log.push(line),
+    log: (line: string) => log.push(line),
     warn: (line: string) => log.push(line),
     link: { seen: () => ({ majority: true, nodes: {} }) },
     isChosen: (...asked: Parameters<typeof isChosen>) => isChosen(...asked),
     ...given,
   } as unknown as Ports & TaskPorts;
   const isChosen: TaskPorts['isChosen'] = nodeChooser(ports.link, ports.monotonicMs);
-  const { look, findings, metrics } = scheduler([make(ports)].flat(), ports);
+  const { poll, findings, metrics } = scheduler([make(ports)].flat(), ports);
   const tried = {
     time,
     log,
@@ -58,11 +58,11 @@ export function tryTasks<Ports, View extends NodeView>(
     changeStorage: (change: Partial<ReturnType<TaskPorts['storageState']>>) =>
       ports.setStorageState({ ...ports.storageState(), ...change }),
     /** One look of the agent. @param view how the node differs from `settledView` */
-    look: (view: object = {}) => look({ ...settledView, ...view } as View),
+    poll: (view: object = {}) => poll({ ...settledView, ...view } as View),
     /** The same, after this time. */
     after: async (ms: number, view: object = {}): Promise<ReturnType<typeof findings>> => {
       time.nowMs += ms;
-      await tried.look(view);
+      await tried.poll(view);
       return findings();
     },
     get faults() {

@@ -137,20 +137,20 @@ export function containersContract(make: () => Promise<ContainersSubject>): void
 
   describe('a command that runs once', () => {
     const run = async (argv: readonly string[], input: string | null) => {
-      const said = { out: '', err: '' };
+      const output = { out: '', err: '' };
       const code = await subject.containers.runOnce(
         { ...spec(), argv },
         {
           stdin: input === null ? null : bytes(input),
           stdout: (chunk) => {
-            said.out += Buffer.from(chunk).toString();
+            output.out += Buffer.from(chunk).toString();
           },
           stderr: (chunk) => {
-            said.err += Buffer.from(chunk).toString();
+            output.err += Buffer.from(chunk).toString();
           },
         },
       );
-      return { code, ...said };
+      return { code, ...output };
     };
 
     test('reads, writes and ends with its exit code', async () => {

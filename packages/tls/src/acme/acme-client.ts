@@ -39,7 +39,7 @@ export interface AcmeOrder {
   readonly replaces: string | null;
   /** Called with the order's URL before anything else. */
   readonly placed: (url: string) => Promise<void>;
-  readonly say: (line: string) => void;
+  readonly log: (line: string) => void;
 }
 
 interface Directory {
@@ -164,7 +164,7 @@ export function acmeClient(options: AcmeOptions) {
     return url;
   };
 
-  const validate = async (url: string, say: AcmeOrder['say']): Promise<void> => {
+  const validate = async (url: string, log: AcmeOrder['log']): Promise<void> => {
     const { status, identifier, challenges } = await get<Authorization>(url);
     if (status === 'valid') return;
     const wanted = dnsHook === null ? 'http-01' : 'dns-01';
@@ -178,11 +178,11 @@ export function acmeClient(options: AcmeOptions) {
     };
     let end: Authorization;
     if (dnsHook === null) {
-      say(`${hostOf(url)} asks ${identifier.value} on port 80`);
+      log(`${hostOf(url)} asks ${identifier.value} on port 80`);
       end = await answer();
     } else {
       const record = dnsAnswer(identifier.value, challenge.token, key);
-      say(`${dnsHook.program} sets ${record.name}`);
+      log(`${dnsHook.program} sets ${record.name}`);
       end = await withDnsRecord(dnsHook, record, answer);
     }
     if (end.status === 'valid') return;
@@ -190,20 +190,20 @@ export function acmeClient(options: AcmeOptions) {
     throw new AcmeProblem(error, 0, identifier.value);
   };
 
-  const validateAll = async (urls: readonly string[], say: AcmeOrder['say']): Promise<void> => {
+  const validateAll = async (urls: readonly string[], log: AcmeOrder['log']): Promise<void> => {
     if (dnsHook !== null) {
       // The operator's program may change one file for all names.
-      for (const url of urls) await validate(url, say);
+      for (const url of urls) await validate(url, log);
       return;
     }
-    await allEnded(urls.map((each) => validate(each, say)));
+    await allEnded(urls.map((each) => validate(each, log)));
   };
 
   const obtain = async (wanted: AcmeOrder): Promise<string> => {
     await open();
     const url = await place(wanted);
     const { authorizations } = await get<Order>(url);
-    await validateAll(authorizations, wanted.say);
+    await validateAll(authorizations, wanted.log);
     const ready = await settled<Order>(url, ['pending']);
     if (ready.status === 'ready') {
       const csr = await serverRequest(wanted.key, wanted.names, scratch);

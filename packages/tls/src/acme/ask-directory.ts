@@ -16,14 +16,12 @@ export type Ask = (method: 'GET' | 'HEAD' | 'POST', url: string, body?: object) 
 const timeoutMs = 30_000;
 
 /** Requests to an ACME directory. @param authority PEM of the only one to trust; null: the usual */
-export function askDirectory(authority: string | null, proxy: ProxySettings): Ask {
+export function askDirectory(tlsCa: string | null, proxy: ProxySettings): Ask {
   const agent = proxy.url !== undefined && new Agent({ proxyEnv: proxyEnvironment(proxy) });
   let trust: Promise<SecureContext> | undefined;
   return async (method, url, body) => {
     trust ??=
-      authority === null
-        ? knownAuthorities()
-        : Promise.resolve(createSecureContext({ ca: authority }));
+      tlsCa === null ? knownAuthorities() : Promise.resolve(createSecureContext({ ca: tlsCa }));
     return send(method, url, { secureContext: await trust, agent }, body);
   };
 }

@@ -40,7 +40,7 @@ const askRenewalEveryMs = 6 * hourMs;
 const graceMs = 600_000;
 
 export interface OrderOptions {
-  readonly say: (line: string) => void;
+  readonly log: (line: string) => void;
   /** How long the test challenges have failed. After 10 minutes, the ACME server is asked. */
   readonly waitedMs?: number;
 }
@@ -101,7 +101,7 @@ export async function orderCertificate(
     acme.tls.dnsHook === undefined ? await testChallenges(acme, options) : [];
   let isFetched = false;
   try {
-    const pair = await fetchPair(acme, ports, options.say);
+    const pair = await fetchPair(acme, ports, options.log);
     isFetched = true;
     await requireFit(pair, acme.names);
     await installPair(pair, acme, ports);
@@ -150,10 +150,10 @@ export const describeFailure = ({ because, againMs }: AcmeFailure): string =>
  */
 async function testChallenges(
   { settings, names, account }: AcmeContext,
-  { waitedMs = 0, say }: OrderOptions,
+  { waitedMs = 0, log }: OrderOptions,
 ): Promise<readonly string[]> {
   const { nodes, ports } = settings;
-  say(`asking ${nodes.length === 1 ? 'this server' : 'all nodes'} for a test challenge`);
+  log(`asking ${nodes.length === 1 ? 'this server' : 'all nodes'} for a test challenge`);
   const thumbprint = thumbprintOf(account.key);
   const results = await checkChallenges({ nodes, port: ports.http, names, thumbprint });
   const problems = [...results.wrong, ...results.silent];
@@ -170,7 +170,7 @@ async function testChallenges(
 /** A node would fail the validation, so the ACME server was not asked. */
 export class NotReady extends UserError {}
 
-async function fetchPair(acme: AcmeContext, ports: AcmePorts, say: OrderOptions['say']) {
+async function fetchPair(acme: AcmeContext, ports: AcmePorts, log: OrderOptions['log']) {
   const { tls, state, served } = acme;
   const names = acme.names.join(' ');
   const openOrder = state.order;
@@ -186,7 +186,7 @@ async function fetchPair(acme: AcmeContext, ports: AcmePorts, say: OrderOptions[
     replaces: ownRenewal(acme) ? (served?.id ?? null) : null,
     placed: (url) =>
       writeAcmeState(ports, { ...state, order: { url, directory: tls.directory, names } }),
-    say,
+    log,
   });
   return { certificate, key };
 }

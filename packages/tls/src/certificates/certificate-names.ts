@@ -21,9 +21,9 @@ export function inspectCertificate(pem: string): CertificateFacts {
 }
 
 /** Whether the key of one certificate signed the other, both in PEM; false if either is invalid. */
-export function isSignedBy(authority: string, certificate: string): boolean {
+export function isSignedBy(tlsCa: string, certificate: string): boolean {
   try {
-    return new X509Certificate(certificate).verify(new X509Certificate(authority).publicKey);
+    return new X509Certificate(certificate).verify(new X509Certificate(tlsCa).publicKey);
   } catch {
     return false;
   }

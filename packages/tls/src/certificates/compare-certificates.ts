@@ -29,17 +29,17 @@ type Comparison = 'better' | 'same' | 'older' | 'unreadable' | { readonly worse:
 export function compareCertificates(
   given: string,
   served: string,
-  authority: string | null,
+  tlsCa: string | null,
 ): Comparison {
   const [ours, theirs] = [chainIn(given), chainIn(served)];
-  const [own] = certificatesIn(authority ?? '');
+  const [own] = certificatesIn(tlsCa ?? '');
   if (ours === null) return 'unreadable';
   if (theirs === null) return 'better';
   const [[leaf], [other]] = [ours, theirs];
-  const [rank, present] = [rankOf(ours, own), rankOf(theirs, own)];
-  const at = rank.findIndex((value, index) => value !== present[index]);
+  const [rank, current] = [rankOf(ours, own), rankOf(theirs, own)];
+  const at = rank.findIndex((value, index) => value !== current[index]);
   if (at === -1) return 'same';
-  const isHigher = (rank[at] ?? 0) > (present[at] ?? 0);
+  const isHigher = (rank[at] ?? 0) > (current[at] ?? 0);
   const isSameLeaf = leaf.fingerprint256 === other.fingerprint256;
   // A certificate without its chain seems to last longer. It never replaces one that has a chain.
   if (hasIntermediate(theirs) && !hasIntermediate(ours) && (isHigher || isSameLeaf))

@@ -62,8 +62,8 @@ export function endOfChain(
 const sourceOf = ({ infoAccess }: X509Certificate): string | null =>
   /^CA Issuers - URI:(http:\/\/[\x21-\x7e]+)$/m.exec(infoAccess ?? '')?.[1] ?? null;
 
-export const hasIssued = (authority: X509Certificate, signed: X509Certificate): boolean =>
-  signed.checkIssued(authority) && signed.verify(authority.publicKey);
+export const hasIssued = (tlsCa: X509Certificate, signed: X509Certificate): boolean =>
+  signed.checkIssued(tlsCa) && signed.verify(tlsCa.publicKey);
 
 /** True also for a server's certificate. Its key then may sign no other certificate. */
 export const isSelfSigned = (certificate: X509Certificate): boolean =>

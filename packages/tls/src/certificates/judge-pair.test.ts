@@ -15,11 +15,15 @@ beforeAll(async () => {
 });
 
 /** The verdict of a client on a server with this certificate. */
-async function judge(cert: string, key: string, authority: string | null) {
+async function judge(cert: string, key: string, tlsCa: string | null) {
   const server = createServer({ cert, key });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   try {
-    return await judgeServer({ port: (server.address() as AddressInfo).port, names, authority });
+    return await judgeServer({
+      port: (server.address() as AddressInfo).port,
+      names,
+      authority: tlsCa,
+    });
   } finally {
     server.close();
   }

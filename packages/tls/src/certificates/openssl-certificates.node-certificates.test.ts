@@ -7,11 +7,11 @@ import { nodeCertificates, opensslCertificates } from './openssl-certificates.ts
 
 const ip = parseIp('10.55.0.2');
 let scratch: string;
-let authority: KeyPair;
+let tlsCa: KeyPair;
 
 beforeAll(async () => {
   scratch = temporaryDirectory();
-  authority = await opensslCertificates({ scratch }).authority('Krill Manager', 3650);
+  tlsCa = await opensslCertificates({ scratch }).authority('Krill Manager', 3650);
 });
 
 describe('the certificate of an agent', () => {
@@ -19,11 +19,11 @@ describe('the certificate of an agent', () => {
     const certificates = nodeCertificates(scratch);
     const key = await certificates.newKey();
     const request = await certificates.request(key, ip);
-    const x509 = new X509Certificate(await certificates.sign(authority, request, ip, 90));
+    const x509 = new X509Certificate(await certificates.sign(tlsCa, request, ip, 90));
     expect(x509.subject).toBe('CN=10.55.0.2');
     expect(x509.subjectAltName).toBe('IP Address:10.55.0.2');
     expect(x509.keyUsage).toEqual(['1.3.6.1.5.5.7.3.1', '1.3.6.1.5.5.7.3.2']);
-    expect(x509.checkIssued(new X509Certificate(authority.certificate))).toBe(true);
+    expect(x509.checkIssued(new X509Certificate(tlsCa.certificate))).toBe(true);
     expect(request).not.toContain('PRIVATE');
     expect(await readdir(scratch)).toEqual([]);
   });
@@ -31,7 +31,7 @@ describe('the certificate of an agent', () => {
   test('contains the name that the signer gives, not the name in the request', async () => {
     const certificates = nodeCertificates(scratch);
     const request = await certificates.request(await certificates.newKey(), parseIp('fd55::9'));
-    const x509 = new X509Certificate(await certificates.sign(authority, request, ip, 90));
+    const x509 = new X509Certificate(await certificates.sign(tlsCa, request, ip, 90));
     expect(x509.subject).toBe('CN=10.55.0.2');
     expect(x509.subjectAltName).toBe('IP Address:10.55.0.2');
   });
@@ -43,7 +43,7 @@ describe('the certificate of an agent', () => {
     // The beginning of one request with the signature of another, whose DER is about as long.
     const altered = [...request.split('\n').slice(0, 4), ...other.split('\n').slice(4)].join('\n');
     for (const text of ['nonsense', '', altered]) {
-      await expect(certificates.sign(authority, text, ip, 90)).rejects.toThrow('is not valid');
+      await expect(certificates.sign(tlsCa, text, ip, 90)).rejects.toThrow('is not valid');
     }
   });
 });

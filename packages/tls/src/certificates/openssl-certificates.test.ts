@@ -13,14 +13,14 @@ import { opensslCertificates } from './openssl-certificates.ts';
 
 const names = ['krill.lab', 'rrdp.lab', '10.55.0.1', 'fd55::1'];
 let scratch: string;
-let authority: KeyPair;
+let tlsCa: KeyPair;
 let server: KeyPair;
 
 beforeAll(async () => {
   scratch = temporaryDirectory();
   const certificates = opensslCertificates({ scratch });
-  authority = await certificates.authority('Krill Manager cluster a/b=c', 3650);
-  server = await certificates.server(authority, names, 90);
+  tlsCa = await certificates.authority('Krill Manager cluster a/b=c', 3650);
+  server = await certificates.server(tlsCa, names, 90);
 });
 
 const printed = async (pem: string, ...what: string[]) =>
@@ -28,17 +28,17 @@ const printed = async (pem: string, ...what: string[]) =>
 
 describe('opensslCertificates', () => {
   test('an authority that signs servers and nothing below them', async () => {
-    const x509 = new X509Certificate(authority.certificate);
+    const x509 = new X509Certificate(tlsCa.certificate);
     expect(x509.ca).toBe(true);
     expect(x509.subject).toBe('CN=Krill Manager cluster a/b=c');
-    const text = await printed(authority.certificate, '-ext', 'basicConstraints,keyUsage');
+    const text = await printed(tlsCa.certificate, '-ext', 'basicConstraints,keyUsage');
     expect(text).toContain('CA:TRUE, pathlen:0');
     expect(text).toContain('Certificate Sign, CRL Sign');
   });
 
   test('a server certificate that openssl verifies for each of its names', async () => {
     const [ca, pem] = [join(scratch, 'ca.pem'), join(scratch, 'server.pem')];
-    await writeFile(ca, authority.certificate);
+    await writeFile(ca, tlsCa.certificate);
     await writeFile(pem, server.certificate);
     const verify = (...name: string[]) =>
       runCommand([
@@ -104,7 +104,7 @@ describe('opensslCertificates', () => {
         port,
         host: '127.0.0.1',
         servername: 'krill.lab',
-        ca: authority.certificate,
+        ca: tlsCa.certificate,
       };
       const socket = connect(options, () => {
         resolve(socket.authorized);
@@ -117,7 +117,7 @@ describe('opensslCertificates', () => {
 
   test('refuses an invalid name, and leaves no key behind', async () => {
     const certificates = opensslCertificates({ scratch });
-    const bad = certificates.server(authority, ['a.lab\nkeyUsage = keyCertSign'], 1);
+    const bad = certificates.server(tlsCa, ['a.lab\nkeyUsage = keyCertSign'], 1);
     await expect(bad).rejects.toThrow('neither a DNS name nor an address');
     expect((await readdir(scratch)).filter((name) => name.startsWith('krillmanager-key'))).toEqual(
       [],

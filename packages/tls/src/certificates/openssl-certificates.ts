@@ -43,10 +43,10 @@ export function opensslCertificates({
   return {
     authority: (commonName, days, key) =>
       within((at) => issue(at, null, { commonName, extensions: authorityExtensions, key }, days)),
-    server: async (authority, names, days) => {
+    server: async (tlsCa, names, days) => {
       const commonName = names.find((name) => name.length <= commonNameLength) ?? 'server';
       const request = { commonName, extensions: serverExtensions(names) };
-      return within((at) => issue(at, authority, request, days));
+      return within((at) => issue(at, tlsCa, request, days));
     },
     inspect: async (certificate) => inspectChain(certificate),
     accountKey: async () => {
@@ -70,13 +70,13 @@ export async function inScratch<T>(
 /** Signed by the authority, or by its own key if there is none. */
 export async function issue(
   at: Scratch,
-  authority: KeyPair | null,
+  tlsCa: KeyPair | null,
   { commonName, extensions, key: given }: CertificateRequest,
   days: number,
 ): Promise<KeyPair> {
   const key = given?.reveal() ?? (await newKey());
   await makeRequest(at, key, commonName);
-  await signRequest(at, authority, extensions, days);
+  await signRequest(at, tlsCa, extensions, days);
   const certificate = await readFile(join(at.dir, 'certificate'), 'utf8');
   return { certificate, key: new Secret(key) };
 }
@@ -106,20 +106,20 @@ async function makeRequest({ dir }: Scratch, key: string, commonName: string): P
 /** @param subject replaces that of the request, whose failure is then reported by the caller */
 async function signRequest(
   { dir, nowMs }: Scratch,
-  authority: KeyPair | null,
+  tlsCa: KeyPair | null,
   extensions: readonly string[],
   days: number,
   subject: readonly string[] = [],
 ) {
   const at = (name: string) => join(dir, name);
-  const signer = authority === null ? at('key') : at('authority.key');
-  if (authority !== null) {
-    await writeSecret(signer, authority.key.reveal());
-    await writeFile(at('authority.pem'), authority.certificate);
+  const signer = tlsCa === null ? at('key') : at('authority.key');
+  if (tlsCa !== null) {
+    await writeSecret(signer, tlsCa.key.reveal());
+    await writeFile(at('authority.pem'), tlsCa.certificate);
   }
   await writeFile(at('index'), '');
   await writeFile(at('config'), authorityConfig(dir, extensions));
-  const issuer = authority === null ? ['-selfsign'] : ['-cert', at('authority.pem')];
+  const issuer = tlsCa === null ? ['-selfsign'] : ['-cert', at('authority.pem')];
   const from = generalizedTime(nowMs - backdatedMs);
   const validity = ['-startdate', from, '-enddate', generalizedTime(nowMs + days * dayMs)];
   const argv: Argv = [
@@ -179,19 +179,13 @@ export function nodeCertificates(scratch = writableTmpfs) {
      * Uses only the public key of the request, after a check of its signature.
      * @throws UserError if the request is invalid.
      */
-    sign: (authority: KeyPair, request: string, ip: Ip, days: number): Promise<string> =>
+    sign: (tlsCa: KeyPair, request: string, ip: Ip, days: number): Promise<string> =>
       within(async (at) => {
         await writeFile(join(at.dir, 'request'), request);
         // Commands must still reach a node whose clock is hours off, to report that.
         const early = { ...at, nowMs: at.nowMs - dayMs };
         const subject = ['-subj', `/CN=${ip}`];
-        const { stderr } = await signRequest(
-          early,
-          authority,
-          nodeExtensions(ip),
-          days + 1,
-          subject,
-        );
+        const { stderr } = await signRequest(early, tlsCa, nodeExtensions(ip), days + 1, subject);
         // If the signature is invalid, openssl writes no certificate, but reports no failure.
         const signed = await readFile(join(at.dir, 'certificate'), 'utf8').catch(() => '');
         if (signed !== '') return signed;

@@ -14,7 +14,7 @@ type OrderPorts = Pick<
   | 'link'
   | 'renewAtMs'
   | 'setRenewAtMs'
-  | 'say'
+  | 'log'
 >;
 
 const everyMs = 30_000;
@@ -47,7 +47,7 @@ export function namesWatch(resolve: OrderPorts['resolve']) {
 
 /** The leader renews the ACME certificate. Every agent shows when that is due. */
 export function acmeTasks(ports: OrderPorts): readonly Task[] {
-  const { files, obtainCertificate, monotonicMs, link, renewAtMs, setRenewAtMs, say } = ports;
+  const { files, obtainCertificate, monotonicMs, link, renewAtMs, setRenewAtMs, log } = ports;
   const hasMoved = namesWatch(ports.resolve);
   let notReadySinceMs: number | null = null;
   const common = {
@@ -65,8 +65,8 @@ export function acmeTasks(ports: OrderPorts): readonly Task[] {
     const atOnce = (await readAcmeState(files)).failure !== undefined && (await hasMoved(names));
     try {
       const waitedMs = nowMs - (notReadySinceMs ?? nowMs);
-      const end = await obtainCertificate({ say: () => undefined, waitedMs, atOnce });
-      if (end === 'issued') say('renewed: certificate from the ACME server');
+      const end = await obtainCertificate({ log: () => undefined, waitedMs, atOnce });
+      if (end === 'issued') log('renewed: certificate from the ACME server');
       notReadySinceMs = null;
     } catch (error) {
       notReadySinceMs = error instanceof NotReady ? (notReadySinceMs ?? nowMs) : null;

@@ -25,11 +25,11 @@ const names = ['krill.lab', 'rrdp.lab', 'rsync.lab'];
 const [krill = '', rrdp = '', rsync = ''] = names;
 
 let dir = '';
-let authority: KeyPair;
+let tlsCa: KeyPair;
 let operators: KeyPair;
 beforeAll(async () => {
   dir = temporaryDirectory();
-  authority = await certificatesAt(0).authority('a test', 3650);
+  tlsCa = await certificatesAt(0).authority('a test', 3650);
   operators = await certificatesAt(0).authority('an operator', 3650);
 });
 
@@ -38,7 +38,7 @@ const certificatesAt = (days: number): Certificates =>
 
 /** A pair that the cluster's authority issued this many days ago. */
 const issued = (daysAgo: number, days = 90, of = names): Promise<KeyPair> =>
-  certificatesAt(-daysAgo).server(authority, of, days);
+  certificatesAt(-daysAgo).server(tlsCa, of, days);
 
 /** The same, issued by an authority of the operator's. */
 const issuedByOther = async (daysAgo: number, days: number, of = names): Promise<KeyPair> =>
@@ -49,14 +49,14 @@ const foreign = async (): Promise<KeyPair> =>
   certificatesAt(0).server(await certificatesAt(0).authority('a test', 3650), krillNames, 3650);
 
 let tree: Map<string, string>;
-let said: string[];
+let output: string[];
 let source: CertificateSource | null;
 beforeEach(() => {
   tree = new Map([
-    [onVolume.authority, authority.certificate],
-    [onVolume.authorityKey, authority.key.reveal()],
+    [onVolume.authority, tlsCa.certificate],
+    [onVolume.authorityKey, tlsCa.key.reveal()],
   ]);
-  said = [];
+  output = [];
 });
 const put = ({ certificate, key }: KeyPair): void => {
   tree.set(onVolume.certificate, certificate).set(onVolume.certificateKey, key.reveal());
@@ -97,13 +97,13 @@ async function keep(
     volumeLock,
     isPair,
     link: { sharesTime: () => sharesTime },
-    say: (line: string) => said.push(line),
+    log: (line: string) => output.push(line),
   };
   const keeper = tryTasks(
     (all: TlsTaskPorts) => [renewCertificates(all), followOwnCertificate(all)],
     ports,
   );
-  await keeper.look({
+  await keeper.poll({
     volume: { settings: { tls, domains }, member: {} },
     swarm: { leader },
     mount: { mounted: true, answering: true, sinceMs: 0 },
@@ -129,7 +129,7 @@ describe('a private certificate', () => {
     expect(await keep(tls)).toBeNull();
     expect(served() !== before.certificate).toBe(renewed);
     expect(fits()).toBe(true);
-    expect(said).toEqual(
+    expect(output).toEqual(
       renewed ? ['renewed: certificate for krill.lab, rrdp.lab, rsync.lab'] : [],
     );
   });
@@ -153,21 +153,21 @@ describe('a private certificate', () => {
     const before = await certificatesAt(0).server(old, names, 90);
     put(before);
     await keep(tls);
-    expect(said).toEqual(["renewed: the cluster's TLS CA"]);
+    expect(output).toEqual(["renewed: the cluster's TLS CA"]);
     const renewed = tree.get(onVolume.authority) ?? '';
     expect(renewed).not.toBe(old.certificate);
     for (const known of [old.certificate, renewed]) {
       expect(isSignedBy(known, before.certificate)).toBe(true);
     }
     await keep(tls);
-    expect(said).toHaveLength(1);
+    expect(output).toHaveLength(1);
   });
 
   test('of another authority, as a backup may bring it, is renewed', async () => {
     const other = await certificatesAt(0).authority('Krill Manager', 3650);
     put(await certificatesAt(0).server(other, names, 90));
     await keep(tls);
-    expect(isSignedBy(authority.certificate, served() ?? '')).toBe(true);
+    expect(isSignedBy(tlsCa.certificate, served() ?? '')).toBe(true);
   });
 
   test.each<[string, Circumstances]>([
@@ -193,7 +193,7 @@ describe('a private certificate', () => {
     tree.set(onVolume.krillCertificate, before.certificate);
     tree.set(onVolume.krillKey, before.key.reveal());
     await keep(tls);
-    expect(said).toEqual(["renewed: Krill's certificate"]);
+    expect(output).toEqual(["renewed: Krill's certificate"]);
     expect(tree.get(onVolume.krillCertificate)).not.toBe(before.certificate);
   });
 });
@@ -249,7 +249,7 @@ describe("the operator's own certificate", () => {
   test('is used only after its chain is complete', async () => {
     const { certificate, key } = await issued(60);
     put({ certificate, key });
-    const whole = `${certificate}${authority.certificate}`;
+    const whole = `${certificate}${tlsCa.certificate}`;
     await lay({ certificate: whole.slice(0, -100), key });
     expect(await keep(own())).toContain('certificate 2 in it is cut off');
     expect(served()).toBe(certificate);

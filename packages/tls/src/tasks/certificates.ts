@@ -12,11 +12,11 @@ import type { Task } from '@krillmanager/tasks';
 import { failsAs, publishedSettings } from '@krillmanager/tasks';
 import type { TlsTaskPorts } from './ports.ts';
 
-type RenewerPorts = RenewalPorts & Pick<TlsTaskPorts, 'volumeLock' | 'link' | 'say'>;
+type RenewerPorts = RenewalPorts & Pick<TlsTaskPorts, 'volumeLock' | 'link' | 'log'>;
 
 /** Renews the certificates of the cluster's own TLS CA. */
 export function renewCertificates(ports: RenewerPorts): Task {
-  const { files, volumeLock, link, say } = ports;
+  const { files, volumeLock, link, log } = ports;
   const findDue = async (): Promise<readonly Renewal[]> => {
     const settings = await readSettings(files);
     return settings === null ? [] : dueRenewals(settings, ports);
@@ -41,7 +41,7 @@ export function renewCertificates(ports: RenewerPorts): Task {
         // Again, because the previous holder of the lock may have replaced them.
         for (const { what, issue } of await findDue()) {
           await issue();
-          say(`renewed: ${what}`);
+          log(`renewed: ${what}`);
         }
       } finally {
         await lock.release();
@@ -72,8 +72,8 @@ async function dueRenewals(
 ): Promise<readonly Renewal[]> {
   const names = [...new Set(Object.values(domains))].sort();
   const due: Renewal[] = [];
-  const { server, authority } = certificateDays;
-  if (await isDue(ports, authorityPair, authority)) {
+  const { server, authority: tlsCa } = certificateDays;
+  if (await isDue(ports, authorityPair, tlsCa)) {
     due.push({ what: "the cluster's TLS CA", issue: () => renewAuthority(ports) });
   }
   const isPrivate = tls.mode === 'private' || (tls.mode === 'acme' && (await servesOwn(ports)));
@@ -84,7 +84,7 @@ async function dueRenewals(
     });
   }
   // Krill reads its certificate only when it starts. About three years remain for a restart.
-  if (await isDue(ports, krillPair, authority)) {
+  if (await isDue(ports, krillPair, tlsCa)) {
     due.push({ what: "Krill's certificate", issue: () => issueKrillCertificate(ports) });
   }
   return due;
@@ -93,8 +93,8 @@ async function dueRenewals(
 /** Until the ACME server has issued one, the certificate is from the cluster's own TLS CA. */
 async function servesOwn({ files, certificates }: RenewalPorts): Promise<boolean> {
   const served = await files.read(onVolume.certificate);
-  const authority = await files.read(onVolume.authority);
-  return served !== null && authority !== null && certificates.isSignedBy(authority, served);
+  const tlsCa = await files.read(onVolume.authority);
+  return served !== null && tlsCa !== null && certificates.isSignedBy(tlsCa, served);
 }
 
 const authorityPair = { certificate: onVolume.authority, key: onVolume.authorityKey };
@@ -113,8 +113,8 @@ async function isDue(
   const certificate = await files.read(pair.certificate);
   const key = await files.read(pair.key);
   if (certificate === null || key === null) return false;
-  const authority = await files.read(onVolume.authority);
-  const foreign = authority !== null && !(await certificates.isSignedBy(authority, certificate));
+  const tlsCa = await files.read(onVolume.authority);
+  const foreign = tlsCa !== null && !(await certificates.isSignedBy(tlsCa, certificate));
   if (foreign || !isPair(certificate, key)) return true;
   return !isLasting(await certificates.inspect(certificate), days, clock.now());
 }

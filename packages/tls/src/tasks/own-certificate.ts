@@ -19,8 +19,8 @@ const refused = failsAs(
 export const followOwnCertificate = ({
   files,
   certificates,
-  say,
-}: Pick<TlsTaskPorts, 'files' | 'certificates' | 'say'>): Task => ({
+  log,
+}: Pick<TlsTaskPorts, 'files' | 'certificates' | 'log'>): Task => ({
   name: 'own-certificate',
   roles: allRoles,
   everyMs: 30_000,
@@ -30,7 +30,7 @@ export const followOwnCertificate = ({
     const settings = publishedSettings(view);
     if (settings?.tls.mode !== 'own') return {};
     const state = await takeUpOwnFiles(settings.tls, settings, { files });
-    if (state === 'published') say('now uses the renewed certificate');
+    if (state === 'published') log('now uses the renewed certificate');
     if (state !== 'absent') return sourceIs(view, { present: true });
     const pem = await files.read(onVolume.certificate);
     const endMs = pem && chainExpiryMs(await certificates.inspect(pem));
@@ -76,10 +76,10 @@ async function takeUpOwnFiles(
 async function isBetter(
   { certificate: file }: PairFiles,
   served: string,
-  authority: string | null,
+  tlsCa: string | null,
 ): Promise<boolean> {
   const text = await readGivenFile('tls.certificate', file);
-  const found = compareCertificates(text, served, authority);
+  const found = compareCertificates(text, served, tlsCa);
   // An unreadable file is reported when the pair is checked.
   if (typeof found === 'string') return found === 'better' || found === 'unreadable';
   throw new UserError(

@@ -11,10 +11,10 @@ import { checkServedCertificate } from './served-certificate.ts';
 const own = { mode: 'own', certificate: '/c.pem', key: '/k.pem' } as const;
 
 const serving = (tls: ClusterSettings['tls'] = own, loaded = 'f1'): NodeView => {
-  const { memory } = settledView;
+  const { localState } = settledView;
   const domains = { krill: 'krill.lab', rrdp: 'rrdp.lab', rsync: 'rrdp.lab' };
-  const settings = { ...memory.settings, tls, domains } as ClusterSettings;
-  return { ...settledView, memory: { ...memory, settings, loaded } };
+  const settings = { ...localState.settings, tls, domains } as ClusterSettings;
+  return { ...settledView, localState: { ...localState, settings, loaded } };
 };
 
 type Verdict = Awaited<ReturnType<typeof judgeServer>>;
@@ -44,37 +44,37 @@ describe('the verdict of clients about the certificate of NGINX', () => {
   test('is a problem of the node until they can verify it', async () => {
     const fault = 'comes without its chain';
     const { watch, pass } = watching([{ fault }, { fault }, {}]);
-    await watch.look(serving());
+    await watch.poll(serving());
     expect(problemIn(watch)).toBeNull();
     pass(11);
-    await watch.look(serving());
+    await watch.poll(serving());
     expect(problemIn(watch)).toMatch(
       /^NGINX: its certificate comes without its chain; .*\[certificate-untrusted\]$/,
     );
     pass(11);
-    await watch.look(serving());
+    await watch.poll(serving());
     expect(problemIn(watch)).toBeNull();
   });
 
   test('is asked again when NGINX has loaded other files', async () => {
     const { watch, asked } = watching([{}, { warning: 'ends at "X"' }]);
-    await watch.look(serving());
-    await watch.look(serving());
+    await watch.poll(serving());
+    await watch.poll(serving());
     expect(asked).toHaveLength(1);
-    await watch.look(serving(own, 'other'));
+    await watch.poll(serving(own, 'other'));
     expect(watch.notes.join()).toBe('the certificate ends at "X"');
   });
 
   test("is verified with the cluster's own authority, or with those that clients know", async () => {
     const { watch, asked } = watching([{}, {}]);
-    await watch.look(serving({ mode: 'private' }));
-    await watch.look(serving(own, 'other'));
+    await watch.poll(serving({ mode: 'private' }));
+    await watch.poll(serving(own, 'other'));
     expect(asked.map(({ authority }) => authority)).toEqual(['the authority', null]);
   });
 
   test('is not reported if NGINX does not answer, which has its own message', async () => {
     const { watch } = watching([]);
-    await watch.look(serving());
+    await watch.poll(serving());
     expect(problemIn(watch)).toBeNull();
   });
 });

@@ -35,13 +35,13 @@ export function checkServedCertificate({
   const ask = async ({ tls, domains, ports }: ClusterSettings): Promise<Verdict> => {
     const asked = { port: ports.https, names: [...new Set(Object.values(domains))] };
     const read = (name: string) => local.read(`${paths.serving}/tls/${name}`);
-    const authority = await read('authority.pem');
+    const tlsCa = await read('authority.pem');
     // Until the ACME server has issued one, the certificate is from the cluster's own TLS CA.
     const isOwn =
       tls.mode === 'private' ||
-      (tls.mode === 'acme' && isSignedBy(authority ?? '', (await read('server.pem')) ?? ''));
+      (tls.mode === 'acme' && isSignedBy(tlsCa ?? '', (await read('server.pem')) ?? ''));
     if (!isOwn) return judge({ ...asked, authority: null });
-    return authority === null ? {} : judge({ ...asked, authority });
+    return tlsCa === null ? {} : judge({ ...asked, authority: tlsCa });
   };
 
   return {
@@ -50,7 +50,7 @@ export function checkServedCertificate({
     everyMs: () => (wasFaulty ? againMs : everyMs),
     timeoutMs: 5 * minuteMs,
     isNeeded: (view) => hasSettings(view) && isRunning(view),
-    dependsOn: ({ memory }) => memory.loaded ?? '',
+    dependsOn: ({ localState }) => localState.loaded ?? '',
     run: async (view) => {
       // If NGINX does not answer, another check reports that.
       const { fault: flaw, warning }: Verdict = await ask(settingsOf(view)).catch(() => ({}));

@@ -12,11 +12,11 @@ export interface ServingCertificates {
 /** Issues certificates for these names, like the cluster's own authority. */
 export async function servingCertificates(names: readonly string[]): Promise<ServingCertificates> {
   const certificates = opensslCertificates();
-  const authority = await certificates.authority('Test', 10);
-  const server = await certificates.server(authority, names, 10);
-  const krill = await certificates.server(authority, [krillTlsName], 10);
+  const tlsCa = await certificates.authority('Test', 10);
+  const server = await certificates.server(tlsCa, names, 10);
+  const krill = await certificates.server(tlsCa, [krillTlsName], 10);
   return {
-    authority: authority.certificate,
+    authority: tlsCa.certificate,
     server: server.certificate,
     key: server.key.reveal(),
     krill: { certificate: krill.certificate, key: krill.key.reveal() },

@@ -9,13 +9,13 @@ import { krillMetrics } from './krill-metrics.ts';
 
 const metrics = 'krill_cas 12\n'.repeat(100_000);
 let krill: Server;
-let authority: string;
+let tlsCa: string;
 
 beforeAll(async () => {
   const certificates = opensslCertificates();
   const issuer = await certificates.authority('metrics', 1);
   const { certificate, key } = await certificates.server(issuer, [krillTlsName], 1);
-  authority = issuer.certificate;
+  tlsCa = issuer.certificate;
   krill = createServer({ cert: certificate, key: key.reveal() }, ({ url }, answer) =>
     answer.writeHead(url === '/metrics' ? 200 : 404).end(metrics),
   );
@@ -24,7 +24,7 @@ beforeAll(async () => {
 afterAll(() => void krill.close());
 
 /** Asks an agent whose NGINX leads to this port. */
-async function ask(port: number, ca = authority) {
+async function ask(port: number, ca = tlsCa) {
   const local = { read: async () => ca } as unknown as HostFiles;
   const route = krillMetrics(local, keptContext(), { host: '127.0.0.1', port });
   const agent = httpServer({ '/metrics/krill': route }).listen(0);

@@ -56,7 +56,7 @@ function scene(found: Partial<MetricSources> = {}) {
         },
       ],
       krill: async () => ({ status: 503, body: {} }),
-      requests: { look: async () => undefined, metrics: () => [] },
+      requests: { poll: async () => undefined, metrics: () => [] },
       tasks: () => [],
       ...found,
     },

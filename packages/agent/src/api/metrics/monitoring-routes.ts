@@ -49,7 +49,7 @@ export function monitoringRoutes(
 ): Pick<Routes, '/metrics' | '/metrics/krill' | '/targets'> {
   const { settings, requests, clock } = sources;
   const collect = async (): Promise<string | null> => {
-    const [status] = await Promise.all([sources.status(), requests.look()]);
+    const [status] = await Promise.all([sources.status(), requests.poll()]);
     if (status === null) return null;
     const findings = await collectFindings(status, sources, publishDirectory);
     return metricsText([...nodeMetrics(findings), ...requests.metrics(), ...sources.tasks()]);

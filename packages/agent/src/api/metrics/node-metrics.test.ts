@@ -86,7 +86,7 @@ test.each(['alerts.yml', 'dashboard.json'])(
       local: new FakeHostFiles(),
       clock,
       isDiskStalled: () => false,
-      say() {},
+      log() {},
     });
     const all = [
       ...actions.metrics(),

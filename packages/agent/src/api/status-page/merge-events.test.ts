@@ -36,9 +36,9 @@ test('a node that was off does not know that Krill moved, and the page does', ()
 });
 
 test('the cluster is well since the last fault or move, and not well since the first one', () => {
-  const hoursAgo = (isWell: boolean, ...events: readonly ReturnType<typeof event>[]) => {
+  const hoursAgo = (isHealthy: boolean, ...events: readonly ReturnType<typeof event>[]) => {
     const histories = [historyOf(events)];
-    const since = stateSinceMs(isWell, mergeEvents(histories), histories);
+    const since = stateSinceMs(isHealthy, mergeEvents(histories), histories);
     return since === null ? null : (nowMs - since) / hourMs;
   };
   const [over, lasting] = [event(first, 'problem', [5, 4]), event(first, 'problem', [2, null])];

@@ -42,7 +42,10 @@ async function report(ip: Ip, { view, sources, syncError, runsKrill = false }: S
     krillRefusal: null,
     view: {
       ...settled,
-      memory: { ...settled.memory, settings: { ...settings, defaultsVersion, nodes: ips, krill } },
+      localState: {
+        ...settled.localState,
+        settings: { ...settings, defaultsVersion, nodes: ips, krill },
+      },
       addresses: [ip],
       containers: runsKrill ? [...stack, running(container('krill'))] : stack,
       ...view,
@@ -125,12 +128,14 @@ describe('a volume without its quorum', () => {
 
   test('recover is not advised on an arbiter', async () => {
     const storage = { ...settings.storage, arbiter: third };
-    const memory = {
-      ...settled.memory,
+    const localState = {
+      ...settled.localState,
       settings: { ...settings, defaultsVersion, nodes: ips, krill, storage },
     };
     const sources = { brick: { complete: true, aheadOf: [] } };
-    const [problem] = problemsOf(await report(third, { view: { ...cut.view, memory }, sources }));
+    const [problem] = problemsOf(
+      await report(third, { view: { ...cut.view, localState }, sources }),
+    );
     expect(problem?.todo).toContain('restore a backup');
   });
 

@@ -171,9 +171,9 @@ test('a hold is one event, also after its review, and is not called a problem', 
   const held = { session: 's', serial: 9, of: 100, removed: 40, points: [] };
   const losses = [{ what: 'ROA payloads', lost: 30, of: 90 }];
   const review = { isHarmless: false, losses, points: [], example: null, waiting: 0 };
-  const looks = [[heldFault(held, first)], [heldFault({ ...held, review }, first)], []];
+  const polls = [[heldFault(held, first)], [heldFault({ ...held, review }, first)], []];
   const heartbeats = { majority: true, nodes: {} };
-  const history = looks.reduce<ReturnType<typeof recordObservation>>(
+  const history = polls.reduce<ReturnType<typeof recordObservation>>(
     (before, faults, at) =>
       recordObservation(before, {
         status: statusOf(first, { faults }),

@@ -7,7 +7,7 @@ import {
   describeAudit,
   durationText,
   foldNotes,
-  hasPart,
+  hasComponent,
   type Ip,
   isInHeadline,
   mayRunKrill,
@@ -175,7 +175,7 @@ const rememberedHostname = (ip: Ip, histories: ReadonlyMap<Ip, History>): string
 function servicesOf(answer: NodeStatus): { readonly text: string; readonly tone: Tone } {
   if (answer.stopped === true) return { text: 'stopped', tone: 'note' };
   const names = servingNames(answer.mode !== 'third-party');
-  const unhealthyNames = names.filter((name) => !hasPart(answer, name));
+  const unhealthyNames = names.filter((name) => !hasComponent(answer, name));
   return unhealthyNames.length === 0
     ? { text: 'all run', tone: 'ok' }
     : { text: `unhealthy: ${unhealthyNames.join(', ')}`, tone: 'bad' };

@@ -7,7 +7,10 @@ import { nextAction } from './next-action.ts';
 
 const follower = { ...krillsync, argv: ['--peer'] };
 const spec = { files: [], follows: [], containers: [krillsync, nginx], follower };
-const memory = { ...settled.memory, serving: { hash: settled.memory.serving?.hash ?? '', spec } };
+const localState = {
+  ...settled.localState,
+  serving: { hash: settled.localState.serving?.hash ?? '', spec },
+};
 const following = { containers: [running(follower), running(nginx)] };
 const lost = (repositoryLostMs: number, tried = settled.attempts) => ({
   mount: { mounted: true, answering: false, sinceMs: 3000 },
@@ -22,7 +25,11 @@ const rows: readonly Row[] = [
   ['the volume stalls, as in a failover', lost(6000), { do: 'mount' }],
   ['the volume stays away', lost(8000), follow],
   ['it stays away in a pause', { ...lost(8000), paused: pausableActions }, follow],
-  ['serving.stayCurrent is off', { ...lost(8000), memory: settled.memory }, { do: 'mount' }],
+  [
+    'serving.stayCurrent is off',
+    { ...lost(8000), localState: settled.localState },
+    { do: 'mount' },
+  ],
   ['the follower runs', { ...lost(99_000), ...following }, { do: 'mount' }],
   ['the old krillsync hangs', lost(8000, failed('starting krillsync')), { do: 'mount' }],
   [
@@ -34,7 +41,7 @@ const rows: readonly Row[] = [
 ];
 
 test.each(rows)('%s', (_what, change, action) => {
-  expect(nextAction({ ...settled, memory, ...change })).toEqual(action);
+  expect(nextAction({ ...settled, localState, ...change })).toEqual(action);
 });
 
 test('short stalls do not add up', () => {

@@ -24,8 +24,11 @@ export const isRepositoryUnreadable = (volume: VolumeFiles): Promise<boolean> =>
   );
 
 /** The krillsync container, running or not, if it was created as the follower. */
-export function findFollowerContainer({ memory, containers }: Pick<View, 'memory' | 'containers'>) {
-  const spec = memory.serving?.spec.follower;
+export function findFollowerContainer({
+  localState,
+  containers,
+}: Pick<View, 'localState' | 'containers'>) {
+  const spec = localState.serving?.spec.follower;
   return containers?.find(
     (container) => container.name === spec?.name && container.specHash === specHash(spec),
   );
@@ -33,7 +36,7 @@ export function findFollowerContainer({ memory, containers }: Pick<View, 'memory
 
 /** The containers that should run now. */
 export function wantedContainers(view: View): readonly ContainerSpec[] {
-  const { containers = [], follower } = view.memory.serving?.spec ?? {};
+  const { containers = [], follower } = view.localState.serving?.spec ?? {};
   if (follower === undefined || !view.lacksRepository) return containers;
   const isLongOutage = (view.attempts.repositoryLostMs ?? 0) >= followAfterMs;
   // A restarted agent has lost the outage's duration, so it keeps a follower that already exists.

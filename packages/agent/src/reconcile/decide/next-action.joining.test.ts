@@ -149,7 +149,7 @@ const rows: readonly Row[] = [
   ],
   [
     'nothing assigned',
-    { memory: { ...settled.memory, serving: null }, volume: volume({ wanted: null }) },
+    { localState: { ...settled.localState, serving: null }, volume: volume({ wanted: null }) },
     { do: 'wait', for: 'the master to assign the serving stack' },
   ],
   [
@@ -160,7 +160,7 @@ const rows: readonly Row[] = [
   [
     'joining: the settings do not list this node yet, and the pool has another new node',
     {
-      memory: { ...settled.memory, settings: { ...settings, nodes: [h1] } },
+      localState: { ...settled.localState, settings: { ...settings, nodes: [h1] } },
       pool: { ...pool, peers: [peer('10.55.0.1'), peer('km-10-55-0-9')] },
       hostsFileIps: [h1],
     },

@@ -86,19 +86,19 @@ const rows: readonly Row[] = [
   ],
   [
     'left, the pool still lists it',
-    { ...slave, memory: { ...fresh, left: 'c1' }, pool, mount: unmounted, volume: null },
+    { ...slave, localState: { ...fresh, left: 'c1' }, pool, mount: unmounted, volume: null },
     { do: 'wait', for: 'the storage pool to remove this node' },
   ],
   [
     'left because the cluster went on without it',
-    { ...slave, memory: { ...fresh, left: 'c1', outlived: true }, pool, mount: unmounted },
+    { ...slave, localState: { ...fresh, left: 'c1', outlived: true }, pool, mount: unmounted },
     { do: 'refuse', because: expect.stringContaining(nodeRemovedFault.what) },
   ],
   [
     'left, and alone again',
     {
       ...slave,
-      memory: { ...fresh, left: 'c1' },
+      localState: { ...fresh, left: 'c1' },
       pool: { ...pool, peers: [], volumeExists: false },
       mount: unmounted,
       volume: null,

@@ -8,7 +8,7 @@
  * 5. Other membership actions: mount the shared volume, cache its settings, and join the Swarm.
  * 6. Catch up, if this node serves an older serial than its peers.
  *
- * In the view, `memory` is the agent's state on the local disk, `standing` is what the peers say
+ * In the view, `localState` is the agent's state on the local disk, `standing` is what the peers say
  * about this node's membership, and `pool` is GlusterFS's storage pool.
  *
  * An action of 2 or 4 that has recently failed is skipped, and one of 3 drops to priority 5. Any
@@ -57,19 +57,19 @@ function nextMemberAction(view: View): Action {
  * - While it was offline: only its peers report the removal. It suspends its services
  *   (`memory.outlived`) but keeps all files, and resumes if the cluster lists it again.
  */
-function nextRemovalAction({ memory, volume, pool, standing }: View): Action | null {
-  if (memory.outlived) {
+function nextRemovalAction({ localState, volume, pool, standing }: View): Action | null {
+  if (localState.outlived) {
     return standing.is === 'listed'
       ? { do: 'resume' }
       : { do: 'refuse', because: describeFault(nodeRemovedFault) };
   }
-  if (memory.left !== null) {
+  if (localState.left !== null) {
     if (pool === null || pool.peers.length > 0) {
       return { do: 'wait', for: 'the storage pool to remove this node' };
     }
     return { do: 'deleteClusterData' };
   }
-  const { cluster, settings } = memory;
+  const { cluster, settings } = localState;
   if (cluster === null) return null;
   if (volume?.evicted && volume.cluster?.id === cluster.id)
     return { do: 'leave', cluster: cluster.id };

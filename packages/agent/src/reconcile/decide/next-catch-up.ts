@@ -17,8 +17,8 @@ const cooldownAfterFailureMs = hourMs;
  * krillsync copies the repository from the shared volume, whose GlusterFS client may return stale
  * files or errors. The first remedy is a restart of krillsync, and the second is a remount.
  */
-export function nextCatchUp({ lag, attempts, memory, paused }: View): Action | null {
-  if (lag === null || memory.settings?.stopped === true || paused?.includes('catch-up'))
+export function nextCatchUp({ lag, attempts, localState, paused }: View): Action | null {
+  if (lag === null || localState.settings?.stopped === true || paused?.includes('catch-up'))
     return null;
   const { forMs: lagMs, isSyncing, runsKrill } = lag;
   if (lagMs < (isSyncing ? maxLagWhileSyncingMs : lagAfterMs)) return null;

@@ -1,7 +1,7 @@
 /**
  * Chooses the next GlusterFS step of this node: configure glusterd and /etc/hosts, mount the shared
  * volume, or update the trusted certificates. Null means that no step is needed. `volume` has the
- * records on the shared volume, and `memory` their cache on the local disk.
+ * records on the shared volume, and `localState` their cache on the local disk.
  *
  * Invariant: these steps never create or start the volume. They wait for the master, the server
  * that runs `init`.
@@ -56,9 +56,9 @@ function changedHostsEntries(view: View): readonly Ip[] {
   return isFileComplete ? [] : entries;
 }
 
-function addressesNeedingNames({ pool, addresses, memory, volume }: View): readonly Ip[] {
+function addressesNeedingNames({ pool, addresses, localState, volume }: View): readonly Ip[] {
   // `admitted` includes joining servers: glusterd refuses a brick that a peer cannot resolve.
-  const nodes = [...(memory.settings?.nodes ?? []), ...(volume?.admitted ?? [])];
+  const nodes = [...(localState.settings?.nodes ?? []), ...(volume?.admitted ?? [])];
   const isSelfListed = ownAddress(nodes, addresses) !== null;
   if (isSelfListed) return nodes;
   // A new server knows only its pool, and not yet which of its own addresses the cluster uses.

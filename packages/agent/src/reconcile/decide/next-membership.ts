@@ -2,7 +2,7 @@
  * Chooses the next step that makes this server a full member of the cluster. The first step still
  * needed wins: set up GlusterFS, cache the settings, join the Swarm, and adopt the specification of
  * the serving stack (NGINX, rsyncd and krillsync). `rest` means that there is nothing to do here.
- * `volume` has the records on the shared volume, and `memory` their cache on the local disk.
+ * `volume` has the records on the shared volume, and `localState` their cache on the local disk.
  *
  * Invariant: a member never takes the settings of another cluster. A new server takes them only
  * from a master (the server that runs `init`) that has proved its join secret.
@@ -21,15 +21,15 @@ export function nextMembership(view: View): Action {
 }
 
 function nextOnVolume(view: View): Action {
-  const { volume, memory } = view;
+  const { volume, localState } = view;
   if (volume === null) return { do: 'wait', for: describeVolumeWait(view) };
   const trustAction = nextTrust(view);
   if (trustAction !== null) return trustAction;
   if (volume.cluster === null) return { do: 'wait', for: 'the master to create the cluster' };
-  if (memory.cluster !== null && memory.cluster.id !== volume.cluster.id) {
+  if (localState.cluster !== null && localState.cluster.id !== volume.cluster.id) {
     return {
       do: 'refuse',
-      because: `the volume belongs to cluster ${volume.cluster.id}, but this node to ${memory.cluster.id}`,
+      because: `the volume belongs to cluster ${volume.cluster.id}, but this node to ${localState.cluster.id}`,
     };
   }
   return requireJoinSeal(view) ?? nextInCluster(view, volume, volume.cluster);
@@ -45,28 +45,30 @@ function requireJoinSeal({ joinSeal, swarm }: View): Action | null {
 }
 
 /** A mirror has neither GlusterFS nor Swarm. Its `volume` is a local directory. */
-function nextAsMirror({ volume, memory }: View): Action {
+function nextAsMirror({ volume, localState }: View): Action {
   const { cluster, settings, wanted } = volume ?? {};
   if (!cluster || !settings)
     return { do: 'wait', for: '"krillmanager init" to write the settings' };
-  if (differs(memory.cluster, cluster) || differs(memory.settings, settings)) {
+  if (differs(localState.cluster, cluster) || differs(localState.settings, settings)) {
     return { do: 'cacheSettings', cluster, settings };
   }
-  return wanted && memory.serving?.hash !== wanted.hash ? { do: 'adopt', wanted } : { do: 'rest' };
+  return wanted && localState.serving?.hash !== wanted.hash
+    ? { do: 'adopt', wanted }
+    : { do: 'rest' };
 }
 
 const describeVolumeWait = ({ volumeProblem }: View): string =>
   volumeProblem === null ? 'the volume to answer' : `the volume to answer: ${volumeProblem}`;
 
 function nextInCluster(view: View, volume: VolumeView, cluster: ClusterRecord): Action {
-  const { memory, addresses } = view;
+  const { localState, addresses } = view;
   if (volume.settings === null) return { do: 'wait', for: 'the master to publish the settings' };
   const self = ownAddress(volume.settings.nodes, addresses);
   // Settings without this node are not stored. If it lost power during its removal, it would
   // otherwise forget its own address.
   if (self === null) {
     // The settings list a new server only after it has joined the pool.
-    return memory.cluster === null
+    return localState.cluster === null
       ? { do: 'wait', for: 'the master to list this server among the nodes' }
       : { do: 'refuse', because: 'no address of this server is in the list of nodes' };
   }
@@ -79,19 +81,19 @@ function nextInCluster(view: View, volume: VolumeView, cluster: ClusterRecord): 
 }
 
 /** Each `recover` raises the epoch and makes a new Swarm, because the old one lost its managers. */
-function leaveOutdatedSwarm({ memory, swarm }: View, { epoch }: ClusterRecord): Action | null {
-  const wasClusterRecovered = memory.cluster !== null && memory.cluster.epoch < epoch;
+function leaveOutdatedSwarm({ localState, swarm }: View, { epoch }: ClusterRecord): Action | null {
+  const wasClusterRecovered = localState.cluster !== null && localState.cluster.epoch < epoch;
   if (!wasClusterRecovered) return null;
   if (swarm === null) return { do: 'wait', for: 'Docker to answer' };
   return swarm.state === 'inactive' ? null : { do: 'leaveSwarm', epoch };
 }
 
 function cacheChangedSettings(
-  { memory }: View,
+  { localState }: View,
   cluster: ClusterRecord,
   settings: ClusterSettings,
 ): Action | null {
-  const hasChanged = differs(memory.cluster, cluster) || differs(memory.settings, settings);
+  const hasChanged = differs(localState.cluster, cluster) || differs(localState.settings, settings);
   return hasChanged ? { do: 'cacheSettings', cluster, settings } : null;
 }
 
@@ -112,13 +114,15 @@ function nextSwarmStep(view: View, volume: VolumeView, self: Ip): Action | null 
   return null;
 }
 
-function adoptServingStack({ memory, release }: View, { wanted }: VolumeView): Action {
+function adoptServingStack({ localState, release }: View, { wanted }: VolumeView): Action {
   if (wanted === null) return { do: 'wait', for: 'the master to assign the serving stack' };
-  if (memory.serving?.hash === wanted.hash) return { do: 'rest' };
+  if (localState.serving?.hash === wanted.hash) return { do: 'rest' };
   // A rollback to 1.4.0 also assigns its containers to a node that is away. Their programs may be
   // missing here, so the present ones stay until this node has that release.
   const needsOtherRelease = wanted.release !== release && wanted.spec.containers.length > 0;
-  return needsOtherRelease && memory.serving !== null ? { do: 'rest' } : { do: 'adopt', wanted };
+  return needsOtherRelease && localState.serving !== null
+    ? { do: 'rest' }
+    : { do: 'adopt', wanted };
 }
 
 const differs = (a: unknown, b: unknown): boolean => JSON.stringify(a) !== JSON.stringify(b);

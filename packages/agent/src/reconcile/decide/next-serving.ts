@@ -38,27 +38,27 @@ export function nextServing(view: View): Action | null {
 
 /** All actions that are due, the most urgent first. */
 function* servingActions(view: View): Generator<Action> {
-  const { memory, files } = view;
-  if (memory.serving === null) return;
+  const { localState, files } = view;
+  if (localState.serving === null) return;
   if (files.changes.length > 0) yield { do: 'writeFiles', changes: files.changes };
   // Containers read these files when they start.
   if (files.changes.length > 0 || files.missing.length > 0) return;
   const wantedSpecs = wantedContainers(view);
   yield* startsAndRestarts(view, wantedSpecs);
   const nginx = wantedSpecs.find(({ name }) => name === 'nginx');
-  const hasLoadedFiles = memory.loaded === files.hash;
+  const hasLoadedFiles = localState.loaded === files.hash;
   if (nginx && !hasLoadedFiles && runsAsSpecified(nginx, view))
     yield { do: 'reload', hash: files.hash };
   yield* removals(view, wantedSpecs);
 }
 
 function* startsAndRestarts(view: View, wantedSpecs: readonly ContainerSpec[]): Generator<Action> {
-  const { memory, mount, missingImages } = view;
+  const { localState, mount, missingImages } = view;
   const containers = view.containers ?? [];
   for (const container of wantedSpecs) {
     // Docker refuses krillsync's bind mount while the volume does not answer, e.g. after its client
     // has crashed. A later action of the loop remounts the volume.
-    const isFollower = container === memory.serving?.spec.follower;
+    const isFollower = container === localState.serving?.spec.follower;
     const needsVolume = container.name === 'krillsync' && !isFollower;
     if (needsVolume && !(mount.mounted && mount.answering)) continue;
     const actual = containers.find((each) => runsWithSpec(each, container));

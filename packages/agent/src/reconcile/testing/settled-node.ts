@@ -47,7 +47,7 @@ export const peer = (host: string) => ({
   connected: true,
 });
 export const pool = { peers: [peer('10.55.0.1')], volumeExists: true, volumeStarted: true };
-export const slave: Partial<View> = { memory: fresh, containers: [] };
+export const slave: Partial<View> = { localState: fresh, containers: [] };
 export const alone: Partial<View> = {
   mount: unmounted,
   volume: null,

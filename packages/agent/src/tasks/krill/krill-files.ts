@@ -8,7 +8,7 @@ export const checkKrillFiles = ({ missingFiles }: Pick<TaskPorts, 'missingFiles'
   roles: membersOnly,
   everyMs: minuteMs,
   timeoutMs: 5 * minuteMs,
-  run: async ({ memory: { settings } }) => {
+  run: async ({ localState: { settings } }) => {
     const missingPaths = await missingFiles(settings?.krill.files ?? []);
     if (missingPaths.length === 0) return {};
     const what = `Krill cannot fail over to this node: it lacks ${missingPaths.join(', ')} of krill.files`;

@@ -17,7 +17,7 @@ async function noteAt(usedMiB: number, { nodes = 1, patches = dataPatches, setti
     krillCan: async () => capabilitiesOf(patches),
     memoryOf: async () => ({ usedBytes: usedMiB * mebibyte, limitBytes: 2048 * mebibyte }),
   });
-  await watch.look({
+  await watch.poll({
     memory: {
       settings: { ...usualSettings, nodes: Array(nodes).fill('10.0.0.1'), krill: { settings } },
     },

@@ -6,8 +6,8 @@ export const checkAddress = (): Task => ({
   roles: allRoles,
   everyMs: 0,
   timeoutMs: minuteMs,
-  run: async ({ memory, addresses }) => {
-    const lossFault = addressFault(memory.settings?.nodes ?? [], addresses);
+  run: async ({ localState, addresses }) => {
+    const lossFault = addressFault(localState.settings?.nodes ?? [], addresses);
     return { faults: lossFault === null ? [] : [lossFault] };
   },
 });

@@ -33,13 +33,13 @@ function node(firewalls: ForeignFirewalls | Error, change: object = {}) {
       return scene.firewalls;
     },
   });
-  const memory = {
-    ...settledView.memory,
+  const localState = {
+    ...settledView.localState,
     settings: { ...settings, krill: { mode: 'own' }, ...change },
   };
   /** The agent's loop rests for 10 s. */
   const pass = async (seconds: number) => {
-    for (let left = seconds; left > 0; left -= 10) await tried.after(10_000, { memory });
+    for (let left = seconds; left > 0; left -= 10) await tried.after(10_000, { localState });
     return { faults: tried.faults.map(describeFault), notes: tried.notes };
   };
   return { scene, pass };

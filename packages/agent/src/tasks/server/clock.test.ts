@@ -18,7 +18,7 @@ test('the time service is awaited after a boot only, and is asked again at a jum
   });
   const at = async (seconds: number, change: Partial<typeof time>) => {
     Object.assign(time, { upMs: seconds * 1000, ...change });
-    await tried.look();
+    await tried.poll();
     return told;
   };
   expect(await at(10, {})).toBe('unmanaged');

@@ -10,13 +10,13 @@ const domains = { krill: 'a.example', rrdp: 'a.example', rsync: 'b.example' };
 
 const viewWith = (change: object) => {
   const own = { nodes, domains, krill: { mode: 'own', ca: 'ca' } };
-  const settings = { ...settled.memory.settings, ...own, ...change } as ClusterSettings;
-  return { memory: { ...settled.memory, settings }, addresses: nodes.slice(0, 1) };
+  const settings = { ...settled.localState.settings, ...own, ...change } as ClusterSettings;
+  return { localState: { ...settled.localState, settings }, addresses: nodes.slice(0, 1) };
 };
 
 interface Case {
   /** The ports of the third server that answer, for each look. */
-  readonly looks: readonly (readonly number[])[];
+  readonly polls: readonly (readonly number[])[];
   readonly leadsTo?: readonly string[];
   readonly change?: object;
 }
@@ -24,7 +24,7 @@ interface Case {
 const noRsync = [agentPort, krillPort, 443];
 const open = [...noRsync, 873];
 
-async function problemOf({ looks, leadsTo = nodes, change = {} }: Case): Promise<string | null> {
+async function problemOf({ polls, leadsTo = nodes, change = {} }: Case): Promise<string | null> {
   let nowMs = 0;
   let answering: readonly number[] = [];
   const watch = tryTasks(checkClosedPorts, {
@@ -32,22 +32,22 @@ async function problemOf({ looks, leadsTo = nodes, change = {} }: Case): Promise
     resolve: async () => leadsTo,
     monotonicMs: () => nowMs,
   });
-  for (answering of looks) {
-    await watch.look(viewWith(change));
+  for (answering of polls) {
+    await watch.poll(viewWith(change));
     nowMs += 300_000;
   }
   return problemIn(watch);
 }
 
 test.each<[string, Case]>([
-  ['is open', { looks: [open, open] }],
-  ['is down', { looks: [[], []] }],
-  ['starts', { looks: [[agentPort], open] }],
-  ['was closed', { looks: [noRsync, noRsync, open] }],
-  ['is behind a balancer', { looks: [noRsync, noRsync], leadsTo: ['192.0.2.1'] }],
-  ['was removed', { looks: [noRsync, noRsync], change: { nodes: nodes.slice(0, 2) } }],
-  ['is stopped', { looks: [noRsync, noRsync], change: { stopped: true } }],
-  ['has no rsync', { looks: [noRsync, noRsync], change: { krill: { mode: 'third-party' } } }],
+  ['is open', { polls: [open, open] }],
+  ['is down', { polls: [[], []] }],
+  ['starts', { polls: [[agentPort], open] }],
+  ['was closed', { polls: [noRsync, noRsync, open] }],
+  ['is behind a balancer', { polls: [noRsync, noRsync], leadsTo: ['192.0.2.1'] }],
+  ['was removed', { polls: [noRsync, noRsync], change: { nodes: nodes.slice(0, 2) } }],
+  ['is stopped', { polls: [noRsync, noRsync], change: { stopped: true } }],
+  ['has no rsync', { polls: [noRsync, noRsync], change: { krill: { mode: 'third-party' } } }],
 ])('another server that %s is not a problem', async (_what, situation) => {
   expect(await problemOf(situation)).toBeNull();
 });
@@ -63,5 +63,5 @@ test.each([
   ],
   [[agentPort, 443, 873], /^port 3000 of 10\.0\.0\.3 does not answer: .* publishers/],
 ])('another server of which only the ports %j answer is a problem', async (ports, problem) => {
-  expect(await problemOf({ looks: [ports, ports] })).toMatch(problem);
+  expect(await problemOf({ polls: [ports, ports] })).toMatch(problem);
 });

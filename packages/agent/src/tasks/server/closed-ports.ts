@@ -57,11 +57,11 @@ export function checkClosedPorts({
     roles: membersOnly,
     everyMs: () => (problems.length === 0 ? everyMs : confirmAfterMs),
     timeoutMs: 5 * minuteMs,
-    run: async ({ memory: { settings }, addresses }) => {
+    run: async ({ localState: { settings }, addresses }) => {
       const formerProblems = problems;
       problems = settings === null ? [] : await findClosedPorts(settings, addresses);
       const confirmedProblems = problems.filter((each) => formerProblems.includes(each));
-      return { faults: confirmedProblems.map((what) => fault('port-closed', what, todo)) };
+      return { faults: confirmedProblems.map((what) => fault('port-closed', what, remedy)) };
     },
   };
 }
@@ -81,5 +81,5 @@ function clientEndpoints({
 const describeClosedKrillPort = (ip: Ip, krillPort: number): string =>
   `port ${krillPort} of ${ip} does not answer: while Krill runs there, publishers and child CAs that come to this server get 503`;
 
-const todo =
+const remedy =
   'that server is up: open the port in the firewall on it, or in front of it ("open-cluster-ports")';

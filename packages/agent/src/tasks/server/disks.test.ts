@@ -15,22 +15,22 @@ const disk = (path: string, change: Partial<DiskRoom> = {}): DiskRoom => ({
 });
 
 /** The agent of a machine with these disks, one list for each look. */
-function watching(looks: readonly (readonly DiskRoom[])[], docker: () => Promise<object>) {
+function watching(polls: readonly (readonly DiskRoom[])[], docker: () => Promise<object>) {
   let nowMs = 1_000_000;
   const asked: (readonly string[])[] = [];
   const containers = { info: docker } as unknown as Machine['containers'];
   const clock = { now: () => nowMs, sleep: async () => undefined };
   const diskFacts = async (directories: readonly string[]) => {
     asked.push(directories);
-    return looks[asked.length - 1] ?? [];
+    return polls[asked.length - 1] ?? [];
   };
   const watch = tryTasks(checkDisks, { containers, clock, diskFacts });
-  const lookAfter = async (ms: number) => {
+  const pollAfter = async (ms: number) => {
     nowMs += ms;
-    await watch.look();
+    await watch.poll();
     return problemIn(watch);
   };
-  return { lookAfter, asked };
+  return { pollAfter, asked };
 }
 
 const nearly = (path: string, percent: number, what: string): string =>
@@ -47,16 +47,16 @@ test.each<[what: string, disks: readonly DiskRoom[], problem: string | null]>([
     `${nearly('/a', 1, 'inodes')}\n${nearly('/b', 0, 'bytes')}`,
   ],
 ])('the agent looks at disks that %s', async (_what, disks, problem) => {
-  const { lookAfter } = watching([disks], async () => ({ rootDir: '/docker' }));
-  expect(await lookAfter(0)).toBe(problem);
+  const { pollAfter } = watching([disks], async () => ({ rootDir: '/docker' }));
+  expect(await pollAfter(0)).toBe(problem);
 });
 
 test('it looks every half minute, and asks Docker for its directory until it knows it', async () => {
   const answers = [() => Promise.reject(new Error('silent')), async () => ({ rootDir: '/docker' })];
   const full = [disk('/a', { freeBytes: 0 })];
-  const { lookAfter, asked } = watching([full, full, []], async () => answers.shift()?.() ?? {});
+  const { pollAfter, asked } = watching([full, full, []], async () => answers.shift()?.() ?? {});
   const seen: unknown[] = [];
-  for (const ms of [0, 29_999, 1, 30_000]) seen.push(await lookAfter(ms));
+  for (const ms of [0, 29_999, 1, 30_000]) seen.push(await pollAfter(ms));
   const problem = nearly('/a', 0, 'bytes');
   expect(seen).toEqual([problem, problem, problem, null]);
   expect(asked.map((directories) => directories.includes('/docker'))).toEqual([false, true, true]);

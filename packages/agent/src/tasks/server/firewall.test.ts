@@ -1,8 +1,8 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { type Ip, parseIp, usualSettings } from '@krillmanager/core';
 import {
+  type FirewallRequest,
   type FirewallScope,
-  type FirewallWish,
   readFirewallCall,
   writeFirewallRecord,
 } from '@krillmanager/host';
@@ -12,7 +12,7 @@ import { keepFirewall } from './firewall.ts';
 
 const [a, b, other] = ['10.0.0.1', '10.0.0.2', '10.0.0.9'].map(parseIp) as [Ip, Ip, Ip];
 const member = {
-  memory: { settings: { ...usualSettings, nodes: [a, b] }, left: null },
+  localState: { settings: { ...usualSettings, nodes: [a, b] }, left: null },
   role: 'member',
   volume: { admitted: [] },
   addresses: [a],
@@ -31,7 +31,7 @@ const files = {
   write: async (path: string, text: string) => void written.set(path, text),
 };
 const filter = {
-  apply: async (scope: FirewallScope, { gone, isOwnTableOnly }: FirewallWish) => {
+  apply: async (scope: FirewallScope, { gone, isOwnTableOnly }: FirewallRequest) => {
     changesUfw = !isOwnTableOnly;
     open = scope;
     forgotten = gone;
@@ -58,10 +58,10 @@ test.each<[string, FirewallScope]>([
   'a member whose ports are opened %s opens them to its nodes again, each time',
   async (_to, scope) => {
     await openClusterPorts(scope);
-    await keeper.look(member);
+    await keeper.poll(member);
     expect(open).toEqual([a, b]);
     await openClusterPorts(scope);
-    await keeper.look(member);
+    await keeper.poll(member);
     expect(open).toEqual([a, b]);
     expect(forgotten).toEqual(scope === 'world' ? [] : scope);
   },
@@ -69,33 +69,36 @@ test.each<[string, FirewallScope]>([
 
 test('a member that has lost its own address for a moment opens nothing', async () => {
   await openClusterPorts('world');
-  await keeper.look(member);
-  await keeper.look({ ...member, addresses: [] });
+  await keeper.poll(member);
+  await keeper.poll({ ...member, addresses: [] });
   expect(open).toEqual([a, b]);
 });
 
 test('without the command, a member restricts its ports in its own table, and stores a record', async () => {
   for (const _ of ['without a record', 'with its own']) {
-    await keeper.look(member);
+    await keeper.poll(member);
     expect([open, changesUfw]).toEqual([[a, b], false]);
   }
   expect((await readFirewallCall(files)).record).toMatchObject({ scope: [], keepOpen: false });
   await openClusterPorts([]);
-  await keeper.look(member);
+  await keeper.poll(member);
   expect([open, changesUfw]).toEqual([[a, b], true]);
 });
 
 test('without the command, a mirror changes no firewall', async () => {
-  await keeper.look({ ...member, role: 'mirror' });
+  await keeper.poll({ ...member, role: 'mirror' });
   expect([open, written.size]).toEqual(['world', 0]);
 });
 
 test('a removed server admits its pool until it is detached, and then nobody', async () => {
   await openClusterPorts([]);
   const pool = { peers: [{ hosts: ['km-10-0-0-2'] }] };
-  const leaving = { ...member, volume: null, pool, memory: { settings: null, left: 'c1' } };
-  await keeper.look(leaving as unknown as NodeView);
+  const leaving = { ...member, volume: null, pool, localState: { settings: null, left: 'c1' } };
+  await keeper.poll(leaving as unknown as NodeView);
   expect(open).toEqual([b]);
-  await keeper.look({ ...leaving, memory: { settings: null, left: null } } as unknown as NodeView);
+  await keeper.poll({
+    ...leaving,
+    localState: { settings: null, left: null },
+  } as unknown as NodeView);
   expect(open).toEqual([]);
 });

@@ -5,10 +5,10 @@ import {
   type Ip,
   ipOfHost,
   knownNetworks,
+  loadRecord,
   minuteMs,
   type PoolPeer,
   paths,
-  recallRecord,
   rootOnly,
   servedPorts,
   usualSettings,
@@ -36,14 +36,14 @@ const addressesOf = ({ hosts }: PoolPeer): readonly Ip[] =>
 export function keepFirewall({
   local,
   firewall,
-  say,
-}: Pick<TaskPorts, 'local' | 'firewall' | 'say'>): Task<View> {
+  log,
+}: Pick<TaskPorts, 'local' | 'firewall' | 'log'>): Task<View> {
   let appliedRules: string | null = null;
   let admitted: readonly Ip[] = [];
   let pool: readonly Ip[] = [];
 
-  const findWantedRules = async ({ memory, volume, role, pool: poolView }: View) => {
-    const { settings, left } = memory;
+  const findWantedRules = async ({ localState, volume, role, pool: poolView }: View) => {
+    const { settings, left } = localState;
     pool = poolView?.peers.flatMap(addressesOf) ?? pool;
     admitted = volume?.admitted ?? admitted;
     const { record, call } = await readFirewallCall(local);
@@ -80,7 +80,7 @@ export function keepFirewall({
       const addressesToRevoke = (await readLetIn(local)).filter(
         (ip) => scope === 'world' || !scope.includes(ip),
       );
-      const allNodes = await rememberNodes(local, view.memory.settings?.nodes ?? []);
+      const allNodes = await saveNodes(local, view.localState.settings?.nodes ?? []);
       const formerNodes = scope === 'world' ? [] : allNodes.filter((ip) => !scope.includes(ip));
       await firewall.apply(scope, {
         ports,
@@ -92,7 +92,7 @@ export function keepFirewall({
       await writeLetIn(local, scope);
       appliedRules = JSON.stringify(wantedRules);
       const admittedText = scope === 'world' ? 'the world' : scope.join(', ') || 'nobody';
-      say(`cluster ports are open to ${admittedText}`);
+      log(`cluster ports are open to ${admittedText}`);
     },
     explain: failsAs(
       'firewall-fails',
@@ -105,8 +105,8 @@ export function keepFirewall({
 const knownNodesFile = `${paths.local}/known-nodes.json`;
 
 /** @returns all nodes that this one has shared its cluster with */
-async function rememberNodes(local: HostFiles, nodes: readonly Ip[]): Promise<readonly Ip[]> {
-  const storedNodes = (await recallRecord(local, knownNodesFile, addressesSchema)) ?? [];
+async function saveNodes(local: HostFiles, nodes: readonly Ip[]): Promise<readonly Ip[]> {
+  const storedNodes = (await loadRecord(local, knownNodesFile, addressesSchema)) ?? [];
   const allNodes = [...new Set([...storedNodes, ...nodes])];
   if (allNodes.length > storedNodes.length)
     await local.write(knownNodesFile, JSON.stringify(allNodes), rootOnly);

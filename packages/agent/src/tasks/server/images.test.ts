@@ -17,8 +17,8 @@ async function withDamaged(service: string) {
   });
   const after = (ms: number, { release = 'new', freeMiB = 1024 } = {}) => {
     agent.ports.setDisks([9000, freeMiB].map((free) => ({ freeBytes: free * mebibyte }) as never));
-    const memory = { settings: { ...settings, krill: {}, release } };
-    return agent.after(ms, { missingImages: [], memory });
+    const localState = { settings: { ...settings, krill: {}, release } };
+    return agent.after(ms, { missingImages: [], localState });
   };
   await after(0);
   return { damaged, after, ports: agent.ports, actions: agent.actions };
@@ -62,7 +62,7 @@ test.each([
     // The power cut has ended a Krill here.
     containers: { history: async () => [{ id: 'former', running: false }] as never },
   });
-  const view = { addresses: [ip], missingImages: [], memory: { settings } };
+  const view = { addresses: [ip], missingImages: [], localState: { settings } };
   await agent.after(0, view);
   for (minute = 1; minute <= 20; minute += 1) await agent.after(minuteMs, view);
   expect([...minutes]).toEqual([firstMinute]);

@@ -137,7 +137,7 @@ function troubleWatch(
   return async (view: View): Promise<boolean> => {
     const nowMs = monotonicMs();
     // Without the volume, krillsync is down for that reason.
-    const isDown = view.memory.serving?.spec.containers.some(
+    const isDown = view.localState.serving?.spec.containers.some(
       ({ name }) => !runs(name, view) && (name !== 'krillsync' || view.mount.answering),
     );
     downAtMs = isDown ? (downAtMs ?? nowMs + downAfterMs) : null;
@@ -160,6 +160,6 @@ function report(damage: ReadonlyMap<ServiceName, string>, view: View): Findings 
   if (damage.size === 0) return {};
   const [stopCommand, resumeCommand] =
     settingsOf(view).nodes.length > 1 ? ['drain', 'undrain'] : ['stop', 'start'];
-  const todo = `the agent loads it again, except during a pause or an upgrade, or with less than 1 GiB free. If this stays, running services hold its files: run "krillmanager ${stopCommand}" on this server, and "krillmanager ${resumeCommand}" once the fault is gone`;
-  return { faults: [fault('image-damaged', describeDamage(damage), todo)] };
+  const remedy = `the agent loads it again, except during a pause or an upgrade, or with less than 1 GiB free. If this stays, running services hold its files: run "krillmanager ${stopCommand}" on this server, and "krillmanager ${resumeCommand}" once the fault is gone`;
+  return { faults: [fault('image-damaged', describeDamage(damage), remedy)] };
 }

@@ -10,10 +10,10 @@ import { followRelease, readInstallation } from './release.ts';
 
 const self = parseIp('10.0.0.1');
 const order: ReleaseOrder = { id: 'o1', from: '1', to: '2', sha256: 'abc' };
-const view = { addresses: [self], volume: {}, memory: { settings: { nodes: [self] } } };
+const view = { addresses: [self], volume: {}, localState: { settings: { nodes: [self] } } };
 
 /** One look of an agent with release 1. */
-async function look(ordered: ReleaseOrder | null, before: ReleaseChange | null, active = false) {
+async function poll(ordered: ReleaseOrder | null, before: ReleaseChange | null, active = false) {
   const stored = new Map(before ? [[changeFile, JSON.stringify(before)]] : []);
   const started: string[] = [];
   const local = {
@@ -38,14 +38,14 @@ async function look(ordered: ReleaseOrder | null, before: ReleaseChange | null, 
   });
   await readInstallation(keeper.ports);
   expect(keeper.ports.installation()?.change).toEqual(before ?? undefined);
-  await keeper.look(view);
+  await keeper.poll(view);
   expect(problemIn(keeper)).toBeNull();
   const unit = stored.get(changeUnitFile) ?? '';
   return { started, unit, change: JSON.parse(stored.get(changeFile) ?? 'null'), keeper };
 }
 
 test('an order starts a unit that runs the present release', async () => {
-  const { started, unit, change } = await look(order, null);
+  const { started, unit, change } = await poll(order, null);
   expect(started).toEqual([changeUnit]);
   expect(unit).toContain('ExecStart=/opt/krillmanager/1/krillmanager change-release\n');
   expect(change).toEqual({ ...order, state: 'trying' });
@@ -58,21 +58,21 @@ test.each<readonly [string, ReleaseOrder | null, ReleaseChange | null]>([
   ['the order has failed before', order, ended],
   ['another release was installed by hand', { ...order, from: '0' }, null],
 ])('nothing starts if %s', async (_what, ordered, before) => {
-  expect((await look(ordered, before)).started).toEqual([]);
+  expect((await poll(ordered, before)).started).toEqual([]);
 });
 
 test('a failed order can be given again', async () => {
-  expect((await look({ ...order, id: 'o2' }, ended)).started).toEqual([changeUnit]);
+  expect((await poll({ ...order, id: 'o2' }, ended)).started).toEqual([changeUnit]);
 });
 
 test('a change goes on if its unit has not started', async () => {
   const trying: ReleaseChange = { ...order, state: 'trying' };
-  expect((await look(null, trying)).started).toEqual([changeUnit]);
-  expect((await look(null, trying, true)).started).toEqual([]);
+  expect((await poll(null, trying)).started).toEqual([changeUnit]);
+  expect((await poll(null, trying, true)).started).toEqual([]);
 });
 
 test('status says why a release was not kept', async () => {
-  const { keeper } = await look(null, ended);
+  const { keeper } = await poll(null, ended);
   expect(keeper.notes.join()).toBe('release 2 was not kept on this server: no agent');
 });
 

@@ -1,12 +1,12 @@
 import type { ReleaseChange } from '@krillmanager/core';
 import {
   isUnderWay,
+  loadRecord,
   membersOnly,
   minuteMs,
   onVolume,
   readableToAll,
   readRecord,
-  recallRecord,
   releaseChangeSchema,
   releaseOrderSchema,
   rootOnly,
@@ -23,7 +23,7 @@ type InstallationPorts = Pick<
 
 /** @returns the last change of the release on this server */
 export async function readInstallation(ports: InstallationPorts): Promise<ReleaseChange | null> {
-  const change = await recallRecord(ports.local, changeFile, releaseChangeSchema);
+  const change = await loadRecord(ports.local, changeFile, releaseChangeSchema);
   // Each time, because `install` removes older releases only after it has started this agent.
   const installation = await ports.installationOf(ports.release());
   ports.setInstallation({ ...installation, ...(change && { change }) });

@@ -21,7 +21,7 @@ import type { TaskPorts } from '../task-ports.ts';
 
 /** The faults and notes that follow from these facts. */
 export const checkFacts = (
-  { memory: { settings }, addresses }: NodeView,
+  { localState: { settings }, addresses }: NodeView,
   facts: Partial<NodeFacts>,
   context: Pick<CheckedServer, 'krillHost' | 'brickUse' | 'skew'> = {},
 ) =>

@@ -21,14 +21,14 @@ test("NGINX gets the origins' addresses, and keeps them while the DNS fails", as
   const publication = { mode: 'mirror', origin, originAuthority: '/a', pollSeconds: 1 } as const;
   const view = {
     role: 'mirror',
-    memory: { ...settled.memory, settings: { ...settings, publication } },
+    localState: { ...settled.localState, settings: { ...settings, publication } },
   };
   const wanted = `upstream origin0 { server 192.0.2.1:8443 fail_timeout=5s; server [2001:db8::1]:8443 fail_timeout=5s; }
 upstream origin1 { server 127.0.0.1:9 down; }
 `;
-  await keeper.look(view);
+  await keeper.poll(view);
   expect(world.written).toBe(wanted);
   Object.assign(world, { nowMs: 10 * minuteMs, addresses: [] });
-  await keeper.look(view);
+  await keeper.poll(view);
   expect(world.written).toBe(wanted);
 });

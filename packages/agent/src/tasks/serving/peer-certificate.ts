@@ -10,10 +10,10 @@ export function fetchPeerCertificate({
   askServerPair,
   peerCertificate,
   setPeerCertificate,
-  say,
-}: Pick<TaskPorts, 'askServerPair' | 'peerCertificate' | 'setPeerCertificate' | 'say'>): Task {
+  log,
+}: Pick<TaskPorts, 'askServerPair' | 'peerCertificate' | 'setPeerCertificate' | 'log'>): Task {
   const askOthers = async (view: NodeView): Promise<ServerPair | null> => {
-    const others = (view.memory.settings?.nodes ?? []).filter((ip) => ip !== selfOf(view));
+    const others = (view.localState.settings?.nodes ?? []).filter((ip) => ip !== selfOf(view));
     for (const ip of others) {
       const pair = await askServerPair(ip);
       if (pair !== null) return pair;
@@ -30,7 +30,7 @@ export function fetchPeerCertificate({
     run: async (view) => {
       const pair = view.volume === null ? await askOthers(view) : null;
       if (pair !== null && pair.certificate !== peerCertificate()?.certificate)
-        say('another node has sent the current HTTPS certificate');
+        log('another node has sent the current HTTPS certificate');
       setPeerCertificate(pair);
     },
   };

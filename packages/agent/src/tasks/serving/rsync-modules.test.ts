@@ -10,11 +10,11 @@ test.each([
   [['members', 'repo'], '', /modules members, repo,.*not serve members.*"\[members\]"/],
   [['members', 'repo'], '# [members]', /not serve members/],
   [['members', 'repo'], 'timeout = 9\r\n [ members ]\r\npath = /publish/rsync/current/', null],
-])('a mirror of the modules %j, with rsync.extra %j', async (modules, extra, said) => {
+])('a mirror of the modules %j, with rsync.extra %j', async (modules, extra, output) => {
   const watch = tryTasks(checkRsyncModules, { served: { health: async () => ({ modules }) } });
   const settings = { ...usualSettings, rsync: { ...usualSettings.rsync, extra } };
-  await watch.look({ role: 'mirror', memory: { settings } });
+  await watch.poll({ role: 'mirror', localState: { settings } });
   expect(watch.faults.map(({ what, todo }) => `${what}; ${todo}`)).toEqual(
-    said === null ? [] : [expect.stringMatching(said)],
+    output === null ? [] : [expect.stringMatching(output)],
   );
 });

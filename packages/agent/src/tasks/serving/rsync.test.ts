@@ -38,9 +38,9 @@ test.each<[string, () => void, number, string | null, string | null]>([
   ['the tree is empty', () => offer(5, 5, []), 0, null, 'get nothing'],
 ])('when %s', async (_what, prepare, seconds, note, problem) => {
   prepare();
-  await watch.look();
+  await watch.poll();
   nowMs = seconds * 1000;
-  await watch.look();
+  await watch.poll();
   expect(watch.notes.join()).toContain(note ?? '');
   expect(watch.notes.length === 0).toBe(note === null);
   expect(problemIn(watch) ?? '').toContain(problem ?? '');
@@ -49,10 +49,10 @@ test.each<[string, () => void, number, string | null, string | null]>([
 
 test('the note names no serial of RRDP, because `status` may show a later one above it', async () => {
   offer(8, 7);
-  await watch.look();
+  await watch.poll();
   offer(9, 7);
   nowMs = 20_000;
-  await watch.look();
+  await watch.poll();
   expect(watch.notes).toEqual([
     'rsync clients get serial 7, 20 s behind RRDP: rsync follows at most twice a minute',
   ]);
@@ -66,20 +66,23 @@ test('an empty repository is not a problem', async () => {
   const uri = `https://rrdp.example/rrdp/${session}/1/a/snapshot.xml`;
   const notification = `<notification version="1" session_id="${session}" serial="1"><snapshot uri="${uri}"/>`;
   writeFileSync(join(publish, 'rrdp/notification.xml'), notification);
-  await watch.look();
+  await watch.poll();
   expect(problemIn(watch)).toBeNull();
 });
 
 test('a repository that changes all the time is not a problem while rsync follows', async () => {
   for (let serial = 5; serial < 600; serial += 30, nowMs += 30_000) {
     offer(serial + 29, serial);
-    await watch.look();
+    await watch.poll();
     expect(problemIn(watch)).toBeNull();
   }
 });
 
-const settings = { ...settled.memory.settings, rsync: { maxConnections: 200 } } as ClusterSettings;
-const view = { memory: { ...settled.memory, settings } };
+const settings = {
+  ...settled.localState.settings,
+  rsync: { maxConnections: 200 },
+} as ClusterSettings;
+const view = { localState: { ...settled.localState, settings } };
 
 test.each<[string, readonly number[], boolean]>([
   ['has room', [199, 199], false],
@@ -94,7 +97,7 @@ test.each<[string, readonly number[], boolean]>([
     countConnections: async () => count,
   });
   for (count of counts) {
-    await places.look(view);
+    await places.poll(view);
     nowMs += 30_000;
   }
   expect(problemIn(places) !== null).toBe(isProblem);

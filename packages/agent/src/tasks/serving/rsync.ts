@@ -18,7 +18,7 @@ export function checkRsyncTree({
     roles: allRoles,
     everyMs: 0,
     timeoutMs: 5 * minuteMs,
-    run: async ({ memory: { settings } }) => {
+    run: async ({ localState: { settings } }) => {
       const name = notificationName(settings);
       const [rrdp, rsync] = [await served.rrdp(name), await served.rsync()];
       const versions = rrdp === null ? [] : [rrdp];

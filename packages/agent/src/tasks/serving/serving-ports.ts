@@ -38,7 +38,7 @@ export function checkServingPorts({
       const stableServices = (view.containers ?? []).filter(
         ({ running, startedAtMs }) => running && !isFresh(clock.now() - startedAtMs, startMs),
       );
-      const suspectPorts = portsOfAll(view.memory.serving?.spec.containers ?? []).filter(
+      const suspectPorts = portsOfAll(view.localState.serving?.spec.containers ?? []).filter(
         (port) => !portsOfAll(stableServices).includes(port),
       );
       if (suspectPorts.length === 0) {

@@ -21,8 +21,8 @@ function serverWith(bytes: number) {
   });
   const notesWith = async (serving = {}) => {
     // Without `defaultsVersion`, it is a cluster of the first release.
-    const memory = { settings: { ...usualSettings, serving } };
-    return (await task.after(minuteMs, { memory })).notes;
+    const localState = { settings: { ...usualSettings, serving } };
+    return (await task.after(minuteMs, { localState })).notes;
   };
   return { kernel, notesWith };
 }

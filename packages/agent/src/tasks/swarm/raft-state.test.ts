@@ -12,6 +12,6 @@ test("the Swarm's state is found wherever dockerd got its data root from", async
   stored.set(paths.dockerConfiguration, '{"data-root":"/from/json"}');
   expect(await swarmDirectory(files)).toBe('/from/json/swarm');
   stored.delete(paths.dockerConfiguration);
-  await raftState(files).rememberRoot('/from/drop-in');
+  await raftState(files).saveRoot('/from/drop-in');
   expect(await swarmDirectory(files)).toBe('/from/drop-in/swarm');
 });

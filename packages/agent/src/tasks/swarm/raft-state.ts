@@ -25,7 +25,7 @@ export async function swarmDirectory(files: Pick<HostFiles, 'read'>): Promise<st
 /** The Swarm's state in this server's dockerd. */
 export const raftState = (files: Pick<HostFiles, 'read' | 'write'>) => ({
   /** @param root the data root that a running dockerd names */
-  rememberRoot: async (root: string): Promise<void> => {
+  saveRoot: async (root: string): Promise<void> => {
     if ((await files.read(rootRecord)) !== root) await files.write(rootRecord, root, rootOnly);
   },
   /** Whether dockerd's last run has ended because its Raft log does not match the leader's. */

@@ -42,23 +42,23 @@ function manager(outcome: Replication, more = {}) {
     },
   });
   /** @returns the codes of the faults after this many looks, 10 s apart */
-  const look = async (times = 1) => {
+  const poll = async (times = 1) => {
     const { swarm, nodes } = world;
     for (let done = 0; done < times; done++)
-      await tried.after(10_000, { swarm, addresses: ['a'], memory: { settings: { nodes } } });
+      await tried.after(10_000, { swarm, addresses: ['a'], localState: { settings: { nodes } } });
     return tried.faults.map(({ code }) => code);
   };
-  return { world, look, actions: tried.actions };
+  return { world, poll, actions: tried.actions };
 }
 
 test('a healthy manager writes to the Swarm every ten minutes, and when a manager goes or comes', async () => {
-  const { world, look } = manager('replicated');
-  expect(await look((30 * minuteMs) / 10_000)).toEqual([]);
+  const { world, poll } = manager('replicated');
+  expect(await poll((30 * minuteMs) / 10_000)).toEqual([]);
   expect(world.tests).toBe(3);
   world.peers = { b: peer, c: { ...peer, manager: false } };
-  await look();
+  await poll();
   world.peers = { b: peer, c: peer };
-  await look(5);
+  await poll(5);
   expect(world.tests).toBe(5);
 });
 
@@ -67,16 +67,16 @@ test.each([
   ['a manager without a leader', { swarm: { ...led, problem: 'no leader' } }],
   ['the only manager', { nodes: ['a', 'b'] }],
 ])('%s makes no test', async (_, more) => {
-  const { world, look } = manager('missed', more);
-  expect([await look(10), world.tests]).toEqual([[], 0]);
+  const { world, poll } = manager('missed', more);
+  expect([await poll(10), world.tests]).toEqual([[], 0]);
 });
 
 test('a manager that misses changes says so at once, and leaves after the fourth', async () => {
-  const { world, look } = manager('missed');
-  expect(await look()).toEqual(['swarm-not-replicated']);
-  await look(2);
+  const { world, poll } = manager('missed');
+  expect(await poll()).toEqual(['swarm-not-replicated']);
+  await poll(2);
   expect(world.leaves).toBe(0);
-  await look();
+  await poll();
   expect(world.leaves).toBe(1);
 });
 
@@ -88,44 +88,44 @@ const withKrill = {
 };
 
 test('its Krill gets a planned stop before it leaves', async () => {
-  const { world, look } = manager('missed', withKrill);
+  const { world, poll } = manager('missed', withKrill);
   const stops: object[] = [];
   world.stop = async (id) => stops.push({ id, leaves: world.leaves });
-  await look(4);
+  await poll(4);
   expect([stops, world.leaves]).toEqual([[{ id: 'running', leaves: 0 }], 1]);
 });
 
 test('a Krill that cannot be stopped does not keep it in the Swarm', async () => {
-  const { world, look } = manager('missed', withKrill);
+  const { world, poll } = manager('missed', withKrill);
   world.stop = () => Promise.reject(new Error('docker stop has timed out'));
-  await look(4);
+  await poll(4);
   expect(world.leaves).toBe(1);
 });
 
 test('it stays if another manager is lost while Krill stops', async () => {
-  const { world, look } = manager('missed', withKrill);
+  const { world, poll } = manager('missed', withKrill);
   world.stop = async () => (world.peers = { b: peer, c: { ...peer, seenMs: 60_000 } });
-  expect([await look(4), world.leaves]).toEqual([['swarm-not-replicated'], 0]);
+  expect([await poll(4), world.leaves]).toEqual([['swarm-not-replicated'], 0]);
 });
 
 test('a manager that was only slow stays', async () => {
-  const { world, look } = manager('missed');
-  await look(3);
+  const { world, poll } = manager('missed');
+  await poll(3);
   world.outcome = 'replicated';
-  expect(await look()).toEqual([]);
+  expect(await poll()).toEqual([]);
   world.outcome = 'missed';
   world.peers = { c: peer, b: peer };
-  await look(3);
+  await poll(3);
   expect(world.leaves).toBe(0);
 });
 
 test('misses before an election do not count after it', async () => {
-  const { world, look } = manager('missed');
-  await look(3);
+  const { world, poll } = manager('missed');
+  await poll(3);
   world.swarm = { ...led, problem: 'no leader' as never };
-  await look();
+  await poll();
   world.swarm = led;
-  await look(3);
+  await poll(3);
   expect(world.leaves).toBe(0);
 });
 
@@ -139,27 +139,27 @@ test.each([
   ['it is degraded', { degraded: [{ about: ['a'] }] }],
   ['it is shut out', { statuses: { b: {}, c: { shutOut: { nodes: ['a'] } } } }],
 ])('a manager that misses changes stays if %s', async (_, more) => {
-  const { world, look } = manager('missed', more);
-  expect([await look(20), world.leaves]).toEqual([['swarm-not-replicated'], 0]);
+  const { world, poll } = manager('missed', more);
+  expect([await poll(20), world.leaves]).toEqual([['swarm-not-replicated'], 0]);
 });
 
 test('a manager that misses changes stays during a pause', async () => {
-  const { world, look, actions } = manager('missed');
+  const { world, poll, actions } = manager('missed');
   Object.assign(actions, { permits: () => false });
-  expect([await look(20), world.leaves]).toEqual([['swarm-not-replicated'], 0]);
+  expect([await poll(20), world.leaves]).toEqual([['swarm-not-replicated'], 0]);
 });
 
 test('one refused update does not clear the fault', async () => {
-  const { world, look } = manager('missed');
-  await look();
+  const { world, poll } = manager('missed');
+  await poll();
   world.outcome = 'refused';
-  expect(await look()).toEqual(['swarm-not-replicated']);
+  expect(await poll()).toEqual(['swarm-not-replicated']);
 });
 
 test('a leader that keeps refusing changes is reported, and nobody leaves', async () => {
-  const { world, look } = manager('refused');
-  expect(await look(2)).toEqual([]);
-  expect([await look(10), world.leaves]).toEqual([['swarm-no-leader'], 0]);
+  const { world, poll } = manager('refused');
+  expect(await poll(2)).toEqual([]);
+  expect([await poll(10), world.leaves]).toEqual([['swarm-no-leader'], 0]);
   world.outcome = 'replicated';
-  expect(await look()).toEqual([]);
+  expect(await poll()).toEqual([]);
 });

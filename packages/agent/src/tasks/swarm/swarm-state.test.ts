@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { tryTasks } from '../testing/try-tasks.ts';
 import { repairSwarmState } from './swarm-state.ts';
 
-const memory = { settings: { nodes: ['a', 'b', 'c'] } };
+const localState = { settings: { nodes: ['a', 'b', 'c'] } };
 const manager = { manager: true, volume: true, majority: true, seenMs: 100, skewMs: 0 };
 
 test.each([
@@ -21,8 +21,8 @@ test.each([
       },
       link: { seen: () => ({ majority: true, nodes: { manager, other } }) },
     });
-    await after(0, { containers: null, memory });
-    const { faults } = await after(3000, { containers: null, memory });
+    await after(0, { containers: null, localState });
+    const { faults } = await after(3000, { containers: null, localState });
     expect(discarded).toEqual(expected);
     expect(faults).toHaveLength(Number(discarded[0] === false));
   },
@@ -54,7 +54,7 @@ function withoutLeader(
   });
   const swarm = { state: 'active', manager: true, problem: 'no leader' };
   return async (...steps: readonly number[]) => {
-    for (const ms of steps) await after(ms, { memory, addresses: ['a'], swarm });
+    for (const ms of steps) await after(ms, { localState, addresses: ['a'], swarm });
     // Leaving would kill a Krill that runs, and staying is no reason to stop it.
     expect(runsKrill).toBe(!hasLeft);
     return hasLeft;
@@ -99,7 +99,7 @@ test("dockerd's data root is remembered while dockerd can be asked", async () =>
   const roots: string[] = [];
   const { after } = tryTasks(repairSwarmState, {
     containers: { info: async () => ({ rootDir: '/data/docker' }) as never },
-    raftState: { rememberRoot: async (root) => void roots.push(root) },
+    raftState: { saveRoot: async (root) => void roots.push(root) },
   });
   await after(0);
   expect(roots).toEqual(['/data/docker']);

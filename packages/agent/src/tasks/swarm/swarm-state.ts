@@ -22,13 +22,13 @@ const leaderlessMs = 90_000;
 export function repairSwarmState(ports: SwarmPorts): readonly Task[] {
   const { raftState, containers, link, actions } = ports;
 
-  const rememberRoot: Task = {
+  const saveRoot: Task = {
     name: 'docker-root',
     roles: membersOnly,
     everyMs: 10 * minuteMs,
     timeoutMs: 5 * minuteMs,
     isNeeded: (view) => hasSettings(view) && view.containers !== null,
-    run: async () => void (await raftState.rememberRoot((await containers.info()).rootDir)),
+    run: async () => void (await raftState.saveRoot((await containers.info()).rootDir)),
   };
 
   const restartAfterCrash: Task = {
@@ -77,7 +77,7 @@ export function repairSwarmState(ports: SwarmPorts): readonly Task[] {
       await resetSwarm(view, ports);
     },
   };
-  return [rememberRoot, restartAfterCrash, rejoinIfLeaderless];
+  return [saveRoot, restartAfterCrash, rejoinIfLeaderless];
 }
 
 const lacksLeader = ({ swarm }: NodeView): boolean =>

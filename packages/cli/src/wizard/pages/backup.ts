@@ -3,7 +3,7 @@ import { messageOf, UserError } from '@krillmanager/core';
 import { originalMustBeOff } from '@krillmanager/restore/describe-others';
 import { describeNewServers } from '@krillmanager/restore/server-addresses';
 import { describeMissing } from '@krillmanager/restore/server-files';
-import { AskAgain, askChoice, askText, say } from '../../ask.ts';
+import { AskAgain, askChoice, askText, log } from '../../ask.ts';
 import { fitTerminal } from '../../render/fit-terminal.ts';
 import { describeName } from '../../status/check-names.ts';
 import { type Answers, firstAnswers, serverCount } from '../answers.ts';
@@ -41,7 +41,7 @@ async function requireOriginalOff(): Promise<void> {
     { name: 'yes, for good', value: true },
   ];
   if (await askChoice('Is the Krill that made this data off?', choices)) return;
-  say(fitTerminal(originalMustBeOff, 2));
+  log(fitTerminal(originalMustBeOff, 2));
   throw new AskAgain();
 }
 
@@ -65,7 +65,7 @@ async function askOrigin({ backup }: Answers, around: Surroundings): Promise<Bac
 async function read(file: string, around: Surroundings): Promise<BackupOrigin> {
   const found = await originOrFault(file, around);
   if (typeof found !== 'string') return found;
-  say(fitTerminal(found, 2));
+  log(fitTerminal(found, 2));
   throw new AskAgain();
 }
 
@@ -98,14 +98,14 @@ async function takeOver(
   const known = backup.text === null ? repository : { ...repository, interfaceName };
   if (krill.mode !== 'third-party') {
     for (const name of new Set(Object.values(known))) {
-      say(fitTerminal((await describeName(name, nodes, resolve)).note, 2));
+      log(fitTerminal((await describeName(name, nodes, resolve)).note, 2));
     }
   }
   const changes = describeNewServers(backup.configuration, backup.nodes, {
     count: serverCount(answers),
     addresses: answers.isAlone ? addresses : nodes,
   });
-  for (const note of [...backup.notes, ...changes]) say(fitTerminal(note, 2));
+  for (const note of [...backup.notes, ...changes]) log(fitTerminal(note, 2));
   const taken = { ...answers, backup, arbiter: null, krill, domains };
   if (backup.text !== null) return { ...taken, tls, clients };
   const bgp = answers.krill.bgp === false && { bgp: false };

@@ -1,5 +1,5 @@
 import { keyFault } from '@krillmanager/core';
-import { askChoice, askText, say } from '../../ask.ts';
+import { askChoice, askText, log } from '../../ask.ts';
 import { type Answers, emptyTls } from '../answers.ts';
 import type { Ask } from './surroundings.ts';
 
@@ -60,8 +60,8 @@ export const certificates: readonly Ask[] = [
     ask: async (answers) => {
       const { tls } = answers;
       if (tls.mode !== 'acme') return answers;
-      say("  The cluster agrees to Let's Encrypt's Subscriber Agreement in your name:");
-      say('  https://letsencrypt.org/repository/');
+      log("  The cluster agrees to Let's Encrypt's Subscriber Agreement in your name:");
+      log('  https://letsencrypt.org/repository/');
       const email = await askText({
         message: "Your e-mail address, for Let's Encrypt:",
         ...(tls.email === '' ? {} : { default: tls.email }),
@@ -75,7 +75,7 @@ export const certificates: readonly Ask[] = [
     ask: async (answers) => {
       const dnsHook = answers.backup?.missingDnsHook;
       if (answers.tls.mode !== 'acme' || !dnsHook) return answers;
-      const { dnsHook: present, ...tls } = answers.tls;
+      const { dnsHook: current, ...tls } = answers.tls;
       const keep = {
         name: 'keep the key',
         value: true,
@@ -87,7 +87,7 @@ export const certificates: readonly Ask[] = [
         description: 'Port 80 has to be open to the world.',
       };
       const question = `This server lacks ${dnsHook} of tls.dnsHook:`;
-      const isKept = await askChoice(question, [keep, drop], present !== undefined);
+      const isKept = await askChoice(question, [keep, drop], current !== undefined);
       return { ...answers, tls: isKept ? { ...tls, dnsHook } : tls };
     },
   }),

@@ -1,5 +1,5 @@
 import { keyFault, wordsOfList } from '@krillmanager/core';
-import { askChoice, askText, say } from '../../ask.ts';
+import { askChoice, askText, log } from '../../ask.ts';
 import type { Ask } from './surroundings.ts';
 
 const everywhere = '0.0.0.0/0,::/0';
@@ -35,7 +35,7 @@ export const clients: readonly Ask[] = [
     when: (answers) => answers.clients.join() !== everywhere,
     ask: async (answers) => {
       const usual = answers.clients.join(', ') || (operator ?? '127.0.0.1');
-      if (usual === '127.0.0.1') say(throughTunnel(answers.domains.krill));
+      if (usual === '127.0.0.1') log(throughTunnel(answers.domains.krill));
       const text = await askText({
         message: 'Their addresses or networks:',
         default: usual,

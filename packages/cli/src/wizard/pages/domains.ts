@@ -1,5 +1,5 @@
 import { type Configuration, type Ip, keyFault } from '@krillmanager/core';
-import { AskAgain, askChoice, askText, say } from '../../ask.ts';
+import { AskAgain, askChoice, askText, log } from '../../ask.ts';
 import { fitTerminal } from '../../render/fit-terminal.ts';
 import { describeName } from '../../status/check-names.ts';
 import type { Answers } from '../answers.ts';
@@ -24,7 +24,7 @@ const domain = (
     ask: async (answers) => {
       const { domains } = answers;
       const known = domains[key] ?? usual(answers, around);
-      if (key === 'rrdp') say(fitTerminal(whySeparate, 2));
+      if (key === 'rrdp') log(fitTerminal(whySeparate, 2));
       const name = await askText({
         // Krill's certificates contain the names of its own repository.
         message: `${message}${hasRepository(answers) ? ' (permanent)' : ''}:`,
@@ -44,7 +44,7 @@ const domain = (
 /** Says where a name leads. @throws WentBack if that is not what the operator wants */
 async function requireExpected(name: string, nodes: readonly Ip[], { resolve }: Surroundings) {
   const { isExpected, note } = await describeName(name, nodes, resolve);
-  say(fitTerminal(note, 2));
+  log(fitTerminal(note, 2));
   if (isExpected) return;
   const choices = [
     { name: 'yes', value: true },

@@ -1,5 +1,5 @@
 import { filterNodes, type Ip } from '@krillmanager/core';
-import { askText, say } from '../../ask.ts';
+import { askText, log } from '../../ask.ts';
 import type { Answers } from '../answers.ts';
 import type { Ask, Surroundings } from './surroundings.ts';
 
@@ -18,9 +18,9 @@ export const join: Ask = (around) => ({
   ask: async (answers) => {
     const unprepared = await silentServers(answers, around);
     if (unprepared.length === 0) return answers;
-    say(`\nInstall the same package on ${unprepared.join(', ')}, and run this there as root.`);
-    say('Keep the join secret that it prints. You paste it here before the plan.\n');
-    say('  open-cluster-ports && krillmanager --slave=1 init\n');
+    log(`\nInstall the same package on ${unprepared.join(', ')}, and run this there as root.`);
+    log('Keep the join secret that it prints. You paste it here before the plan.\n');
+    log('  open-cluster-ports && krillmanager --slave=1 init\n');
     await askText({
       message: 'Press Enter when it says "Slave initialized" everywhere.',
       fault: async () => {

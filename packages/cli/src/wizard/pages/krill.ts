@@ -21,8 +21,8 @@ export const krill: readonly Ask[] = [
         value: 'repository' as const,
         description: 'Only a publication server, for CAs that run elsewhere.',
       };
-      const { mode: present, ca, ...rest } = { ca: 'ca', ...answers.krill };
-      const usual = present === 'testbed' ? 'own' : present;
+      const { mode: current, ca, ...rest } = { ca: 'ca', ...answers.krill };
+      const usual = current === 'testbed' ? 'own' : current;
       const mode = await askChoice('Repository:', [own, foreign, alone], usual);
       return {
         ...answers,

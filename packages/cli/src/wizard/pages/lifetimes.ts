@@ -1,5 +1,5 @@
 import { weekendLifetimes } from '@krillmanager/core';
-import { askChoice, say } from '../../ask.ts';
+import { askChoice, log } from '../../ask.ts';
 import type { Ask } from './surroundings.ts';
 
 const choices = [
@@ -24,12 +24,12 @@ export const lifetimes: readonly Ask[] = [
       (coversWeekend(settings) ||
         !Object.keys(settings).some((key) => key.startsWith('timing_publish_'))),
     ask: async (answers) => {
-      const { settings: present = {}, ...krill } = answers.krill;
-      const wanted = await askChoice('ROAs outlive an outage of:', choices, coversWeekend(present));
-      if (isInitialised && wanted !== coversWeekend(present))
-        say('  Afterwards, run "krillmanager reissue", so that this applies at once.');
+      const { settings: current = {}, ...krill } = answers.krill;
+      const wanted = await askChoice('ROAs outlive an outage of:', choices, coversWeekend(current));
+      if (isInitialised && wanted !== coversWeekend(current))
+        log('  Afterwards, run "krillmanager reissue", so that this applies at once.');
       const settings = Object.fromEntries([
-        ...Object.entries(present).filter(([key]) => !(key in weekendLifetimes)),
+        ...Object.entries(current).filter(([key]) => !(key in weekendLifetimes)),
         ...(wanted ? Object.entries(weekendLifetimes) : []),
       ]);
       return {

@@ -1,5 +1,5 @@
 import { keyFault, wordsOfList } from '@krillmanager/core';
-import { askText, say } from '../../ask.ts';
+import { askText, log } from '../../ask.ts';
 import { fitTerminal } from '../../render/fit-terminal.ts';
 import type { Ask } from './surroundings.ts';
 
@@ -12,11 +12,11 @@ export const ownPublishers: readonly Ask[] = [
     // The backup of a cluster has the list.
     when: ({ krill, backup }) => krill.mode === 'repository' && backup?.text == null,
     ask: async (answers) => {
-      const present = answers.ownPublishers?.join(', ');
-      say(fitTerminal(explanation, 2));
+      const current = answers.ownPublishers?.join(', ');
+      log(fitTerminal(explanation, 2));
       const text = await askText({
         message: 'Your own CAs:',
-        ...(present && { default: present }),
+        ...(current && { default: current }),
         fault: (typed) => (typed === '' ? null : keyFault('publishers.own', typed)),
       });
       return text === '' ? answers : { ...answers, ownPublishers: wordsOfList(text) };

@@ -16,11 +16,11 @@ const header = `# "krillmanager init" applies this file.
  */
 export function configurationText(wanted: Configuration, before: string | null = null): string {
   const document = before === null ? new Document({}) : parseDocument(before);
-  const present: Values = before === null ? new Map() : valuesOf(parse(before));
+  const current: Values = before === null ? new Map() : valuesOf(parse(before));
   const values = valuesOf(wanted);
-  const gone = [...present.keys()].filter((key) => !values.has(key));
+  const gone = [...current.keys()].filter((key) => !values.has(key));
   const changed = [...values].filter(([key, value]) => {
-    const known = present.get(key) ?? (isAlwaysNamed(key) ? undefined : usualValue(key));
+    const known = current.get(key) ?? (isAlwaysNamed(key) ? undefined : usualValue(key));
     return !isSameJson(value, known);
   });
   if (before !== null && gone.length + changed.length === 0) return before;
@@ -63,11 +63,11 @@ function put(document: Document, path: readonly string[], value: unknown): void 
   const isSection = isObject(value);
   // A new section, or one that was a single name.
   if (parent.length > 0 && !isMap(document.getIn(parent, true))) put(document, parent, {});
-  const present = document.getIn(path, true);
-  if (isScalar(present) && !isSection && !Array.isArray(value)) present.value = value;
-  else if (!isSection || !isMap(present)) add(document, path, isSection ? {} : value);
+  const current = document.getIn(path, true);
+  if (isScalar(current) && !isSection && !Array.isArray(value)) current.value = value;
+  else if (!isSection || !isMap(current)) add(document, path, isSection ? {} : value);
   if (!isSection) return;
-  const keys = isMap(present) && path.length > 1 ? present.items.map(({ key }) => String(key)) : [];
+  const keys = isMap(current) && path.length > 1 ? current.items.map(({ key }) => String(key)) : [];
   for (const key of keys.filter((each) => !(each in value))) document.deleteIn([...path, key]);
   for (const [key, each] of Object.entries(value)) put(document, [...path, key], each);
 }

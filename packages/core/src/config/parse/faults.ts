@@ -6,7 +6,7 @@ import { krillKeyFaults } from './krill-keys.ts';
 import { nearest } from './nearest.ts';
 import { allKeys, expected, type KeyPath, keysBelow, keysWith, nodesAt } from './schema-tree.ts';
 
-export interface Fault {
+export interface SettingError {
   readonly path: KeyPath;
   /** The key itself is wrong, not its value. */
   readonly atKey: boolean;
@@ -16,7 +16,7 @@ export interface Fault {
 type Issue = z.core.$ZodIssue;
 
 /** The faults of a value, each once. Each names the expected value. */
-export function faultsOf(issues: readonly Issue[], given: unknown): readonly Fault[] {
+export function faultsOf(issues: readonly Issue[], given: unknown): readonly SettingError[] {
   const found = issues.flatMap(flat).flatMap((issue) => faults(issue, given));
   const known = new Set<string>();
   return found.filter(({ path, what }) => {
@@ -37,7 +37,7 @@ function flat(issue: Issue): readonly Issue[] {
   return meant === undefined ? [issue] : meant.flatMap(flat);
 }
 
-function faults(issue: Issue, given: unknown): readonly Fault[] {
+function faults(issue: Issue, given: unknown): readonly SettingError[] {
   const { path } = issue;
   if (issue.code === 'unrecognized_keys') {
     return issue.keys.map((key) => ({
@@ -57,7 +57,7 @@ function faults(issue: Issue, given: unknown): readonly Fault[] {
 }
 
 /** Without a valid mode, zod checks no other key of the map, so unknown keys are found here. */
-function besideMode(issue: Issue, given: unknown): readonly Fault[] {
+function besideMode(issue: Issue, given: unknown): readonly SettingError[] {
   if (issue.code !== 'invalid_union' || issue.path.at(-1) !== 'mode') return [];
   const map = issue.path.slice(0, -1);
   const known = keysBelow(map);
@@ -131,7 +131,10 @@ function shown(value: unknown): string {
  * Rules between keys, and between the listed nodes.
  * @param parts the valid parts of a configuration: a rule is skipped if one of its keys is missing
  */
-export function crossFaults(parts: Partial<Configuration>, listed: unknown): readonly Fault[] {
+export function crossFaults(
+  parts: Partial<Configuration>,
+  listed: unknown,
+): readonly SettingError[] {
   const { storage, nodes, managers, publication, tls, limits } = parts;
   const arbiter = storage?.arbiter;
   const isWithout = arbiter !== undefined && nodes?.includes(arbiter) === false;
@@ -164,16 +167,16 @@ export function crossFaults(parts: Partial<Configuration>, listed: unknown): rea
 
 const unsigned = 'expected "own": a caching server shows a certificate that you give it';
 
-function portFaults(ports: Readonly<Record<string, number>>): readonly Fault[] {
+function portFaults(ports: Readonly<Record<string, number>>): readonly SettingError[] {
   const taken = new Map(Object.entries(ports).map(([key, port]) => [port, `ports.${key}`]));
-  return Object.entries(ports).flatMap(([key, port]): readonly Fault[] => {
+  return Object.entries(ports).flatMap(([key, port]): readonly SettingError[] => {
     const user = taken.get(port) === `ports.${key}` ? clusterUseOf(port) : taken.get(port);
     if (user === undefined) return [];
     return [{ path: ['ports', key], atKey: false, what: `${port} is for ${user} already` }];
   });
 }
 
-function uriFaults({ uris, ports, krill }: Partial<Configuration>): readonly Fault[] {
+function uriFaults({ uris, ports, krill }: Partial<Configuration>): readonly SettingError[] {
   const { rrdpPort: port, rsyncModule } = uris ?? {};
   const [other] = Object.entries(ports ?? {}).find(([, each]) => each === port) ?? [];
   // Krill makes way for it.
@@ -188,13 +191,17 @@ function uriFaults({ uris, ports, krill }: Partial<Configuration>): readonly Fau
   ];
 }
 
-const faultOf = (key: string, what: string): Fault => ({
+const faultOf = (key: string, what: string): SettingError => ({
   path: key.split('.'),
   atKey: false,
   what,
 });
 
-function ownSettingFaults({ krill, nginx, publication }: Partial<Configuration>): readonly Fault[] {
+function ownSettingFaults({
+  krill,
+  nginx,
+  publication,
+}: Partial<Configuration>): readonly SettingError[] {
   const unused = publication?.mode === 'caching' ? Object.keys(nginx ?? {}) : [];
   const names = Object.keys(krill?.environment ?? {}).filter((name) => !isVariable(name));
   return [
@@ -211,7 +218,7 @@ const isVariable = (name: string): boolean => /^(?!KRILL_\w*TOKEN$)[A-Za-z_]\w*$
 const noName = "expected a name of letters, digits and _, and not that of Krill's token";
 
 /** Checks the valid addresses among others. Two spellings of one address are equal. */
-function nodeFaults(listed: unknown): readonly Fault[] {
+function nodeFaults(listed: unknown): readonly SettingError[] {
   const texts = (Array.isArray(listed) ? listed : []).map(String);
   const ips = texts.map((text) => (isIp(text) ? parseIp(text) : null));
   return ips.flatMap((ip, index) =>

@@ -1,5 +1,5 @@
 import { isObject } from '../../base/canonical-json.ts';
-import type { Fault } from './faults.ts';
+import type { SettingError } from './faults.ts';
 import type { KeyPath } from './schema-tree.ts';
 
 const reasons: readonly (readonly [keys: string, reason: string])[] = [
@@ -34,8 +34,8 @@ export function isKrillSecret(path: KeyPath): boolean {
  * What the cluster cannot take of these keys of krill.conf. Krill itself judges the others. No
  * fault names a value.
  */
-export function krillKeyFaults(keys: object, { maySecrets = false } = {}): readonly Fault[] {
-  const below = (value: unknown, path: KeyPath): readonly Fault[] => {
+export function krillKeyFaults(keys: object, { maySecrets = false } = {}): readonly SettingError[] {
+  const below = (value: unknown, path: KeyPath): readonly SettingError[] => {
     const what = faultAt(path, value) ?? (!maySecrets && isKrillSecret(path) ? secret : null);
     if (what !== null) return [{ path, atKey: true, what }];
     if (Array.isArray(value)) return value.flatMap((each, at) => below(each, [...path, at]));

@@ -1,7 +1,7 @@
 import { isObject } from '../../base/canonical-json.ts';
 import { wordsOfList } from '../../base/decode-text.ts';
 import { nearest } from './nearest.ts';
-import type { PlacedFault } from './placed-faults.ts';
+import type { LocatedError } from './placed-faults.ts';
 import { allKeys, type KeyPath, keysWith, nodesAt } from './schema-tree.ts';
 
 const variablePrefix = 'KRILLMANAGER_';
@@ -39,7 +39,7 @@ export function environmentSettings(environment: Readonly<Record<string, string 
   return { settings, faults };
 }
 
-function misspelled(name: string, known: readonly string[]): readonly PlacedFault[] {
+function misspelled(name: string, known: readonly string[]): readonly LocatedError[] {
   const where = `${name}:`;
   const option = ofOptions[name];
   if (option !== undefined) return [{ where, what: `is not a variable; use ${option}` }];

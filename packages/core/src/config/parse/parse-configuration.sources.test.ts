@@ -43,8 +43,8 @@ describe('a value from another source', () => {
 krill: { mode: own, ca: mine }
 tls: { mode: own, certificate: /c, key: /k }
 `;
-    const wish = { KRILLMANAGER_TLS_MODE: 'private', KRILLMANAGER_KRILL_MODE: 'testbed' };
-    const found = parseConfiguration({ file: { name: 'km.yaml', text }, environment: wish });
+    const request = { KRILLMANAGER_TLS_MODE: 'private', KRILLMANAGER_KRILL_MODE: 'testbed' };
+    const found = parseConfiguration({ file: { name: 'km.yaml', text }, environment: request });
     expect(found.tls).toEqual({ mode: 'private' });
     expect(found.krill).toEqual({ mode: 'testbed', cas: 10, roas: 10 });
     const same = parseConfiguration({

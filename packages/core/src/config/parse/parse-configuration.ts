@@ -2,14 +2,14 @@ import { type Document, Lexer, parseDocument, stringify } from 'yaml';
 import { isObject } from '../../base/canonical-json.ts';
 import { messageOf } from '../../base/user-error.ts';
 import { type Configuration, configurationSchema } from '../schema.ts';
-import { crossFaults, type Fault, faultsOf } from './faults.ts';
+import { crossFaults, faultsOf, type SettingError } from './faults.ts';
 import { environmentSettings, overlay, readAllAs, type Setting } from './overrides.ts';
 import {
   invalid,
+  type LocatedError,
   type NamedText,
   nameOf,
   offsetOf,
-  type PlacedFault,
   type SyntaxFault,
   syntaxFaults,
 } from './placed-faults.ts';
@@ -46,7 +46,7 @@ export function parseConfiguration(sources: ConfigurationSources): Configuration
     ...(result.error ? faultsOf(result.error.issues, values) : []),
     ...crossFaults(validSections(values), isObject(values) ? values['nodes'] : []),
   ].filter((fault) => !isInDuplicateKey(fault, syntaxErrors));
-  const placedFaults = faults.map((fault): PlacedFault => {
+  const placedFaults = faults.map((fault): LocatedError => {
     const from = settings.findLast(({ path }) => isPrefix(path, fault.path))?.from;
     const offset = file === null ? null : offsetOf(document, fault);
     const what = `${fault.path.join('.') || 'the document'}: ${fault.what}`;
@@ -107,7 +107,7 @@ const withPlainQuotes = (text: string): string =>
   text.replace(/[“”„‟]/g, '"').replace(/‘([^‘’\n]*)’/g, "'$1'");
 
 /** If a key appears twice, neither value is checked. */
-const isInDuplicateKey = (fault: Fault, syntaxErrors: readonly SyntaxFault[]): boolean =>
+const isInDuplicateKey = (fault: SettingError, syntaxErrors: readonly SyntaxFault[]): boolean =>
   syntaxErrors.some(({ path }) => path !== undefined && isPrefix(path, fault.path));
 
 /** The valid top-level keys. Rules between them are checked even if other keys are invalid. */

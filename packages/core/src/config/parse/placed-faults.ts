@@ -10,7 +10,7 @@ import {
   type YAMLError,
 } from 'yaml';
 import { type UserError, usageError } from '../../base/user-error.ts';
-import type { Fault } from './faults.ts';
+import type { SettingError } from './faults.ts';
 import type { KeyPath } from './schema-tree.ts';
 
 export interface NamedText {
@@ -18,14 +18,14 @@ export interface NamedText {
   readonly text: string;
 }
 
-export interface PlacedFault {
+export interface LocatedError {
   /** The offset in the file, or the name of another source, such as a variable. */
   readonly where: number | string;
   readonly what: string;
 }
 
 /** The place of the key or its value. If it is missing, that of the map that should hold it. */
-export function offsetOf(document: Document.Parsed, { path, atKey }: Fault): number | null {
+export function offsetOf(document: Document.Parsed, { path, atKey }: SettingError): number | null {
   if (atKey) return keyOffset(document, path);
   for (let depth = path.length; depth >= 0; depth -= 1) {
     const node = document.getIn(path.slice(0, depth), true);
@@ -46,7 +46,7 @@ const textOf = ({ value }: Scalar): string => (value === null ? '' : String(valu
 const maxShown = 100;
 
 /** The first faults, from the top of the file to its end. */
-export function invalid(file: NamedText | null, faults: readonly PlacedFault[]): UserError {
+export function invalid(file: NamedText | null, faults: readonly LocatedError[]): UserError {
   const lines = faults
     .toSorted((a, b) => offsetIn(a) - offsetIn(b))
     .slice(0, maxShown)
@@ -63,7 +63,7 @@ export function invalid(file: NamedText | null, faults: readonly PlacedFault[]):
 export const nameOf = (file: NamedText | null): string => file?.name ?? 'the configuration';
 
 /** Faults outside the file come first. */
-const offsetIn = ({ where }: PlacedFault): number => (typeof where === 'string' ? -1 : where);
+const offsetIn = ({ where }: LocatedError): number => (typeof where === 'string' ? -1 : where);
 
 /** File, line and column, both from 1. */
 function place(offset: number, file: NamedText | null): string {
@@ -71,7 +71,7 @@ function place(offset: number, file: NamedText | null): string {
   return `${nameOf(file)}:${before.length}:${(before.at(-1)?.length ?? 0) + 1}`;
 }
 
-export interface SyntaxFault extends PlacedFault {
+export interface SyntaxFault extends LocatedError {
   /** If true, the rest of the document can still be read and checked. */
   readonly readable: boolean;
   /** The path of a key that appears twice. Neither value is checked. */

@@ -63,18 +63,18 @@ function risksOfUser(id: string, user: Table, roles: readonly string[]): readonl
     .filter((key) => key in attributes || key in user)
     .map((key) => ({
       what: `the user ${id} is not limited by ${key}, which Krill ignores since 0.15`,
-      todo: 'replace it by a role in auth_roles that lists the allowed CAs (docs/logins.md)',
+      remedy: 'replace it by a role in auth_roles that lists the allowed CAs (docs/logins.md)',
     }));
   if (typeof role === 'string' && !roles.includes(role)) {
     risks.push({
       what: `the user ${id} has the unknown role "${role}", and cannot log in`,
-      todo: `define it in auth_roles, or choose one of ${roles.join(', ')}`,
+      remedy: `define it in auth_roles, or choose one of ${roles.join(', ')}`,
     });
   }
   if (role !== (user['role'] ?? role)) {
     risks.push({
       what: `the user ${id} gets the role "${role}" of its attributes, and not "${user['role']}"`,
-      todo: 'remove the attributes',
+      remedy: 'remove the attributes',
     });
   }
   return risks;
@@ -82,10 +82,10 @@ function risksOfUser(id: string, user: Table, roles: readonly string[]): readonl
 
 const policies: Risk = {
   what: 'Krill has no auth_policies since 0.15, so users could gain rights',
-  todo: 'write their rules as auth_roles, and remove the key (docs/logins.md)',
+  remedy: 'write their rules as auth_roles, and remove the key (docs/logins.md)',
 };
 
 const claims: Risk = {
   what: 'Krill ignores auth_openidconnect.claims since 0.15, so users could gain rights',
-  todo: 'replace it by id_claims, role_claims and auth_roles (docs/logins.md)',
+  remedy: 'replace it by id_claims, role_claims and auth_roles (docs/logins.md)',
 };

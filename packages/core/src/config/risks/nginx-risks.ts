@@ -34,11 +34,11 @@ const answersFirst = ({ words: [name], block }: Directive): boolean =>
 function riskOf(directive: Directive, settings: Settings): Risk | null {
   const [name = '', value] = directive.words;
   if (name === 'location') return riskOfLocation(directive, settings);
-  if (name === 'return') return { what: 'answers every request', todo: intoLocation };
+  if (name === 'return') return { what: 'answers every request', remedy: intoLocation };
   const what = 'also applies to relying parties and other CAs';
-  if (answersFirst(directive)) return { what, todo: intoLocation, isWarning: true };
+  if (answersFirst(directive)) return { what, remedy: intoLocation, isWarning: true };
   if (!accessRules.includes(name) || value === 'off') return null;
-  return { what, todo: "to protect only Krill's interface, use access.krill", isWarning: true };
+  return { what, remedy: "to protect only Krill's interface, use access.krill", isWarning: true };
 }
 
 const narrow = 'let it match only your own paths';
@@ -46,7 +46,7 @@ const serial = '346b0160-76c7-4a45-ab60-d52b4d0b8547/2/7feb45cc22557636';
 const files = ['notification.xml', `${serial}/snapshot.xml`, `${serial}/delta.xml`];
 const missesFiles: Risk = {
   what: 'has no effect on the RRDP files',
-  todo: 'an add_header outside of any location reaches them',
+  remedy: 'an add_header outside of any location reaches them',
   isWarning: true,
 };
 
@@ -60,14 +60,14 @@ function riskOfLocation({ words, block }: Directive, settings: Settings): Risk |
     // Our pattern wins over a plain prefix, but not over the patterns within one.
     const wins = kind === '=' ? pattern.endsWith('.xml') : kind === '^~' || has('location');
     if (!hasFiles || !isPrefixOfFiles(pattern, settings)) return null;
-    if (wins) return { what: 'hides snapshots and deltas', todo: narrow };
+    if (wins) return { what: 'hides snapshots and deltas', remedy: narrow };
     const isForFiles = kind === '' && pattern.startsWith(rrdpPath) && block.length > 0;
     return isForFiles ? missesFiles : null;
   }
   const matches = (path: string): boolean => isMatch(pattern, kind === '~*', path);
   const protocol = ['/rfc8181/ca/', '/rfc6492/ca'].some(matches) && !settings.publication;
   if (protocol && !has('proxy_pass'))
-    return { what: 'keeps publishers or child CAs from Krill', todo: narrow };
+    return { what: 'keeps publishers or child CAs from Krill', remedy: narrow };
   return hasFiles && files.some((file) => matches(rrdpPath + file)) ? missesFiles : null;
 }
 

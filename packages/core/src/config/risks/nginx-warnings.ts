@@ -4,7 +4,7 @@ import type { Risk } from './risk.ts';
 
 type Lines = ServiceSettings['nginx'];
 
-interface Warning extends Pick<Risk, 'what' | 'todo'> {
+interface Warning extends Pick<Risk, 'what' | 'remedy'> {
   /** For the directive's words, without quotes. */
   readonly line: RegExp;
   readonly onlyIn?: keyof Lines;
@@ -20,64 +20,64 @@ const warnings: readonly Warning[] = [
   {
     line: /^expires (?!off$)/,
     what: "has no effect on the notification, but changes how long caches keep all other answers, also Krill's",
-    todo: intoLocation,
+    remedy: intoLocation,
   },
   {
     line: /^add_header (\S*cache-control|(surrogate|edge)-control|(x-accel-)?expires|etag|last-modified) (?!no-(store|cache))/i,
     what: 'also applies to the notification, so caches may keep it for more than a minute',
-    todo: intoLocation,
+    remedy: intoLocation,
   },
   {
     line: /^(open_file_cache (?!off$)|if_modified_since before$)/,
     what: 'may leave relying parties with an old notification',
-    todo: intoLocation,
+    remedy: intoLocation,
   },
   {
     line: /^add_header strict-transport-security /i,
     what: 'has no effect, because browsers read only the first such header, which has max-age=63072000',
-    todo: 'remove it, or let a load balancer or CDN replace the header',
+    remedy: 'remove it, or let a load balancer or CDN replace the header',
   },
   {
     line: /^ssl_protocols (?!(?=.*TLSv1\.2)(?=.*TLSv1\.3))/,
     what: 'has no effect on TLS 1.2 and 1.3, which stay on',
-    todo: 'to allow only TLS 1.3, put "ssl_conf_command MinProtocol TLSv1.3;" into nginx.http',
+    remedy: 'to allow only TLS 1.3, put "ssl_conf_command MinProtocol TLSv1.3;" into nginx.http',
   },
   {
     line: /^ssl_conf_command ((min|max)?protocol|ciphersuites|groups|curves) /i,
     onlyIn: 'server',
     what: beforeName,
-    todo: 'put it into nginx.http',
+    remedy: 'put it into nginx.http',
   },
   {
     line: /^ssl_ecdh_curve /,
     onlyIn: 'server',
     what: beforeName,
-    todo: 'put "ssl_conf_command Groups LIST;" into nginx.http',
+    remedy: 'put "ssl_conf_command Groups LIST;" into nginx.http',
   },
   {
     line: /^(ssl_session_timeout |ssl_(session_tickets|early_data) on$)/,
     onlyIn: 'server',
     what: beforeName,
-    todo: 'remove it',
+    remedy: 'remove it',
   },
   {
     line: /^client_max_body_size /,
     unlessBlock: /^(location|server)$/,
     what: 'has no effect on requests to Krill',
-    todo: 'see docs/requests-to-krill.md for their limits',
+    remedy: 'see docs/requests-to-krill.md for their limits',
   },
   {
     line: /^(root|try_files) /,
     unlessBlock: /^(location|server)$/,
     what: 'has no effect without a location of your own',
-    todo: 'add one, or remove the line',
+    remedy: 'add one, or remove the line',
   },
   {
     line: /^error_page /,
     onlyIn: 'http',
     unlessBlock: /^server$/,
     what: 'has no effect on HTTPS for your domains',
-    todo: 'put it into nginx.server',
+    remedy: 'put it into nginx.server',
   },
 ];
 
@@ -92,5 +92,5 @@ export function warningOf({ words }: Directive, key: keyof Lines, lines: Lines):
     ({ line, onlyIn = key, unlessBlock }) =>
       line.test(text) && onlyIn === key && !(unlessBlock && hasBlock(unlessBlock)),
   );
-  return warning ? { what: warning.what, todo: warning.todo, isWarning: true } : null;
+  return warning ? { what: warning.what, remedy: warning.remedy, isWarning: true } : null;
 }

@@ -2,9 +2,9 @@
 export interface Risk {
   /** It also tells a new risk from one that is applied already. */
   readonly what: string;
-  readonly todo: string;
+  readonly remedy: string;
   /** The operator may mean it, so it is never refused. */
   readonly isWarning?: true;
 }
 
-export const describeRisk = ({ what, todo }: Risk): string => `${what}: ${todo}`;
+export const describeRisk = ({ what, remedy }: Risk): string => `${what}: ${remedy}`;

@@ -53,8 +53,8 @@ export class Validators {
 
   /** Waits until each node gives exactly these payloads. */
   async compare(wanted: readonly string[], absent?: LabHost): Promise<void> {
-    const present = [...this.#kept].filter(([host]) => host !== absent);
-    const all = present.flatMap(([host, party]) => [
+    const current = [...this.#kept].filter(([host]) => host !== absent);
+    const all = current.flatMap(([host, party]) => [
       this.#compare(
         `${party.name} with its cache on ${host}`,
         wanted,

@@ -33,7 +33,7 @@ test('the faults beside an absent node exist, are short, and only two destroy an
 });
 
 test('more than a quarter of the rounds cut the power of a survivor', () => {
-  const plan = { among, absent: true, minutes: 40, seed: 1, say: () => undefined };
+  const plan = { among, absent: true, minutes: 40, seed: 1, log: () => undefined };
   const dealt = roundsOf(plan);
   const rounds = Array.from({ length: 300 }, () => dealt.next().value).flatMap((round) =>
     round ? [round.faults] : [],

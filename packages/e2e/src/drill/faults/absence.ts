@@ -9,7 +9,7 @@ import type { LabHost } from '@krillmanager/testkit/lab';
 import type { Cluster, StatusJson } from '../../harness/cluster.ts';
 import type { History } from '../history.ts';
 import { brickHosts } from '../layout.ts';
-import type { Fault } from './faults.ts';
+import type { DrillFault } from './faults.ts';
 import { replacement } from './tasks.ts';
 
 export const absentHostFor = (seed: number): LabHost =>
@@ -17,20 +17,21 @@ export const absentHostFor = (seed: number): LabHost =>
 
 export const [departureName, comebackName] = ['absence', 'return'];
 
-export const departure = (host: LabHost): Fault => ({
+export const departure = (host: LabHost): DrillFault => ({
   name: departureName,
   host,
   endsServing: true,
   strike: async ({ cluster }) => void (await cluster.lab.kill(host)),
 });
 
-const boot: Fault['strike'] = async ({ cluster, hosts }) => void (await cluster.lab.boot(hosts[0]));
+const boot: DrillFault['strike'] = async ({ cluster, hosts }) =>
+  void (await cluster.lab.boot(hosts[0]));
 
 /** `compare-copies --from` says so if the chosen brick has missed changes. */
 export const forbidsReturn = (output: string): boolean =>
   output.includes('is barred from the volume');
 
-export const comeback = (host: LabHost, isReplaced: boolean): Fault => ({
+export const comeback = (host: LabHost, isReplaced: boolean): DrillFault => ({
   // Its brick lacks nearly as much as a new one, so it gets the same time.
   ...replacement,
   name: comebackName,

@@ -1,7 +1,7 @@
 import { paths } from '@krillmanager/core';
 import type { Cluster } from '../../harness/cluster.ts';
 import { brickHosts, type Layout, type Targets, withBrick, withData } from '../layout.ts';
-import { type Fault, run, type Scene } from './faults.ts';
+import { type DrillFault, run, type Scene } from './faults.ts';
 
 const data = `${paths.brick}/krill/data`;
 const oldCommand = 'cas/benchmark-0/command-1.json';
@@ -15,7 +15,7 @@ async function startComparison(scene: Scene): Promise<void> {
 }
 
 /** Damages one copy of a file, which `script` gets as $file. */
-const damage = (name: string, path: string, script: string): Fault => ({
+const damage = (name: string, path: string, script: string): DrillFault => ({
   name,
   needs: 3,
   destroys: true,
@@ -36,8 +36,8 @@ const copiesDiffer =
   async ({ lab }: Cluster, layout: Layout): Promise<readonly string[]> => {
     for (const [script, hosts] of Object.entries(scripts)) {
       const argv = ['sh', '-c', `file=${data}/${path}; ${script}`];
-      const present = hosts(layout).filter((host) => host !== layout.absent);
-      const results = await Promise.all(present.map((host) => lab.tryExec(host, argv)));
+      const current = hosts(layout).filter((host) => host !== layout.absent);
+      const results = await Promise.all(current.map((host) => lab.tryExec(host, argv)));
       if (new Set(results.map(({ stdout }) => stdout)).size > 1)
         return [`the copies differ in ${path}`];
     }
@@ -61,7 +61,7 @@ const loneFile = (mark: string, index: string): string =>
   setfattr -n trusted.afr.${mark} -v 0x000000010000000000000000 $file; touch indices/${index}/$id`;
 
 /** What a disk or a power cut does to the files of GlusterFS on one node. */
-export const damages: readonly Fault[] = [
+export const damages: readonly DrillFault[] = [
   damage('other-bytes', oldCommand, writeZeros),
   damage(
     'other-gfid',

@@ -36,7 +36,7 @@ test('each fault has a name of its own', () => {
 });
 
 test('a single round has the faults that it had in its drill', () => {
-  const plan = { among: allFaults, minutes: 60, seed: 1, say: () => undefined };
+  const plan = { among: allFaults, minutes: 60, seed: 1, log: () => undefined };
   const [, , , fourth] = roundsOf(plan);
   expect([...roundsOf({ ...plan, round: 4 })]).toEqual([fourth]);
 });

@@ -2,12 +2,12 @@ import type { Random } from '@krillmanager/testkit/random';
 import { weightsBesideAbsence } from './absence.ts';
 import { damages } from './damages.ts';
 import { disagreements } from './disagreements.ts';
-import { type Fault, faults } from './faults.ts';
+import { type DrillFault, faults } from './faults.ts';
 import { lastingFaults } from './lasting-faults.ts';
 import { reverts } from './reverts.ts';
 import { tasks } from './tasks.ts';
 
-export const allFaults: readonly Fault[] = [
+export const allFaults: readonly DrillFault[] = [
   ...faults,
   ...damages,
   ...tasks,
@@ -16,7 +16,7 @@ export const allFaults: readonly Fault[] = [
   ...lastingFaults,
 ];
 
-export const faultsNamed = (...names: readonly string[]): readonly Fault[] =>
+export const faultsNamed = (...names: readonly string[]): readonly DrillFault[] =>
   names.flatMap((wanted) => {
     if (wanted === 'lasting') return lastingFaults;
     const fault = allFaults.find(({ name }) => name === wanted);
@@ -31,7 +31,7 @@ interface Shape {
   readonly absent?: boolean;
 }
 
-export const suitsShape = (fault: Fault, { nodes, arbiter, mirror, absent }: Shape): boolean =>
+export const suitsShape = (fault: DrillFault, { nodes, arbiter, mirror, absent }: Shape): boolean =>
   (fault.needs ?? 1) <= nodes &&
   !(fault.needsThreeCopies && arbiter) &&
   !(fault.stopsMirrors && mirror) &&
@@ -41,18 +41,18 @@ export const suitsShape = (fault: Fault, { nodes, arbiter, mirror, absent }: Sha
 const longDrillMinutes = 10;
 
 export interface Choice {
-  readonly among: readonly Fault[];
+  readonly among: readonly DrillFault[];
   /** No round begins after this time. */
   readonly minutes: number;
   /** The user has named these faults. Otherwise a short drill leaves the lasting ones out. */
   readonly areChosen?: boolean;
 }
 
-export const faultsFor = ({ among, minutes, areChosen }: Choice): readonly Fault[] =>
+export const faultsFor = ({ among, minutes, areChosen }: Choice): readonly DrillFault[] =>
   among.filter(({ lastsAt }) => !lastsAt || areChosen || minutes >= longDrillMinutes);
 
 /** A drill of half an hour begins with a stall that outlasts the agent's timers, such as its watchdog. */
-export const openingRounds = ({ among, minutes }: Choice): readonly (readonly Fault[])[] =>
+export const openingRounds = ({ among, minutes }: Choice): readonly (readonly DrillFault[])[] =>
   among
     .filter(({ name }) => name === 'disk-stalls' && minutes >= 30)
     .map((fault) => [{ ...fault, lastsMinutes: 15 }]);
@@ -62,19 +62,20 @@ export const openingRounds = ({ among, minutes }: Choice): readonly (readonly Fa
  * that a long drill has all of them. Some strike together, and a third of all are sequels.
  */
 export function* dealFaults(
-  among: readonly Fault[],
+  among: readonly DrillFault[],
   random: Random,
   /** In place of the faults' own, by name. */
   weights: Readonly<Record<string, number>> = {},
-): Generator<readonly Fault[], never> {
-  const deck: Fault[] = [];
-  const cardsOf = (fault: Fault) => Array(weights[fault.name] ?? fault.weight ?? 1).fill(fault);
-  const draw = (): Fault => {
+): Generator<readonly DrillFault[], never> {
+  const deck: DrillFault[] = [];
+  const cardsOf = (fault: DrillFault) =>
+    Array(weights[fault.name] ?? fault.weight ?? 1).fill(fault);
+  const draw = (): DrillFault => {
     if (deck.length === 0) deck.push(...random.shuffle(among.flatMap(cardsOf)));
-    return deck.pop() as Fault;
+    return deck.pop() as DrillFault;
   };
   let [dealt, sequels] = [0, 0];
-  const withSequel = (round: readonly Fault[]): readonly Fault[] => {
+  const withSequel = (round: readonly DrillFault[]): readonly DrillFault[] => {
     dealt += round.length;
     if (3 * (sequels + 1) > dealt + 1) return round;
     const [sequel] = random.shuffle(
@@ -96,12 +97,12 @@ export function* dealFaults(
 }
 
 /** A lasting fault of one node relapses. To destroy a replica before the others have healed would lose data. */
-const mayFollow = (before: Fault, next: Fault): boolean =>
+const mayFollow = (before: DrillFault, next: DrillFault): boolean =>
   before.lastsAt
     ? next === before && before.sparesHost === true
     : !next.destroys && !tasks.includes(next) && mayMeet(before, next);
 
-const mayMeet = (one: Fault, other: Fault): boolean =>
+const mayMeet = (one: DrillFault, other: DrillFault): boolean =>
   one !== other &&
   !one.isAlone &&
   !other.isAlone &&
@@ -112,4 +113,4 @@ const mayMeet = (one: Fault, other: Fault): boolean =>
   !(one.destroys && other.destroys);
 
 /** A task begins before the fault that disturbs it. */
-const rank = (fault: Fault): number => (tasks.includes(fault) ? 0 : fault.isLast ? 2 : 1);
+const rank = (fault: DrillFault): number => (tasks.includes(fault) ? 0 : fault.isLast ? 2 : 1);

@@ -1,6 +1,6 @@
 import { minuteMs } from '@krillmanager/core';
 import { eventually } from '@krillmanager/testkit/until';
-import type { Fault, Scene } from './faults.ts';
+import type { DrillFault, Scene } from './faults.ts';
 
 const ca = 'benchmark-0';
 const prefix = '10.0.0.0/24';
@@ -23,7 +23,7 @@ async function judgeStatus({ cluster, hosts: [host], history }: Scene): Promise<
   history.record({ kind: 'disagreed', isNamed: isNamed === true });
 }
 
-const byParent = (name: string, take: string, giveBack: string): Fault => ({
+const byParent = (name: string, take: string, giveBack: string): DrillFault => ({
   name,
   isAlone: true,
   strike: async (scene) => {
@@ -37,7 +37,7 @@ const byParent = (name: string, take: string, giveBack: string): Fault => ({
 });
 
 /** Faults after which validators and Krill may disagree, while all servers work. */
-export const disagreements: readonly Fault[] = [
+export const disagreements: readonly DrillFault[] = [
   byParent('parent-revokes', 'suspend', 'unsuspend'),
   byParent('parent-shrinks', 'update --ipv4 10.0.0.0/25', `update --ipv4 ${prefix}`),
   {

@@ -26,7 +26,7 @@ export type Roles = Readonly<Record<'krill' | 'leader' | 'other', LabHost>>;
 
 type Repair = () => Promise<unknown>;
 
-export interface Fault {
+export interface DrillFault {
   readonly name: string;
   /** How many hosts it strikes; one if absent. */
   readonly strikes?: number | 'all';
@@ -72,7 +72,7 @@ export interface Fault {
 export const run = async ({ cluster }: Scene, host: LabHost, script: string): Promise<undefined> =>
   void (await cluster.lab.tryExec(host, ['sh', '-c', script]));
 
-const power = (name: string, strikes: number | 'all', more: Partial<Fault>): Fault => ({
+const power = (name: string, strikes: number | 'all', more: Partial<DrillFault>): DrillFault => ({
   name,
   strikes,
   endsServing: true,
@@ -108,7 +108,7 @@ const daemons = {
 /** A dockerd that starts ends all containers. */
 const servers = { kill: ['dockerd', 'nginx', 'rsyncd'], freeze: ['nginx', 'rsyncd'] };
 
-const signalled = (what: 'kill' | 'freeze', [daemon, pattern]: [string, string]): Fault => ({
+const signalled = (what: 'kill' | 'freeze', [daemon, pattern]: [string, string]): DrillFault => ({
   name: `${what}-${daemon}`,
   ...(servers[what].includes(daemon) && { endsServing: true }),
   ...(['brick', 'self-heal'].includes(daemon) && { targets: withBrick }),
@@ -127,7 +127,7 @@ const fill = `systemd-run --quiet --unit=fill sh -c 'while :; do
     while fallocate -o $(stat -c %s /srv/filler || echo 0) -l $size /srv/filler; do :; done
   done 2>/dev/null; sleep 0.2; done'`;
 
-const fullDisk = (name: string, strikes: 1 | 'all', needs: number): Fault => ({
+const fullDisk = (name: string, strikes: 1 | 'all', needs: number): DrillFault => ({
   name,
   strikes,
   needs,
@@ -140,7 +140,7 @@ const fullDisk = (name: string, strikes: 1 | 'all', needs: number): Fault => ({
   },
 });
 
-export const faults: readonly Fault[] = [
+export const faults: readonly DrillFault[] = [
   power('power-one', 1, { needs: 3, weight: 2 }),
   power('power-two', 2, { needs: 3 }),
   power('power-all', 'all', { weight: 8 }),

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { withBrick } from '../layout.ts';
-import type { Fault, Roles, Scene } from './faults.ts';
+import type { DrillFault, Roles, Scene } from './faults.ts';
 
 type Strike = (scene: Scene) => Promise<() => Promise<unknown>>;
 type Role = keyof Roles;
@@ -78,7 +78,7 @@ const flapping =
     };
   };
 
-const lasting = (name: string, at: readonly Role[], strike: Strike): Fault => ({
+const lasting = (name: string, at: readonly Role[], strike: Strike): DrillFault => ({
   name,
   strike,
   lastsAt: at,
@@ -87,20 +87,20 @@ const lasting = (name: string, at: readonly Role[], strike: Strike): Fault => ({
 });
 
 /** The node may step aside. Rule 8 judges its requests, in place of rule 3. */
-const onNode = (name: string, at: Role, strike: Strike): Fault => ({
+const onNode = (name: string, at: Role, strike: Strike): DrillFault => ({
   ...lasting(name, [at], strike),
   endsServing: true,
   sparesHost: true,
 });
 
-const onBrick = (name: string, at: Role, strike: Strike): Fault => ({
+const onBrick = (name: string, at: Role, strike: Strike): DrillFault => ({
   ...lasting(name, [at], strike),
   targets: withBrick,
   sparesHost: true,
 });
 
 /** One node or one link is degraded, and not dead. */
-export const lastingFaults: readonly Fault[] = [
+export const lastingFaults: readonly DrillFault[] = [
   onNode('disk-stalls', 'other', stallDisk),
   onNode('disk-stalls-at-krill', 'krill', stallDisk),
   onNode('disk-stalls-at-leader', 'leader', stallDisk),

@@ -2,7 +2,7 @@ import { minuteMs } from '@krillmanager/core';
 import type { LabHost } from '@krillmanager/testkit/lab';
 import type { History } from '../history.ts';
 import { brickHosts } from '../layout.ts';
-import type { Fault } from './faults.ts';
+import type { DrillFault } from './faults.ts';
 
 /** Reverts in a row share a snapshot. Another fault may have replaced a server since. */
 function hasSnapshot(hosts: readonly LabHost[], { entries }: History): boolean {
@@ -13,7 +13,7 @@ function hasSnapshot(hosts: readonly LabHost[], { entries }: History): boolean {
   return last?.kind === 'snapshot' && hosts.every((host) => last.hosts.includes(host));
 }
 
-const revert = (name: string, strikes: number | 'all', more: Partial<Fault>): Fault => ({
+const revert = (name: string, strikes: number | 'all', more: Partial<DrillFault>): DrillFault => ({
   name,
   strikes,
   endsServing: true,
@@ -39,7 +39,7 @@ const revert = (name: string, strikes: number | 'all', more: Partial<Fault>): Fa
 });
 
 /** Hosts go back to a snapshot. Validators have the later ROAs in their caches, and then Krill gets others. */
-export const reverts: readonly Fault[] = [
+export const reverts: readonly DrillFault[] = [
   revert('revert-one', 1, { needs: 3 }),
   revert('revert-two', 2, {
     needs: 3,

@@ -6,7 +6,7 @@ import type { ChangeTimer, TimedNode } from '../clients/change-timer.ts';
 import type { Reader } from '../clients/reader.ts';
 import { readSwarm, targetsFirst } from '../layout.ts';
 import type { KrillWitness } from '../witnesses/krill-witness.ts';
-import type { Fault, Roles, Scene } from './faults.ts';
+import type { DrillFault, Roles, Scene } from './faults.ts';
 
 /** Long enough for content to become older than rule 8 allows. */
 const lastingMinutes = 4.25;
@@ -23,7 +23,7 @@ export interface Stage extends Omit<Scene, 'krill' | 'frozen'> {
 }
 
 /** Lets these faults overlap, and ends them. */
-export async function strikeBriefly(faults: readonly Fault[], stage: Stage): Promise<void> {
+export async function strikeBriefly(faults: readonly DrillFault[], stage: Stage): Promise<void> {
   const { hosts, random, witness } = stage;
   const krill = witness.living?.host ?? hosts[0];
   const repairs: (() => Promise<void>)[] = [];
@@ -41,13 +41,13 @@ export async function strikeBriefly(faults: readonly Fault[], stage: Stage): Pro
 
 /** @param faults one, and maybe its relapse */
 export async function strikeLasting(
-  faults: readonly Fault[],
+  faults: readonly DrillFault[],
   stage: Stage,
   recovery: Recovery,
 ): Promise<void> {
   const { cluster, hosts, history, random, witness, layout, timer, timed } = stage;
   const readLeader = async () => (await readSwarm(cluster, hosts)).leader;
-  const fault = faults[0] as Fault;
+  const fault = faults[0] as DrillFault;
   await timer.run(timed, (done) => done >= changesBefore);
   const [krill, leader] = [witness.living?.host ?? 'h1', await readLeader()];
   const others = random.shuffle(hosts).filter((host) => host !== krill);
@@ -71,7 +71,7 @@ export async function strikeLasting(
 
 /** @param order the fault strikes the first hosts that it can @returns a function that ends it */
 async function begin(
-  fault: Fault,
+  fault: DrillFault,
   order: readonly LabHost[],
   { krill, ...leading }: { readonly krill: LabHost; readonly leader?: LabHost },
   stage: Stage,

@@ -1,9 +1,9 @@
 import { withJoinSecret } from '../../harness/join-secret.ts';
 import { firstManager } from '../layout.ts';
-import type { Fault } from './faults.ts';
+import type { DrillFault } from './faults.ts';
 
 /** A command runs on while other faults strike. */
-const task = (name: string, line: string): Fault => ({
+const task = (name: string, line: string): DrillFault => ({
   name,
   strike: async ({ hosts: [host], command }) => {
     const running = command(host, line);
@@ -11,7 +11,7 @@ const task = (name: string, line: string): Fault => ({
   },
 });
 
-export const replacement: Fault = {
+export const replacement: DrillFault = {
   name: 'replace',
   needs: 3,
   endsServing: true,
@@ -33,7 +33,7 @@ export const replacement: Fault = {
 };
 
 /** What an operator does. Each command runs once: after that, `status` has to name what is left. */
-export const tasks: readonly Fault[] = [
+export const tasks: readonly DrillFault[] = [
   task('backup', 'krillmanager backup'),
   { ...task('restart', 'krillmanager restart'), targets: ({ managers }) => managers },
   {

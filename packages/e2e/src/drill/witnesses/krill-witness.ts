@@ -20,13 +20,13 @@ export interface Testimony {
    * How often two Krills could act at once. A killed Krill and a Krill on a frozen host cannot act.
    */
   readonly two: number;
-  readonly looks: number;
+  readonly polls: number;
   readonly writes: readonly TracedWrite[];
   /** Writes of a Krill that came after the first write of its successor. */
   readonly late: readonly TracedWrite[];
 }
 
-const lookEveryMs = 100;
+const pollIntervalMs = 100;
 
 /**
  * Watches every Krill of a lab from outside. It checks ten times a second which ones are alive, and
@@ -41,13 +41,13 @@ export class KrillWitness {
   readonly #timer: NodeJS.Timeout;
   readonly #frozen = new Set<LabHost>();
   #two = 0;
-  #looks = 0;
+  #polls = 0;
 
   /** @param cgroup that of the lab */
   constructor(cgroup: string) {
     this.#cgroup = cgroup;
-    this.#look();
-    this.#timer = setInterval(() => this.#look(), lookEveryMs);
+    this.#poll();
+    this.#timer = setInterval(() => this.#poll(), pollIntervalMs);
   }
 
   /** After a thaw, the supervisor needs a moment to end its Krill. That Krill must write nothing. */
@@ -65,7 +65,7 @@ export class KrillWitness {
   testify(): Testimony {
     const krills = [...this.#seen.values()];
     const writes = this.#traces.flatMap((trace) => trace.read()).sort((a, b) => a.at - b.at);
-    return { krills, two: this.#two, looks: this.#looks, writes, late: lateWrites(writes) };
+    return { krills, two: this.#two, polls: this.#polls, writes, late: lateWrites(writes) };
   }
 
   stop(): void {
@@ -74,9 +74,9 @@ export class KrillWitness {
     rmSync(this.#directory, { recursive: true });
   }
 
-  #look(): void {
+  #poll(): void {
     const now = Date.now();
-    for (const pid of this.#finder.look()) this.#meet(pid, now);
+    for (const pid of this.#finder.poll()) this.#meet(pid, now);
     for (const krill of this.#seen.values()) {
       if (krill.untilMs === null && !isAble(krill.pid)) {
         this.#seen.set(krill.pid, { ...krill, untilMs: now });
@@ -85,7 +85,7 @@ export class KrillWitness {
     const able = [...this.#seen.values()].filter(
       ({ untilMs, host }) => untilMs === null && !this.#frozen.has(host),
     );
-    this.#looks += 1;
+    this.#polls += 1;
     if (able.length > 1) this.#two += 1;
   }
 

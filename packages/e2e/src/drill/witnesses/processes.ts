@@ -20,7 +20,7 @@ export class ProcessFinder {
    * Processes of this name that are new in the last two seconds. The first look returns all of
    * them.
    */
-  look(): readonly number[] {
+  poll(): readonly number[] {
     const now = Date.now();
     const known = this.#firstSeenMs;
     const pids = readdirSync('/proc').filter((entry) => entry >= '0' && entry <= ':');

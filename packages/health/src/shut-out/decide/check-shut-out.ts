@@ -6,7 +6,7 @@
  * two groups of voters share a node. That includes the groups of 1.3.0, which have all other nodes.
  */
 import type { Cause, HealthPicture, Ip, ShutOut } from '@krillmanager/core';
-import { calmStrain, failingStrain } from '../thresholds.ts';
+import { failingScore, healthyScore } from '../thresholds.ts';
 
 /** Whether a node counts for the quorum of the volume or of the Swarm. */
 export const countsForQuorum = (ip: Ip, { bricks, reports }: HealthPicture): boolean =>
@@ -74,7 +74,7 @@ const isBehind = (ip: Ip, witnesses: readonly Ip[], { reports }: HealthPicture):
 
 /** A heal needs all bricks. It gets past a slow disk or a bad link, but not past these. */
 const blocksHeals = (cause: Cause): boolean =>
-  cause.kind === 'disk' ? cause.disk.strain >= failingStrain : cause.kind !== 'link';
+  cause.kind === 'disk' ? cause.disk.strain >= failingScore : cause.kind !== 'link';
 
 /** What has to hold at its start, too. @returns why it is not safe, or null */
 export function whyNotBegin(
@@ -106,5 +106,5 @@ export function isCalm(ip: Ip, { reports }: HealthPicture, shutOut: ShutOut | nu
   const links = [...reports].flatMap(([from, report]) =>
     report.links.filter(({ to }) => [from, to].includes(ip) && ![from, to].some(isOut)),
   );
-  return [...own.disks, own.brick, ...links].every((part) => (part?.strain ?? 0) <= calmStrain);
+  return [...own.disks, own.brick, ...links].every((part) => (part?.strain ?? 0) <= healthyScore);
 }

@@ -6,7 +6,7 @@ import {
   fault,
   subjectOf,
 } from '@krillmanager/core';
-import { failingStrain } from '../thresholds.ts';
+import { failingScore } from '../thresholds.ts';
 import { type Decision, switchedOff } from './decide-shut-out.ts';
 
 /** One fault for each cause. All agents have the same picture, so they all report the same. */
@@ -14,8 +14,8 @@ export function degradedFaults({ causes, shutOut, whyNot, endsInMs }: Decision):
   if (causes.length === 0) {
     if (shutOut === null) return [];
     const what = `${subjectOf(shutOut)} was degraded, and is still shut out`;
-    const todo = `wait: it comes back once it has been healthy for ${durationText(endsInMs)} more. If it is repaired, "krillmanager undrain ${shutOut.nodes[0]}" on another manager readmits it at once`;
-    return [{ ...fault('node-shut-out', what, todo), about: shutOut.nodes }];
+    const remedy = `wait: it comes back once it has been healthy for ${durationText(endsInMs)} more. If it is repaired, "krillmanager undrain ${shutOut.nodes[0]}" on another manager readmits it at once`;
+    return [{ ...fault('node-shut-out', what, remedy), about: shutOut.nodes }];
   }
   const effect =
     shutOut !== null
@@ -28,12 +28,12 @@ export function degradedFaults({ causes, shutOut, whyNot, endsInMs }: Decision):
       ? '. To let the cluster go on by itself next time, set storage.shutOutDegraded to true and run "krillmanager init"'
       : '';
   return causes.map((cause) => {
-    const { code, what, todo } = describeCause(cause);
+    const { code, what, todo: remedy } = describeCause(cause);
     const silence = cause.isSilent ? '. Its agent has stopped reporting' : '';
     return {
       code,
       what: `${what}${silence}${effect}`,
-      todo: `${todo}${switchOn}`,
+      todo: `${remedy}${switchOn}`,
       about: cause.nodes,
     };
   });
@@ -56,8 +56,8 @@ function describeCause(cause: Cause): Fault {
     );
   }
   if (cause.kind === 'link') {
-    const [what, todo] = linkTexts[cause.loses];
-    return fault('link-fails', `${names} ${what}`, todo);
+    const [what, remedy] = linkTexts[cause.loses];
+    return fault('link-fails', `${names} ${what}`, remedy);
   }
   if (cause.kind === 'flapping') {
     return fault(
@@ -90,7 +90,7 @@ const linkTexts = {
 
 function describeDisk({ strain, waitsMs, usualMs }: DiskHealth): string {
   if (waitsMs >= 5000) return `has not finished a write for ${durationText(waitsMs)}`;
-  return strain >= failingStrain
+  return strain >= failingScore
     ? 'stalls again and again'
     : `takes ${Math.round(usualMs ?? 0)} ms for a synced write`;
 }

@@ -1,5 +1,5 @@
 import type { Cause, HealthPicture, HealthReport, Ip } from '@krillmanager/core';
-import { failingStrain, slowerDiskTimes, slowWriteMs } from '../thresholds.ts';
+import { failingScore, slowerDiskTimes, slowWriteMs } from '../thresholds.ts';
 import { countsForQuorum } from './check-shut-out.ts';
 
 /**
@@ -25,13 +25,13 @@ function measuredCause(ip: Ip, picture: HealthPicture): Cause | null {
   const report = picture.reports.get(ip);
   const disk =
     report &&
-    (report.disks.find(({ strain }) => strain >= failingStrain) ?? slowDisk(ip, report, picture));
+    (report.disks.find(({ strain }) => strain >= failingScore) ?? slowDisk(ip, report, picture));
   if (disk !== undefined) return { kind: 'disk', nodes: [ip], disk };
   // One witness alone may be the degraded node itself.
   const [kind, ...others] = suspicionsOf(ip, picture);
   const isUnanimous = others.length > 0 && others.every((each) => each === kind);
   if (isUnanimous && (kind === 'unresponsive' || kind === 'flapping')) return { kind, nodes: [ip] };
-  return (report?.brick?.strain ?? 0) >= failingStrain ? { kind: 'brick', nodes: [ip] } : null;
+  return (report?.brick?.strain ?? 0) >= failingScore ? { kind: 'brick', nodes: [ip] } : null;
 }
 
 /** The proof of health is the node's own report, and that no witness suspects it any more. */
@@ -59,7 +59,7 @@ function slowDisk(ip: Ip, { disks, brick }: HealthReport, { reports }: HealthPic
 /** One end is enough, because a link may fail in one direction. */
 function failingLinks({ nodes, reports }: HealthPicture): readonly Cause[] {
   const failing = (from: Ip, to: Ip) =>
-    reports.get(from)?.links.filter((link) => link.to === to && link.strain >= failingStrain) ?? [];
+    reports.get(from)?.links.filter((link) => link.to === to && link.strain >= failingScore) ?? [];
   const isUnheard = (by: Ip, ip: Ip): boolean => reports.get(by)?.unheard.includes(ip) ?? false;
   const causeOf = (one: Ip, other: Ip): readonly Cause[] => {
     const ends = [...failing(one, other), ...failing(other, one)];

@@ -1,7 +1,7 @@
-import type { Ip, Strain } from '@krillmanager/core';
+import type { DegradationScore, Ip } from '@krillmanager/core';
 import type { TcpCounters } from '@krillmanager/host';
 import { withoutOverlap } from '../../without-overlap.ts';
-import { strainAfter } from './strain.ts';
+import { scoreAfter } from './strain.ts';
 
 /** The kernel repeats a lost packet after 200 ms at the earliest. */
 const lateMs = 150;
@@ -14,7 +14,7 @@ interface Link {
   quickestMs: number;
   ticksLeft: number;
   counters: TcpCounters | undefined;
-  strain: Strain;
+  strain: DegradationScore;
 }
 
 /**
@@ -38,7 +38,7 @@ export function lossGauge(countRetransmissions: () => Promise<ReadonlyMap<Ip, Tc
     );
     for (const [ip, link] of links) {
       const hasLost = growthOf(ip, 'lost') > 0 && answering.includes(ip);
-      if (!(hasLost && isTransferring)) link.strain = strainAfter(link.strain, hasLost);
+      if (!(hasLost && isTransferring)) link.strain = scoreAfter(link.strain, hasLost);
       link.counters = counts.get(ip);
     }
   });
@@ -63,7 +63,7 @@ export function lossGauge(countRetransmissions: () => Promise<ReadonlyMap<Ip, Tc
       else for (const link of all) link.counters = undefined;
       for (const link of all) link.ticksLeft = Math.max(0, link.ticksLeft - 1);
     },
-    strain: (ip: Ip): Strain => links.get(ip)?.strain ?? 0,
+    strain: (ip: Ip): DegradationScore => links.get(ip)?.strain ?? 0,
     quickestMs: (ip: Ip): number => links.get(ip)?.quickestMs ?? 0,
     forget: (ip: Ip): void => void links.delete(ip),
   };

@@ -4,7 +4,7 @@ import type { TcpCounters } from '@krillmanager/host';
 import type { PeerTable } from '../../peer-table.ts';
 import { withoutOverlap } from '../../without-overlap.ts';
 import { isHeardByOthers, noteReports } from '../exchange-reports.ts';
-import { failingStrain } from '../thresholds.ts';
+import { failingScore } from '../thresholds.ts';
 import { lossGauge } from './loss-gauge.ts';
 import type { BrickPinger } from './peer-gauge.ts';
 import { type Connect, openPeerLink, type PeerLink } from './peer-link.ts';
@@ -100,8 +100,8 @@ export function measureLinks(ports: LinkPorts, connect: Connect) {
     },
     strainedLinks: (): HealthReport['links'] =>
       [...links].flatMap(([to, { state }]) => {
-        const strain = Math.max(state.strain, retransmissions.strain(to));
-        return strain > 0 ? [{ to, strain, isAnswering: state.strain < failingStrain }] : [];
+        const score = Math.max(state.strain, retransmissions.strain(to));
+        return score > 0 ? [{ to, strain: score, isAnswering: state.strain < failingScore }] : [];
       }),
     measurablePeers: (): readonly Ip[] => peersWhere(isMeasurable),
     suspicions: () =>

@@ -16,14 +16,14 @@ import { metaDirOf } from '@krillmanager/storage/brick/brick-layout';
 import { type OwnBrick, readBrickIds } from '@krillmanager/storage/brick/own-brick';
 import { brickPinger, connectToBrick, readBrickPort } from '@krillmanager/storage/brick/ping-brick';
 import { withoutOverlap } from '../../without-overlap.ts';
-import { strainGauge } from './strain.ts';
+import { scoreGauge } from './strain.ts';
 
 /** Their median follows a lasting change after half of them, and ignores a burst. */
 const writeSamples = 21;
 
 export function diskGauge(path: string, timeWrite: (sent: () => void) => Promise<number>) {
   let times: readonly number[] = [];
-  const { tick, strain, waitsMs } = strainGauge(async (sent) => {
+  const { tick, strain, waitsMs } = scoreGauge(async (sent) => {
     times = [...times, await timeWrite(sent)].slice(-writeSamples);
   });
   const health = (): DiskHealth => {
@@ -58,7 +58,7 @@ export function measureNode(brick: OwnBrick, self: Ip) {
     hasOwnDisk: false,
   };
 
-  const pings = strainGauge(async (sent) => {
+  const pings = scoreGauge(async (sent) => {
     if (!runs && pingMs !== null && ticks % checkEveryTicks !== 1) return;
     const beganMs = monotonicMs();
     runs = await pinger.ping(sent);

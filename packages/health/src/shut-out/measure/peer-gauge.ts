@@ -9,8 +9,8 @@
  */
 
 import type { Suspicion } from '@krillmanager/core';
-import { calmStrain, failingStrain } from '../thresholds.ts';
-import { strainAfter, strainGauge } from './strain.ts';
+import { failingScore, healthyScore } from '../thresholds.ts';
+import { scoreAfter, scoreGauge } from './strain.ts';
 
 const slowPingMs = 300;
 /** A ROA needs hundreds of the brick's answers. */
@@ -66,7 +66,7 @@ export function peerGauge(pinger: BrickPinger, monotonicMs: () => number) {
   let isDown = false;
   let outagesAtMs: readonly number[] = [];
 
-  const pings = strainGauge(async (sent) => {
+  const pings = scoreGauge(async (sent) => {
     let sentAtMs = monotonicMs();
     const isAnswered = await pinger.ping(() => {
       sentAtMs = monotonicMs();
@@ -98,7 +98,7 @@ export function peerGauge(pinger: BrickPinger, monotonicMs: () => number) {
       const hasNetwork = !isDown && !sample.isLossy;
       const limitMs = sample.roundTripMs + Math.max(slowPingMs, slowerTimes * sample.ownPingMs);
       const isLate = sample.unanswered > 0 || sample.answerMs > limitMs;
-      agentStrain = strainAfter(agentStrain, hasNetwork && isLate);
+      agentStrain = scoreAfter(agentStrain, hasNetwork && isLate);
       // An agent that answers measures its brick itself.
       const isPinging = hasNetwork && agentStrain > 0;
       if (isPinging) pings.tick();
@@ -106,15 +106,15 @@ export function peerGauge(pinger: BrickPinger, monotonicMs: () => number) {
       // TCP would repeat a lost ping long after the network is back.
       if (!hasNetwork) pinger.close();
       const pingMs = isPinging ? Math.max(pings.waitsMs(), lastPing?.ms ?? 0) : 0;
-      brickStrain = strainAfter(
+      brickStrain = scoreAfter(
         brickStrain,
         pingMs > limitMs || (isPinging && isLate && holdsUpWrites(sample)),
       );
     },
     suspicion: (): Suspicion['is'] | null => {
       if (isFlapping()) return 'flapping';
-      if (agentStrain <= calmStrain) return null;
-      return brickStrain >= failingStrain ? 'unresponsive' : 'late';
+      if (agentStrain <= healthyScore) return null;
+      return brickStrain >= failingScore ? 'unresponsive' : 'late';
     },
     isDown: (): boolean => isDown,
     isBrickRefusing: (): boolean => lastPing?.isAnswered === false,

@@ -9,7 +9,7 @@ import {
   readLines,
 } from '../health-frames.ts';
 import { type BrickPinger, type PeerSample, peerGauge } from './peer-gauge.ts';
-import { nextStrain } from './strain.ts';
+import { nextScore } from './strain.ts';
 
 /** A loss counts for this long, because the kernel shows none between two connections. */
 const lossValidMs = 4000;
@@ -68,7 +68,7 @@ export function openPeerLink(options: LinkOptions, connect: Connect) {
       // An agent that is only slow does not make its link fail.
       const isLossy = connection.isUnrouted() || monotonicMs() - lostAtMs <= lossValidMs;
       const isRefused = connection.isRefused();
-      state.strain = nextStrain(state.strain, isLossy && isMeasurable ? unanswered : 0);
+      state.strain = nextScore(state.strain, isLossy && isMeasurable ? unanswered : 0);
       gauge.tick({ ...surroundings, unanswered, answerMs, isLossy, isRefused });
       state.wasDown ||= gauge.isDown();
       state.unanswered += 1;

@@ -11,7 +11,7 @@ import { shutOutExpiresSeconds } from '@krillmanager/host';
 import { newPeerTable, type PeerTable } from '../../peer-table.ts';
 import { type StepAside, stepAside, stepAsideEveryMs } from '../../step-aside/step-aside.ts';
 import { enforceShutOut } from '../enforce-shut-out.ts';
-import { nextStrain, tickMs } from '../measure/strain.ts';
+import { nextScore, tickMs } from '../measure/strain.ts';
 import { shutOutVoter } from '../shut-out-voter.ts';
 
 export type LinkState = 'ok' | 'cut' | 'small' | 'lossy';
@@ -228,7 +228,7 @@ function startAgent(net: Network, at: number): Agent {
   const tick = (): void => {
     for (const answer of latePings.splice(0)) answer();
     disk.waitsMs = net.is(at, 'stalled') ? disk.waitsMs + tickMs : 0;
-    disk.strain = nextStrain(disk.strain, disk.waitsMs / tickMs);
+    disk.strain = nextScore(disk.strain, disk.waitsMs / tickMs);
     voter.tick();
     const decision = voter.decision();
     if (decision !== null) firewall.follow(decision);

@@ -121,15 +121,15 @@ function bitsOf(value: Json | undefined): number {
 function matchSyn(op: string, mask: Json | undefined, right: Json | undefined): Share {
   const [maskBits, wanted] = [mask === undefined ? 255 : bitsOf(mask), bitsOf(right)];
   if (Number.isNaN(maskBits + wanted)) return 'unclear';
-  const present = bitsOf('syn') & maskBits;
+  const current = bitsOf('syn') & maskBits;
   const results: Readonly<Record<string, boolean>> = {
-    '==': present === wanted,
-    '!=': present !== wanted,
-    '<': present < wanted,
-    '<=': present <= wanted,
-    '>': present > wanted,
-    '>=': present >= wanted,
-    ...(mask === undefined && { in: (present & wanted) !== 0, '!': (present & wanted) === 0 }),
+    '==': current === wanted,
+    '!=': current !== wanted,
+    '<': current < wanted,
+    '<=': current <= wanted,
+    '>': current > wanted,
+    '>=': current >= wanted,
+    ...(mask === undefined && { in: (current & wanted) !== 0, '!': (current & wanted) === 0 }),
   };
   const holds = results[op];
   return holds === undefined ? 'unclear' : allIf(holds);

@@ -104,14 +104,14 @@ export async function replaceEntries(
     });
   await syncFileSystem(brick);
   const stagedGfids = await listGfids(stage, { trees: copiedPaths });
-  const presentGfids = await listGfids(brick, {
+  const currentGfids = await listGfids(brick, {
     trees: replacements.filter(changesName).map(({ path }) => path),
     entries: replacements.flatMap(({ path }) => [path, dirname(path)]),
   });
   // Other programs than Krill may have changed a name on either brick since the listing.
   const dueReplacements = replacements.filter(
     (each) =>
-      (presentGfids.get(each.path) ?? null) === each.found &&
+      (currentGfids.get(each.path) ?? null) === each.found &&
       (!needsCopy(each) || stagedGfids.get(each.path) === each.wanted?.gfid),
   );
   const placedPaths = dueReplacements.filter(needsCopy).map(({ path }) => path);
@@ -132,10 +132,10 @@ export async function replaceEntries(
   for (const each of dueReplacements.filter(changesName)) await unlinkMislabelled(brick, each);
   // All removals come first: after a lost rename, a GFID moves from one name to another.
   const removedPaths = dueReplacements.filter(changesName).map(({ path }) => path);
-  for (const [path, gfids] of subtrees(presentGfids, removedPaths))
-    await removeEntry(brick, path, gfids, presentGfids);
+  for (const [path, gfids] of subtrees(currentGfids, removedPaths))
+    await removeEntry(brick, path, gfids, currentGfids);
   for (const [path, gfids] of stagedTrees) {
-    const parentGfid = presentGfids.get(dirname(path));
+    const parentGfid = currentGfids.get(dirname(path));
     if (parentGfid === undefined) continue;
     gfids.set(dirname(path), parentGfid);
     await placeEntry({ brick, stage, isForArbiter }, path, gfids);
@@ -258,8 +258,8 @@ async function placeEntry(
 
 /** A GFID has one inode. If the brick has it, that inode stays, and gets the content. */
 async function linkFile(staged: string, gfidLink: string, hasContent: boolean): Promise<void> {
-  const present = await orWhenMissing(null, lstat(gfidLink));
-  if (present === null) return link(staged, gfidLink);
+  const current = await orWhenMissing(null, lstat(gfidLink));
+  if (current === null) return link(staged, gfidLink);
   if (hasContent) await overwrite(gfidLink, staged);
   await rm(staged);
   await link(gfidLink, staged);

@@ -111,7 +111,7 @@ export async function runRepair(
   };
   const context = {
     machine,
-    say: () => undefined,
+    log: () => undefined,
     lockCluster: lock,
   } as unknown as SurvivorContext;
   return repairSurvivors(context, { mayRepair: true, ...(from && { from }) }).catch((error) =>
