@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { print, seconds } from './say.ts';
+import { print, seconds } from './print.ts';
 import { nothing, type Tally } from './tally.ts';
 
 export const allChecks = ['format', 'lint', 'types', 'unused', 'scripts'] as const;

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
-import { print, seconds } from './say.ts';
+import { print, seconds } from './print.ts';
 import { manualFiles, needsAll, type Suite, unitFiles } from './suites.ts';
 import { readTally, type Tally } from './tally.ts';
 

@@ -74,7 +74,7 @@ container:
   proves: The tests that kill Krill's supervisor pass below a process that reaps no orphans, as in a plain container
   paths:
     - packages/host/src/system/is-process-running
-    - packages/supervisor/src/{supervise,watch/watch-krill,krill/krill-process,export/export-port,testing/krill-stage,testing/stage}
+    - packages/supervisor/src/{supervise,watch/watch-krill,krill/krill-process,export/export-socket,testing/krill-stage,testing/stage}
 fault-sequences:
   needs: []
   minutes: 7
@@ -95,7 +95,7 @@ initialise:
   minutes: 1
   proves: A first start of a real Krill that is killed repeatedly resumes where it stopped. With `--full`, it is killed at each write. A repository alone survives a kill, and refuses lost data
   paths:
-    - packages/supervisor/src/{watch/checkup,watch/watch-ca,trial/rehearse-krill}
+    - packages/supervisor/src/{watch/checkup,watch/watch-ca,trial/dry-run-krill}
     - packages/supervisor/src/{initialise,guard,supervise,krill/run-krill,testing/real-supervisor,testing/kill-at-write}
     - packages/krill-data/src/start
     - docker/{krill,images.lock.json}
@@ -788,7 +788,7 @@ upgrade-repository:
   proves: A repository without a CA is upgraded while publishers write, and restored. The wizard migrates a plain one. No object is lost
   paths:
     - packages/cli/src/{upgrade,restore,wizard/read-origin}
-    - packages/supervisor/src/{guard,trial/rehearse-krill}
+    - packages/supervisor/src/{guard,trial/dry-run-krill}
     - docker/krill
 writers:
   needs: [hosts, unpatched]

@@ -19,7 +19,7 @@ import {
   startLocalKrill,
   useRealKrill,
 } from '@krillmanager/supervisor/testing/local-krill';
-import { dryRunKrill } from '@krillmanager/supervisor/trial/rehearse-krill';
+import { dryRunKrill } from '@krillmanager/supervisor/trial/dry-run-krill';
 import { eventually } from '@krillmanager/testkit/until';
 import { completeKeys } from './complete-keys.ts';
 import { rejoinParents } from './rejoin-parents.ts';

@@ -21,7 +21,7 @@ import {
   type Write,
 } from './testing/killable.ts';
 import { settingsWith, useRealKrill } from './testing/local-krill.ts';
-import { dryRunKrill } from './trial/rehearse-krill.ts';
+import { dryRunKrill } from './trial/dry-run-krill.ts';
 
 const program = fileURLToPath(new URL('./testing/real-supervisor.ts', import.meta.url));
 const root = temporaryDirectory();

@@ -18,7 +18,7 @@ import { eventually } from '@krillmanager/testkit/until';
 import { krillPathsBelow } from './paths.ts';
 import { hangCheckEveryMs } from './policy.ts';
 import { settingsWith, startLocalKrill, useRealKrill } from './testing/local-krill.ts';
-import { dryRunKrill } from './trial/rehearse-krill.ts';
+import { dryRunKrill } from './trial/dry-run-krill.ts';
 import { tryKrill } from './trial/try-krill.ts';
 import { dumpWatch } from './watch/watch-dump.ts';
 import { watchHang } from './watch/watch-hang.ts';

@@ -12,7 +12,7 @@ import {
   usageError,
 } from '@krillmanager/core';
 import { localStore, remoteAdvice } from '@krillmanager/host';
-import { newestSettings } from '../configuration/present-settings.ts';
+import { newestSettings } from '../configuration/current-settings.ts';
 import { withTicker } from '../render/ticker.ts';
 import type { Context } from '../run/context.ts';
 

@@ -11,7 +11,7 @@ import {
   UserError,
 } from '@krillmanager/core';
 import { remoteAdvice } from '@krillmanager/host';
-import { newestSettings } from '../configuration/present-settings.ts';
+import { newestSettings } from '../configuration/current-settings.ts';
 import { withTicker } from '../render/ticker.ts';
 import type { Context } from '../run/context.ts';
 import { oldestFirst } from './backup-list.ts';

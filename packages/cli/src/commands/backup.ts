@@ -24,7 +24,7 @@ import {
   UserError,
 } from '@krillmanager/core';
 import { allAddressesOf, loadMembership, remoteAdvice } from '@krillmanager/host';
-import { newestSettings } from '../configuration/present-settings.ts';
+import { newestSettings } from '../configuration/current-settings.ts';
 import { withTicker } from '../render/ticker.ts';
 import { confirmReplacing } from '../run/confirm-replacing.ts';
 import type { Context } from '../run/context.ts';

@@ -24,9 +24,9 @@ import {
 } from '@krillmanager/core';
 import { templateRenderer } from '@krillmanager/host';
 import { refuseNewRisks } from '@krillmanager/trial/refuse-risks';
+import { currentSettings, refusePermanentChanges } from '../configuration/current-settings.ts';
 import { readGivenFiles } from '../configuration/given-files.ts';
 import { readKrillSecrets } from '../configuration/krill-secrets.ts';
-import { currentSettings, refusePermanentChanges } from '../configuration/present-settings.ts';
 import {
   type FoundConfiguration,
   noConfiguration,

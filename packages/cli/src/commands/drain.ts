@@ -20,7 +20,7 @@ import {
   findDrainBlocker,
   observeDrainSafety,
 } from '@krillmanager/plan';
-import { settingsToChange } from '../configuration/present-settings.ts';
+import { settingsToChange } from '../configuration/current-settings.ts';
 import { ownAddressIn } from '../init/parse-options.ts';
 import { changeCluster } from '../run/change-cluster.ts';
 import { requireKrillImages } from '../run/check-failover.ts';

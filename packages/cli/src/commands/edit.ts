@@ -1,7 +1,7 @@
 import { exitCodes, parseConfiguration, paths, UserError } from '@krillmanager/core';
 import { readAppliedText } from '../configuration/applied-text.ts';
+import { currentSettings } from '../configuration/current-settings.ts';
 import { openText } from '../configuration/edit-text.ts';
-import { currentSettings } from '../configuration/present-settings.ts';
 import { applyDraft } from '../init/apply-draft.ts';
 import type { Context } from '../run/context.ts';
 

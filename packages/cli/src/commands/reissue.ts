@@ -5,7 +5,7 @@ import { countReissued, type Manifests } from '@krillmanager/restore/count-reiss
 import { describeOthers } from '@krillmanager/restore/describe-others';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
-import { currentCluster } from '../run/present-cluster.ts';
+import { currentCluster } from '../run/current-cluster.ts';
 
 const keepsPostdated =
   'This Krill keeps objects that it has signed with a clock that was ahead. If "krillmanager audit" finds one, roll the key of its CA.';

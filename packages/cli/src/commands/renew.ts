@@ -8,7 +8,7 @@ import {
   UserError,
 } from '@krillmanager/core';
 import { issueCertificate } from '@krillmanager/plan';
-import { currentSettings } from '../configuration/present-settings.ts';
+import { currentSettings } from '../configuration/current-settings.ts';
 import { awaitCertificate } from '../init/await-clients.ts';
 import { getPublicCertificate } from '../init/public-certificate.ts';
 import type { Context } from '../run/context.ts';

@@ -3,7 +3,7 @@ import { newKeys } from '@krillmanager/plan';
 import { awaitCertificate } from '../init/await-clients.ts';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
-import { currentCluster } from '../run/present-cluster.ts';
+import { currentCluster } from '../run/current-cluster.ts';
 
 const done = `Replaced: the nodes' keys, the cluster's TLS CA, and the token of Krill's administrator.
 Users of Krill have to log in again.

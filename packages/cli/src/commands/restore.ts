@@ -1,6 +1,6 @@
 import { withRestoreLease } from '@krillmanager/audit/hold/restore-lease';
 import { notAMember, usageError } from '@krillmanager/core';
-import { currentSettings } from '../configuration/present-settings.ts';
+import { currentSettings } from '../configuration/current-settings.ts';
 import { withTicker } from '../render/ticker.ts';
 import { restoreData } from '../restore/restore-data.ts';
 import { tryBackup } from '../restore/try-backup.ts';

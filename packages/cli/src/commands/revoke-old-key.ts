@@ -8,7 +8,7 @@ import {
   until,
 } from '@krillmanager/core';
 import type { Context } from '../run/context.ts';
-import { currentCluster } from '../run/present-cluster.ts';
+import { currentCluster } from '../run/current-cluster.ts';
 
 /** Ends the wait of a key rollover, and returns when the parents have revoked the old keys. */
 export async function revokeOldKeyCommand(context: Context, ca: string): Promise<number> {

@@ -11,7 +11,7 @@ import { mirrorOnly, servicesOnly } from '@krillmanager/plan';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
 import { countDown } from '../run/count-down.ts';
-import { currentCluster } from '../run/present-cluster.ts';
+import { currentCluster } from '../run/current-cluster.ts';
 import { requireRole } from '../run/require-role.ts';
 
 /** Starts what `stop` stopped, with the settings of the last `init`. */

@@ -27,7 +27,7 @@ import {
 } from '@krillmanager/plan';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
-import { currentCluster } from '../run/present-cluster.ts';
+import { currentCluster } from '../run/current-cluster.ts';
 import { requireRole } from '../run/require-role.ts';
 import { ownStatus } from '../status/cluster-status.ts';
 import { applyDefaults, readFormerDefaults } from '../upgrade/apply-defaults.ts';

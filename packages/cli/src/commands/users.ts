@@ -20,7 +20,7 @@ import { usersAsToml } from '@krillmanager/trial/applied-logins';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { SevereAct } from '../run/confirm.ts';
 import type { Context } from '../run/context.ts';
-import { currentCluster } from '../run/present-cluster.ts';
+import { currentCluster } from '../run/current-cluster.ts';
 import { parseRights, type Rights, requireValidName } from '../users/parse-user.ts';
 import { hashPassword, readNewPassword } from '../users/password.ts';
 import { type Logins, readLogins, type User, usersOf } from '../users/read-logins.ts';

@@ -10,8 +10,8 @@ import {
 } from '@krillmanager/core';
 import type { Context } from '../run/context.ts';
 import { parseIfValid, readAppliedText } from './applied-text.ts';
+import { currentSettings } from './current-settings.ts';
 import { type Draft, saveConfiguration } from './draft.ts';
-import { currentSettings } from './present-settings.ts';
 
 /**
  * The applied configuration, if this server's file is older: `edit` on another server has replaced

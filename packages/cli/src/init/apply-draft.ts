@@ -1,7 +1,7 @@
 import { exitCodes, type NamedText, rootOnly, UserError } from '@krillmanager/core';
 import { askChoice, isTerminal, Stopped, WentBack } from '../ask.ts';
+import { currentSettings } from '../configuration/current-settings.ts';
 import { type Draft, saveConfiguration } from '../configuration/draft.ts';
-import { currentSettings } from '../configuration/present-settings.ts';
 import type { Options } from '../given-options.ts';
 import { errorText } from '../render/report-error.ts';
 import type { Context } from '../run/context.ts';

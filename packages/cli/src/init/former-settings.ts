@@ -9,7 +9,7 @@ import {
 import { KrillDoesNotStart, servicesOnly } from '@krillmanager/plan';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
-import { currentCluster } from '../run/present-cluster.ts';
+import { currentCluster } from '../run/current-cluster.ts';
 
 /**
  * If Krill does not start with new settings, it gets those with which it worked before.

@@ -27,8 +27,8 @@ import {
 } from '@krillmanager/plan';
 import { refuseNewRisks } from '@krillmanager/trial/refuse-risks';
 import { configuredPasswords } from '../configuration/configured-passwords.ts';
+import { currentSettings } from '../configuration/current-settings.ts';
 import type { Draft } from '../configuration/draft.ts';
-import { currentSettings } from '../configuration/present-settings.ts';
 import { newerThanFile } from '../configuration/replaced-file.ts';
 import { requestedSettings } from '../configuration/requested-settings.ts';
 import { changeCluster, refuse } from '../run/change-cluster.ts';

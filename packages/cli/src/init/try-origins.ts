@@ -6,7 +6,7 @@ import {
   originOptions,
   UserError,
 } from '@krillmanager/core';
-import { currentSettings } from '../configuration/present-settings.ts';
+import { currentSettings } from '../configuration/current-settings.ts';
 import type { Context } from '../run/context.ts';
 
 /**

@@ -17,7 +17,7 @@ import {
 } from '@krillmanager/core';
 import { localStore } from '@krillmanager/host';
 import { isWaitingSlave } from '@krillmanager/plan';
-import { currentSettings } from '../configuration/present-settings.ts';
+import { currentSettings } from '../configuration/current-settings.ts';
 import { ownAddressIn } from '../init/parse-options.ts';
 
 const file = paths.recovery;

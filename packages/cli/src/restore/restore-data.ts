@@ -49,7 +49,7 @@ import {
 import { describeOthers, originalMustBeOff } from '@krillmanager/restore/describe-others';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
-import { currentCluster } from '../run/present-cluster.ts';
+import { currentCluster } from '../run/current-cluster.ts';
 import { checkNames } from '../status/check-names.ts';
 import { settingsChange, started } from './settings-change.ts';
 

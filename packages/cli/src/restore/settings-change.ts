@@ -12,8 +12,8 @@ import type { KrillConf } from '@krillmanager/krill-data';
 import type { Desired } from '@krillmanager/plan';
 import { withKrillConf } from '@krillmanager/restore/bring-settings';
 import { readAppliedText } from '../configuration/applied-text.ts';
+import { currentCluster } from '../run/current-cluster.ts';
 import type { CommandMachine } from '../run/machine.ts';
-import { currentCluster } from '../run/present-cluster.ts';
 
 export const started = ({ stopped: _, ...settings }: ClusterSettings): ClusterSettings => settings;
 

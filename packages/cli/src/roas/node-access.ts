@@ -5,7 +5,7 @@ import { localStore } from '@krillmanager/host';
 import { byVersion } from '@krillmanager/krill-data';
 import { openNodeTarget } from '@krillmanager/roas/node-target';
 import { fileSource, openNodeSource } from '@krillmanager/roas/read-roas';
-import { settingsToChange } from '../configuration/present-settings.ts';
+import { settingsToChange } from '../configuration/current-settings.ts';
 import { ownAddressIn } from '../init/parse-options.ts';
 import type { Context } from '../run/context.ts';
 import { requireRole } from '../run/require-role.ts';

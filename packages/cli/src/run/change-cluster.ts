@@ -13,7 +13,7 @@ import {
   reviewPlan,
   type Step,
 } from '@krillmanager/plan';
-import { requireOwnAddress } from '../configuration/present-settings.ts';
+import { requireOwnAddress } from '../configuration/current-settings.ts';
 import { planText, stepsText, withoutSecrets } from '../render/plan-text.ts';
 import { awaitLeader } from './await-leader.ts';
 import type { Context } from './context.ts';

@@ -51,7 +51,7 @@ import { askControl } from '@krillmanager/peers/ask-control';
 import { isForeign, losesLargePackets } from '@krillmanager/peers/diagnose-agent';
 import { hasGoodBrick, type StepEvent } from '@krillmanager/plan';
 import { readManifests } from '@krillmanager/restore/count-reissued';
-import { dryRunHere, tryKrillHere } from '@krillmanager/restore/rehearse-here';
+import { dryRunHere, tryKrillHere } from '@krillmanager/restore/dry-run-here';
 import { rejoinParents } from '@krillmanager/restore/rejoin-parents';
 import { sharedFiles } from '@krillmanager/storage/restore/shared-files';
 import { clusterBricks } from '@krillmanager/storage/routes/brick-routes';

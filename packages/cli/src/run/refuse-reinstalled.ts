@@ -1,6 +1,6 @@
 import { answersOf, UserError } from '@krillmanager/core';
 import { isWaitingSlave } from '@krillmanager/plan';
-import { currentSettings } from '../configuration/present-settings.ts';
+import { currentSettings } from '../configuration/current-settings.ts';
 import type { CommandMachine } from './machine.ts';
 
 /**

@@ -10,12 +10,12 @@ import {
   withTodaysDefaults,
 } from '@krillmanager/core';
 import { defaultsOnly } from '@krillmanager/plan';
-import { currentSettings, settingsToChange } from '../configuration/present-settings.ts';
+import { currentSettings, settingsToChange } from '../configuration/current-settings.ts';
 import { bringFormerBack } from '../init/former-settings.ts';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
+import { currentCluster } from '../run/current-cluster.ts';
 import type { CommandMachine } from '../run/machine.ts';
-import { currentCluster } from '../run/present-cluster.ts';
 import { requireRole } from '../run/require-role.ts';
 import { findOverlongUris, overlongUriLines } from './overlong-uris.ts';
 

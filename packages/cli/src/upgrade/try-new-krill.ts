@@ -13,9 +13,9 @@ import {
   printable,
 } from '@krillmanager/core';
 import { checkManifests, convertData, exportAtQuietMoment } from '@krillmanager/krill-data';
-import { loadedRelease, runDryRun } from '@krillmanager/restore/rehearse-here';
+import { loadedRelease, runDryRun } from '@krillmanager/restore/dry-run-here';
 import type { Context } from '../run/context.ts';
-import { currentCluster } from '../run/present-cluster.ts';
+import { currentCluster } from '../run/current-cluster.ts';
 
 /**
  * Runs this release's Krill on a copy of the cluster's data, without a network. The release that is

@@ -14,7 +14,7 @@ import type { InstalledRelease } from '@krillmanager/host';
 import type { KrillKeys } from '@krillmanager/supervisor/krill/krill-secrets';
 import { operatorKeys, readStoredUsers } from '@krillmanager/trial/applied-logins';
 import { appliedSecrets } from '@krillmanager/trial/settings-risks';
-import { settingsToChange } from '../configuration/present-settings.ts';
+import { settingsToChange } from '../configuration/current-settings.ts';
 import type { CommandMachine } from '../run/machine.ts';
 
 export interface Logins {

@@ -20,9 +20,9 @@ import { describeOthers } from '@krillmanager/restore/describe-others';
 import { readPair } from '@krillmanager/tls/certificates/read-pair';
 import { isTerminal } from '../ask.ts';
 import { readAppliedText } from '../configuration/applied-text.ts';
+import { currentSettings } from '../configuration/current-settings.ts';
 import { differenceFrom } from '../configuration/draft.ts';
 import { withStandIns } from '../configuration/given-files.ts';
-import { currentSettings } from '../configuration/present-settings.ts';
 import {
   isPublicName,
   readConfiguration,

@@ -9,7 +9,7 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { makeBackup } from '@krillmanager/backup/archive/make-backup';
 import { minuteMs } from '@krillmanager/core';
 import { writeExport } from '@krillmanager/krill-data';
-import { freezeOf } from '@krillmanager/supervisor/export/stand-still';
+import { freezeOf } from '@krillmanager/supervisor/export/freeze';
 import { isFull } from '@krillmanager/testkit/counts';
 import { quickKeys } from '@krillmanager/testkit/quick-keys/quick-keys';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';

@@ -17,7 +17,7 @@ const timeoutMs = 10 * minuteMs;
 jest.setTimeout(timeoutMs);
 
 test("the tests that kill Krill's supervisor pass where orphans stay zombies", async () => {
-  const files = ['supervise', 'supervise.refusal', 'watch/watch-krill', 'export/export-port'].map(
+  const files = ['supervise', 'supervise.refusal', 'watch/watch-krill', 'export/export-socket'].map(
     (name) => `packages/supervisor/src/${name}.test.ts`,
   );
   const command = [process.execPath, 'node_modules/jest/bin/jest.js', '--forceExit'];

@@ -26,9 +26,9 @@ import { degradedFaults } from './decide/degraded-faults.ts';
 import { enforceShutOut } from './enforce-shut-out.ts';
 import { type HandOverPorts, krillHandOver } from './hand-over-krill.ts';
 import { healthMetrics } from './health-metrics.ts';
+import { tickMs } from './measure/degradation-score.ts';
 import type { LinkPorts } from './measure/measure-links.ts';
 import { measureNode } from './measure/measure-node.ts';
-import { tickMs } from './measure/strain.ts';
 import { shutOutVoter } from './shut-out-voter.ts';
 import { failingScore } from './thresholds.ts';
 

@@ -17,7 +17,7 @@ import {
 } from '@krillmanager/krill-data';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { waitUntil } from '@krillmanager/testkit/until';
-import { freezeOf } from './stand-still.ts';
+import { freezeOf } from './freeze.ts';
 
 let root: string;
 let data: string;

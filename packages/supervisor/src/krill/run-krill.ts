@@ -11,7 +11,7 @@ import { ifAnswered } from '@krillmanager/krill-api';
 import { findEmptyFiles } from '@krillmanager/krill-data';
 import { repeat, unlessAborted } from '../abortable.ts';
 import { actionsOf } from '../actions.ts';
-import { openExportPort } from '../export/export-port.ts';
+import { openExportPort } from '../export/export-socket.ts';
 import { awaitAnswer, completeInitialisation } from '../initialise.ts';
 import type { LockKeeper } from '../locks/lock-keeper.ts';
 import { PublisherGuard } from '../publishers/publisher-guard.ts';

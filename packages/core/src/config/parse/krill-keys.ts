@@ -1,6 +1,6 @@
 import { isObject } from '../../base/canonical-json.ts';
-import type { SettingError } from './faults.ts';
 import type { KeyPath } from './schema-tree.ts';
+import type { SettingError } from './setting-errors.ts';
 
 const reasons: readonly (readonly [keys: string, reason: string])[] = [
   [

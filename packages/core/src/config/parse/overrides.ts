@@ -1,7 +1,7 @@
 import { isObject } from '../../base/canonical-json.ts';
 import { wordsOfList } from '../../base/decode-text.ts';
+import type { LocatedError } from './located-errors.ts';
 import { nearest } from './nearest.ts';
-import type { LocatedError } from './placed-faults.ts';
 import { allKeys, type KeyPath, keysWith, nodesAt } from './schema-tree.ts';
 
 const variablePrefix = 'KRILLMANAGER_';

@@ -2,8 +2,6 @@ import { type Document, Lexer, parseDocument, stringify } from 'yaml';
 import { isObject } from '../../base/canonical-json.ts';
 import { messageOf } from '../../base/user-error.ts';
 import { type Configuration, configurationSchema } from '../schema.ts';
-import { crossFaults, faultsOf, type SettingError } from './faults.ts';
-import { environmentSettings, overlay, readAllAs, type Setting } from './overrides.ts';
 import {
   invalid,
   type LocatedError,
@@ -12,8 +10,10 @@ import {
   offsetOf,
   type SyntaxFault,
   syntaxFaults,
-} from './placed-faults.ts';
+} from './located-errors.ts';
+import { environmentSettings, overlay, readAllAs, type Setting } from './overrides.ts';
 import type { KeyPath } from './schema-tree.ts';
+import { crossFaults, faultsOf, type SettingError } from './setting-errors.ts';
 
 export interface ConfigurationSources {
   readonly file: NamedText | null;

@@ -1,7 +1,7 @@
 import type { DegradationScore, Ip } from '@krillmanager/core';
 import type { TcpCounters } from '@krillmanager/host';
 import { withoutOverlap } from '../../without-overlap.ts';
-import { scoreAfter } from './strain.ts';
+import { scoreAfter } from './degradation-score.ts';
 
 /** The kernel repeats a lost packet after 200 ms at the earliest. */
 const lateMs = 150;

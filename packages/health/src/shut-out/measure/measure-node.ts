@@ -16,7 +16,7 @@ import { metaDirOf } from '@krillmanager/storage/brick/brick-layout';
 import { type OwnBrick, readBrickIds } from '@krillmanager/storage/brick/own-brick';
 import { brickPinger, connectToBrick, readBrickPort } from '@krillmanager/storage/brick/ping-brick';
 import { withoutOverlap } from '../../without-overlap.ts';
-import { scoreGauge } from './strain.ts';
+import { scoreGauge } from './degradation-score.ts';
 
 /** Their median follows a lasting change after half of them, and ignores a burst. */
 const writeSamples = 21;

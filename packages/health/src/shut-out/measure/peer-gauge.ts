@@ -10,7 +10,7 @@
 
 import type { Suspicion } from '@krillmanager/core';
 import { failingScore, healthyScore } from '../thresholds.ts';
-import { scoreAfter, scoreGauge } from './strain.ts';
+import { scoreAfter, scoreGauge } from './degradation-score.ts';
 
 const slowPingMs = 300;
 /** A ROA needs hundreds of the brick's answers. */

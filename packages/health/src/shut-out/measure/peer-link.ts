@@ -8,8 +8,8 @@ import {
   lineOf,
   readLines,
 } from '../health-frames.ts';
+import { nextScore } from './degradation-score.ts';
 import { type BrickPinger, type PeerSample, peerGauge } from './peer-gauge.ts';
-import { nextScore } from './strain.ts';
 
 /** A loss counts for this long, because the kernel shows none between two connections. */
 const lossValidMs = 4000;

@@ -11,7 +11,7 @@ import { shutOutExpiresSeconds } from '@krillmanager/host';
 import { newPeerTable, type PeerTable } from '../../peer-table.ts';
 import { type StepAside, stepAside, stepAsideEveryMs } from '../../step-aside/step-aside.ts';
 import { enforceShutOut } from '../enforce-shut-out.ts';
-import { nextScore, tickMs } from '../measure/strain.ts';
+import { nextScore, tickMs } from '../measure/degradation-score.ts';
 import { shutOutVoter } from '../shut-out-voter.ts';
 
 export type LinkState = 'ok' | 'cut' | 'small' | 'lossy';

@@ -1,6 +1,6 @@
 import { type ClusterSettings, withRestarted } from '@krillmanager/core';
 import type { Desired } from '@krillmanager/plan';
-import { settingsToChange } from '../configuration/present-settings.ts';
+import { settingsToChange } from '../configuration/current-settings.ts';
 import { getsOtherToken } from '../configuration/requested-settings.ts';
 import { ownAddressIn } from '../init/parse-options.ts';
 import { desiredCluster } from './desired-cluster.ts';

@@ -1,7 +1,7 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { expect, test } from '@jest/globals';
-import { freezeOf } from './stand-still.ts';
+import { freezeOf } from './freeze.ts';
 
 test('a process under strace stands still before the time limit', async () => {
   const traced = spawn('strace', ['-Df', '--output=/dev/null', 'sh', '-c', 'echo; read line']);

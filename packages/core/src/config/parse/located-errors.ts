@@ -10,8 +10,8 @@ import {
   type YAMLError,
 } from 'yaml';
 import { type UserError, usageError } from '../../base/user-error.ts';
-import type { SettingError } from './faults.ts';
 import type { KeyPath } from './schema-tree.ts';
+import type { SettingError } from './setting-errors.ts';
 
 export interface NamedText {
   readonly name: string;

@@ -31,7 +31,7 @@ import {
   findOtherParties,
   moveService,
 } from '@krillmanager/krill-data';
-import { type DryRun, dryRunPaths } from '@krillmanager/supervisor/trial/rehearse-krill';
+import { type DryRun, dryRunPaths } from '@krillmanager/supervisor/trial/dry-run-krill';
 import { tryKrillOffline } from '@krillmanager/trial/try-krill-offline';
 import { completeKeys } from './complete-keys.ts';
 import type { RestorePorts } from './ports.ts';

@@ -5,7 +5,7 @@ import { writeExport } from '@krillmanager/krill-data';
 import { actionsOf } from '../actions.ts';
 import type { KrillProcess } from '../krill/krill-process.ts';
 import type { Supervision } from '../supervision.ts';
-import { freezeOf } from './stand-still.ts';
+import { freezeOf } from './freeze.ts';
 
 /**
  * Gives exports of Krill's data to this node's agent and to root, over a socket, while Krill runs.
