@@ -93,12 +93,12 @@ importers:
       '@krillmanager/host':
         specifier: workspace:*
         version: link:../host
-      '@krillmanager/krill-api':
-        specifier: workspace:*
-        version: link:../krill-api
       '@krillmanager/logs':
         specifier: workspace:*
         version: link:../logs
+      '@krillmanager/machine':
+        specifier: workspace:*
+        version: link:../machine
       '@krillmanager/peers':
         specifier: workspace:*
         version: link:../peers
@@ -231,6 +231,9 @@ importers:
       '@krillmanager/logs':
         specifier: workspace:*
         version: link:../logs
+      '@krillmanager/machine':
+        specifier: workspace:*
+        version: link:../machine
       '@krillmanager/peers':
         specifier: workspace:*
         version: link:../peers
@@ -491,6 +494,67 @@ importers:
         specifier: workspace:*
         version: link:../tls
 
+  packages/machine:
+    dependencies:
+      '@krillmanager/audit':
+        specifier: workspace:*
+        version: link:../audit
+      '@krillmanager/backup':
+        specifier: workspace:*
+        version: link:../backup
+      '@krillmanager/core':
+        specifier: workspace:*
+        version: link:../core
+      '@krillmanager/docker':
+        specifier: workspace:*
+        version: link:../docker
+      '@krillmanager/health':
+        specifier: workspace:*
+        version: link:../health
+      '@krillmanager/host':
+        specifier: workspace:*
+        version: link:../host
+      '@krillmanager/krill-api':
+        specifier: workspace:*
+        version: link:../krill-api
+      '@krillmanager/krill-data':
+        specifier: workspace:*
+        version: link:../krill-data
+      '@krillmanager/logs':
+        specifier: workspace:*
+        version: link:../logs
+      '@krillmanager/peers':
+        specifier: workspace:*
+        version: link:../peers
+      '@krillmanager/plan':
+        specifier: workspace:*
+        version: link:../plan
+      '@krillmanager/restore':
+        specifier: workspace:*
+        version: link:../restore
+      '@krillmanager/roas':
+        specifier: workspace:*
+        version: link:../roas
+      '@krillmanager/storage':
+        specifier: workspace:*
+        version: link:../storage
+      '@krillmanager/supervisor':
+        specifier: workspace:*
+        version: link:../supervisor
+      '@krillmanager/tasks':
+        specifier: workspace:*
+        version: link:../tasks
+      '@krillmanager/tls':
+        specifier: workspace:*
+        version: link:../tls
+      '@krillmanager/trial':
+        specifier: workspace:*
+        version: link:../trial
+    devDependencies:
+      '@krillmanager/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+
   packages/peers:
     dependencies:
       '@krillmanager/core':
@@ -624,6 +688,9 @@ importers:
       '@krillmanager/krillsync':
         specifier: workspace:*
         version: link:../krillsync
+      '@krillmanager/machine':
+        specifier: workspace:*
+        version: link:../machine
       '@krillmanager/peers':
         specifier: workspace:*
         version: link:../peers

@@ -26,10 +26,12 @@ export const allowedImports: Readonly<Record<string, string>> = {
   probe: 'core host tls audit',
   roas: 'core plan host krill-api krill-data tasks audit',
   restore: 'core docker host krill-api krill-data supervisor trial backup roas',
+  machine: `core plan docker host krill-api krill-data tasks supervisor tls peers storage health logs trial
+    backup audit roas restore`,
   agent:
-    'core plan docker host krill-api tasks supervisor tls peers storage health logs trial backup audit roas/tasks',
+    'core plan docker host tasks tls peers storage health logs trial backup audit roas machine',
   cli: `core plan docker host krill-api krill-data tasks supervisor tls peers storage logs trial backup
-    audit probe roas restore agent/machine`,
+    audit probe roas restore machine`,
   simulation: '*',
   e2e: '*',
 };
@@ -96,7 +98,7 @@ export const folderLayers: Readonly<Record<string, readonly string[]>> = {
     'routes',
     'tasks',
   ],
-  agent: ['machine', 'events', 'reconcile', 'cluster', 'status', 'tasks', 'api'],
+  agent: ['events', 'reconcile', 'cluster', 'status', 'tasks', 'api'],
 };
 
 /**

@@ -11,7 +11,7 @@ test.each([
   ['tls/src/a.test.ts', '@krillmanager/simulation/fake-world', 'not above tls'],
   ['testkit/src/a.ts', '@krillmanager/host', 'not above testkit'],
   ['krillsync/src/a.ts', '@krillmanager/core', 'the row of krillsync'],
-  ['cli/src/a.ts', '@krillmanager/agent/machinery', 'the row of cli'],
+  ['cli/src/a.ts', '@krillmanager/agent/logic', 'the row of cli'],
   ['core/src/a.ts', 'node:fs', 'core is pure'],
   ['plan/src/a.ts', 'node:fs', 'plan is pure'],
   ['agent/src/a.ts', 'dockerode', 'only docker'],
@@ -32,7 +32,7 @@ test.each([
 
 test.each([
   ['tls/src/a.test.ts', '@krillmanager/testkit/until'],
-  ['cli/src/a.ts', '@krillmanager/agent/machine/machine'],
+  ['cli/src/a.ts', '@krillmanager/machine/machine'],
   ['cli/src/main.ts', '@krillmanager/krillsync'],
   ['agent/src/status/a.ts', '../cluster/b.ts'],
   ['storage/src/tasks/a.ts', '../jobs.ts'],

@@ -448,7 +448,7 @@ bad-servers:
   proves: "Servers that are not ready, are clones or wait for another master are refused, and nothing changes"
   paths:
     - packages/cli/src/{__snapshots__/bad-servers,init}
-    - packages/{agent/src/machine/node-facts,host/src/facts}
+    - packages/{machine/src/facts,host/src/facts}
     - packages/plan/src/checks/{preflight,check-addresses,check-node,check-membership}
 broken-release:
   needs: [hosts, routinator]
@@ -462,7 +462,8 @@ changed-servers:
   minutes: 11
   proves: "`status` reports a former resolver, a closed firewall, a taken port, autolock and a reset Docker. Damaged images stop `drain`, and are loaded again. `restore` outlasts its terminal, and `logs` a damaged line"
   paths:
-    - packages/agent/src/{machine/resolvers,tasks/server/blocked-clients,tasks/server/images,tasks/server/server-checks,tasks/serving/serving-ports}
+    - packages/machine/src/facts/resolvers
+    - packages/agent/src/{tasks/server/blocked-clients,tasks/server/images,tasks/server/server-checks,tasks/serving/serving-ports}
     - packages/{core/src/status/server-checks,trial/src/try-image,docker/src/discard-images,docker/src/log-files}
     - packages/cli/src/{hang-up,run/on-interrupt,run/check-failover}
     - packages/host/src/firewall/foreign
@@ -521,7 +522,7 @@ drill:
   proves: Three minutes of the drill. Then an agent whose volume hangs, `drain`, and `recover` without two servers. With `--full` also a restore of damaged data
   paths:
     - packages/krillsync/src/objects/der
-    - packages/agent/src/{cluster,reconcile,run-agent,wire-parts,api/agent-parts,api/all-routes,tasks/all-tasks,tasks/task-ports,tasks/krill/docker,tasks/swarm/swarm-state}
+    - packages/agent/src/{cluster,reconcile,run-agent,wiring,tasks/agent,api/all-routes,tasks/open-tasks,tasks/start-tasks,tasks/all-subjects,tasks/state,tasks/task-ports,tasks/krill/docker,tasks/swarm/swarm-state}
     - packages/health/src/{failover,heartbeats,lag,membership,peer-table,pulse,shut-out,watch-peers}
     - packages/storage/src/{brick,compare,routes,glusterd/storage-tls,jobs,reverts,tasks,volume}
     - packages/{core/src/config/policy,host/src/files/confined-files,supervisor,tasks}
@@ -569,7 +570,7 @@ killed-init:
     - packages/cli/src/{commands/init,init,run}
     - packages/core/src/base/until
     - packages/plan/src/{execute,observe,drain/observe,plans/plan-init,plans/plan-krill,plans/plan-cluster,plans/plan-pool,plans/plan-storage}
-    - packages/agent/src/machine/machine
+    - packages/machine/src/{machine,command-adapters}
     - packages/plan/src/{steps/cluster,steps/join,observe/enrolment-facts,steps/krill,observe/read-volume-contents,steps/prepare-volume,steps/volume}
     - packages/supervisor/src/{guard,initialise}
 monitoring:
@@ -680,7 +681,7 @@ replace:
   minutes: 9
   proves: After a restore, new servers replace dead ones, with the same address and with another. Hard links heal. `init` runs on different managers, and is killed. The others answer all requests, and no ROA is lost
   paths:
-    - packages/agent/src/{cluster/swarm-rejoin,machine/recruitment}
+    - packages/{agent/src/cluster/swarm-rejoin,machine/src/enrolment}
     - packages/plan/src/steps/seed-brick
     - packages/storage/src/{brick,restore,seed,tasks/seed,tasks/healing,tasks/poll-storage,tasks/prepare-storage,tasks/storage}
     - packages/{cli/src/run,core/src/config/policy,peers/src/agents-client}
@@ -710,7 +711,7 @@ security:
   paths:
     - packages/cli/src/{commands/replace-keys,open-cluster-ports}
     - packages/storage/src/{glusterd/glusterfs-tls-files,glusterd/storage-tls}
-    - packages/{agent/src/machine/recruitment,agent/src/machine/enrolment,core/src/status/enrolment,host/src/firewall,peers}
+    - packages/{machine/src/enrolment,core/src/status/enrolment,host/src/firewall,peers}
     - packages/agent/src/api/{admit-known,agent-routes,all-routes,caller,cluster-routes,listen}
     - packages/plan/src/{scopes/plan-new-keys,plans/plan-storage-tls,checks/check-storage-tls,steps/storage-tls}
     - packages/core/src/{status/storage-trust,config/policy}
@@ -756,7 +757,7 @@ upgrade:
   proves: A cluster of the last release with the oldest defaults is upgraded by `upgrade FILE`, gets today's defaults and TLS, is rolled back, and is upgraded by hand. No request fails, no ROA is lost, the session stays
   paths:
     - packages/krillsync/src/objects/der
-    - packages/agent/src/{machine/store,status/supervisor-reports}
+    - packages/machine/src/{store,krill/supervisor-reports}
     - packages/host/src/{local-store,release,served-files}
     - packages/{cli/src/upgrade,docker/src/load-images,peers,supervisor/src/records}
     - packages/core/src/{records,status/cluster-record,base/record-schema,status/agent-answers,config/changed-defaults,config/paths,config/schema.ts,status/node-status}

@@ -1,7 +1,7 @@
 import { installedRelease } from '@krillmanager/host';
+import { openMachine } from '@krillmanager/machine/machine';
 import { checkBrickAtBoot } from '@krillmanager/storage/reverts/check-at-boot';
 import { pino } from 'pino';
-import { openMachine } from './machine/machine.ts';
 import { runAgent } from './run-agent.ts';
 
 /** The main function of krillmanager-agent.service. Its log goes to the journal. */

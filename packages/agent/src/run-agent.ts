@@ -1,10 +1,10 @@
 /**
- * Starts the parts of the agent, and runs its loop.
+ * Starts the components of the agent, and runs its loop.
  *
- * Invariant: each part gets only those above it. What an earlier part needs from a later one is data
- * that both share: `state` from the loop, `readings` from tasks and timers, and the findings in `tasks`.
+ * Invariant: each component gets only those above it. What an earlier one needs from a later one is a
+ * field of `state`.
  */
-import { agentPort, paths } from '@krillmanager/core';
+import { agentPort, type Fault, paths, type ServiceName } from '@krillmanager/core';
 import { noteRevert } from '@krillmanager/health/witnesses/krill-seen';
 import type { InstalledRelease } from '@krillmanager/host';
 import {
@@ -14,32 +14,27 @@ import {
   notifySystemd,
   within,
 } from '@krillmanager/host';
+import type { Machine } from '@krillmanager/machine/machine';
 import { watchAdmission } from '@krillmanager/storage/admission/watch-admission';
 import { revertWatch } from '@krillmanager/storage/reverts/revert-watch';
+import { tryImage } from '@krillmanager/trial/try-image';
 import type { Logger } from 'pino';
-import { type AgentParts, newAgentState, recordTick } from './api/agent-parts.ts';
 import { agentStatus } from './api/agent-status.ts';
 import { agentServers, routesByCaller } from './api/all-routes.ts';
 import { listenForRoot, listenOnSocket, listenWhenFree } from './api/listen.ts';
 import { clusterLink } from './cluster/cluster-link.ts';
 import { openAutomation } from './events/automation.ts';
 import { feedWatchdog } from './feed-watchdog.ts';
-import type { Machine } from './machine/machine.ts';
-import { prepareHost } from './machine/prepare-host.ts';
+import { prepareHost } from './prepare-host.ts';
 import { loopWatchdog, runLoop } from './reconcile/loop.ts';
 import { WakeUp } from './reconcile/wake-up.ts';
-import { watchHeldUpdate } from './reconcile/watch-reports.ts';
 import { watchFreshness } from './status/watch-freshness.ts';
-import { openTasks, startTasks } from './tasks/all-tasks.ts';
-import { openProbes } from './tasks/probes.ts';
-import { agentReadings } from './tasks/readings.ts';
-import {
-  keepBarrierPeers,
-  loopPorts,
-  watchServing,
-  watchSilentVolume,
-  watchVolume,
-} from './wire-parts.ts';
+import type { Agent } from './tasks/agent.ts';
+import { allSubjects } from './tasks/all-subjects.ts';
+import { openTasks } from './tasks/open-tasks.ts';
+import { startTasks } from './tasks/start-tasks.ts';
+import { newAgentState, recordTick } from './tasks/state.ts';
+import { loopPorts, watchServing, watchVolume } from './wiring.ts';
 
 /** The daemon on every node. It ends when the signal is aborted. */
 export async function runAgent(
@@ -48,74 +43,76 @@ export async function runAgent(
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {
-  // Both end in reverse order. The timers stop first, so that none acts on a part that is closed.
+  // Both end in reverse order. The timers stop first, so that none acts on a component that is closed.
   await using cleanUps = new AsyncDisposableStack();
   using timers = new DisposableStack();
   const log = (line: string) => logger.info(line);
   const warn = (line: string) => logger.warn(line);
   const state = newAgentState();
-  const readings = agentReadings();
+  const { peerTable } = state;
+  const isDiskStalled = () => state.isDiskStalled;
+
+  // The only two caches in front of the adapters: the volume's files, and the list of containers.
   const volume = watchVolume(adapters.files);
   timers.defer(volume.close);
+  const { serving, services } = watchServing(adapters, state);
+  timers.defer(services.close);
+  const containers = { ...adapters.containers, list: services.list };
+  const machine = { ...adapters, files: volume.files, containers };
+
   // Whoever asks for this node's state gets what the volume has now.
   const wakeUp = new WakeUp(volume.forget);
   const observeSoon = () => wakeUp.request();
   // Otherwise the agent ends after its pause of up to 30 s, which is longer than systemd waits.
   signal.addEventListener('abort', observeSoon, { once: true });
-
-  // The server, with the agent's own health checks and its account of automatic actions.
-  const { serving, services } = watchServing(adapters, state, readings);
-  timers.defer(services.close);
   await prepareHost(adapters, logger);
-  const { isDiskStalled } = readings;
   const actions = await openAutomation({ ...adapters, isDiskStalled, log: warn });
-  const containers = { ...adapters.containers, list: services.list };
-  const machine = { ...adapters, files: volume.files, actions, containers };
-  const ports = loopPorts(machine, release, readings);
+  const base = { ...machine, state, peerTable, actions, monotonicMs, log, warn };
 
-  // The parts that observe this node and the others.
-  const link = clusterLink({ ...machine, ...readings, volume: machine.files, logger, observeSoon });
+  // The components that observe this node and the others.
+  const link = clusterLink({ ...base, volume: machine.files, logger, observeSoon });
   volume.trustWhile(link.areBricksInSync);
-  const admission = watchAdmission({ ...machine, link, log });
+  const admission = watchAdmission({ ...base, link });
   const reverts = revertWatch(
     { ...machine, isBarred: admission.isBarred },
     false,
     (text) => actions.record('brick-overwrite', text),
-    () => noteRevert(readings),
+    () => noteRevert(base),
   );
-  const probes = openProbes(machine, release, reverts.check, admission.faults);
   const view = () => state.tick?.view ?? null;
-  const freshness = watchFreshness({ ...machine, ...readings, serving, view, warn });
+  const freshness = watchFreshness({ ...base, isDiskStalled, serving, view });
   timers.defer(freshness.close);
-  const taskPorts = { ...machine, ...probes, ...readings, link, monotonicMs, log, warn };
-  const tasks = openTasks(taskPorts);
-  // The next agent may be of 1.4.0, which would leave the sweeps hourly.
-  cleanUps.defer(async () => {
-    await within(2000, probes.setHealSweeps('usual')).catch(() => undefined);
-  });
+  const tasks = openTasks({ ...base, link });
   // A reboot may follow, and empty the inbox.
   cleanUps.defer(async () => {
     await within(2000, tasks.collectEvents().then(actions.save)).catch(() => undefined);
   });
 
-  // What they report, and the tasks. One of these opens the cluster's port, with its routes.
-  const reporters = { machine, release, tasks, link, serving, freshness, admission, readings };
-  const status = () => agentStatus(state, reporters);
-  const parts: AgentParts = { ...reporters, state, wakeUp, probes, reverts, status };
-  const routes = routesByCaller(parts);
+  let portFaults = (): readonly Fault[] => [];
+  const agent: Agent = {
+    ...base,
+    ...{ wakeUp, link, admission, reverts, serving, freshness, tasks },
+    installedRelease: release,
+    portFaults: () => portFaults(),
+    status: () => agentStatus(agent),
+    tryImage: (service: ServiceName) => tryImage(containers, service, release),
+  };
+
+  // The tasks. One of them opens the cluster's port, with its routes.
+  const routes = routesByCaller(agent);
   await startTasks(tasks, {
-    ...taskPorts,
+    ...base,
+    ...agent,
     link: { ...link, follow: (newView) => link.follow(newView, routes.peers) },
     isDegraded: () => (link.health()?.faults().length ?? 0) > 0,
     hasShutOut: () => Boolean(link.health()?.shutOut()),
-    status,
     release: () => release.release,
   });
 
   // From here on, the agent answers.
-  const servers = agentServers(parts, routes);
+  const servers = agentServers(agent, routes);
   for (const server of Object.values(servers)) cleanUps.defer(() => void server.close());
-  state.portFaults = await listenWhenFree(servers.plain, agentPort, signal);
+  portFaults = await listenWhenFree(servers.plain, agentPort, signal);
   await listenOnSocket(servers.local, paths.agentSocket);
   await listenForRoot(servers.root, paths.controlSocket);
   await notifySystemd('READY=1');
@@ -124,9 +121,8 @@ export async function runAgent(
   // No new agent could start on a stalled disk, and this one has to keep clients away.
   timers.defer(feedWatchdog({ hangs: () => watchdog.isHung() && !isDiskStalled() }, logger));
   timers.defer(keepMemorySmall());
-  timers.defer(keepBarrierPeers(parts, warn));
-  timers.defer(watchSilentVolume(parts, logger));
-  timers.defer(watchHeldUpdate(observeSoon));
+  for (const start of allSubjects.flatMap((subject) => subject.timers ?? []))
+    timers.defer(start(agent));
   logger.info({ release: release.release }, 'agent started');
 
   if (machine.role === 'member') await admission.start();
@@ -138,7 +134,7 @@ export async function runAgent(
   // The link connects after the loop's first observation.
   cleanUps.defer(link.close);
   await runLoop({
-    ports: { ...ports, withKrillPortTaken: link.withKrillPortTaken },
+    ports: loopPorts(agent),
     store: localStore(machine.local),
     clock: machine.clock,
     wakeUp,
@@ -148,7 +144,7 @@ export async function runAgent(
       if (doing !== state.doing) logger[result.error === null ? 'info' : 'warn'](doing);
       recordTick(state, result, doing);
       // No task runs on an old view. The history still learns of the failure.
-      if (result.view === null) return void status().catch(() => undefined);
+      if (result.view === null) return void agent.status().catch(() => undefined);
       link.announce(result.view);
       // The view is from before the action. With it, tasks would write the deleted records again.
       if (result.action.do !== 'leave') void tasks.poll(result.view);

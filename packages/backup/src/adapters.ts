@@ -7,7 +7,6 @@ import type { BackupSource } from './archive/make-backup.ts';
 import { makeBackup } from './archive/make-backup.ts';
 import { openPackedHistory } from './archive/packed-history.ts';
 import { findBackupsOn } from './inventory/node-backups.ts';
-import { cleartextOf } from './retention/cleartext-remote.ts';
 import { fetchExport } from './source/fetch-export.ts';
 
 export type KrillSource = Pick<BackupSource, 'krill' | 'history' | 'volume'>;
@@ -33,7 +32,6 @@ export const backupAdapters = (
   makeBackup: (file: string, source: BackupSource) =>
     makeBackup(file, { ...source, spareDirectory: paths.state }),
   findBackupsOn: (node: Ip | null) => findBackupsOn(machine, node),
-  cleartextOf,
 });
 
 export type BackupAdapters = ReturnType<typeof backupAdapters>;

@@ -1,21 +1,8 @@
-import { repairPermissionsJob } from '@krillmanager/agent/machine/permissions-job';
 import { auditJob, probeSelfJob, reviewHoldJob } from '@krillmanager/audit/jobs';
-import { backupJob, deleteOwnBackupsJob, ownBackupsJob } from '@krillmanager/backup/jobs';
 import { exitCodes, messageOf, UserError, usageError } from '@krillmanager/core';
 import { uploadLogsJob } from '@krillmanager/logs/jobs';
-import { checkRoutesJob } from '@krillmanager/roas/jobs';
-import {
-  changeBrickJob,
-  compareBricksJob,
-  findDamagedFilesJob,
-  linkRestoredJob,
-  removeOrphansJob,
-  repairKeysJob,
-  repairSurvivorsJob,
-  takeOverKeysJob,
-  unlinkRestoredJob,
-  unpackSeedJob,
-} from '@krillmanager/storage/jobs';
+import { repairPermissionsJob } from '@krillmanager/machine/permissions-job';
+import { subjects } from '@krillmanager/machine/subjects';
 import { answerJob, type Job } from '@krillmanager/tasks';
 import { contextOf } from './run/context.ts';
 import type { CommandMachine } from './run/machine.ts';
@@ -23,26 +10,11 @@ import { withSteps } from './run/run-steps.ts';
 
 const jobContext = (machine: CommandMachine) => withSteps(contextOf(machine, {}));
 
-const allJobs: readonly Job<never, unknown, ReturnType<typeof jobContext>>[] = [
-  auditJob,
-  backupJob,
-  ownBackupsJob,
-  deleteOwnBackupsJob,
-  changeBrickJob,
-  checkRoutesJob,
-  compareBricksJob,
-  findDamagedFilesJob,
-  linkRestoredJob,
-  probeSelfJob,
-  removeOrphansJob,
-  repairKeysJob,
+type KnownJob = Job<never, unknown, ReturnType<typeof jobContext>>;
+
+const allJobs: readonly KnownJob[] = [
   repairPermissionsJob,
-  repairSurvivorsJob,
-  reviewHoldJob,
-  takeOverKeysJob,
-  unlinkRestoredJob,
-  unpackSeedJob,
-  uploadLogsJob,
+  ...subjects.flatMap((subject): readonly KnownJob[] => ('jobs' in subject ? subject.jobs : [])),
 ];
 
 /** `krillmanager job NAME`. The simulated cluster calls it directly. @returns the answer */

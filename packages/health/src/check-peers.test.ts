@@ -23,9 +23,12 @@ async function watched(reports: readonly (PeerReport | Unverified<PeerReport> | 
   const records: unknown[] = [];
   const watch = tryTasks(checkPeers, {
     local: { write: async (_path, text) => void records.push(JSON.parse(String(text))) },
-    askPeer: async (ip: Ip) => [{ floating: ['10.0.0.80'] }, ...reports][nodes.indexOf(ip)] ?? null,
     served: { rrdp: async () => version(5) },
     clock: { now: () => nowMs },
+    peers: {
+      report: async (ip: Ip) =>
+        [{ floating: ['10.0.0.80'] }, ...reports][nodes.indexOf(ip)] ?? null,
+    },
   });
   await watch.poll(view);
   nowMs = 30_000;
@@ -54,7 +57,7 @@ test.each([
   ['a newer epoch of another cluster', report('new', 5, 2), false],
   ['the same epoch', report('old', 5), false],
 ])('a single node with %s shows whether this one is outdated', async (_what, other, isOutdated) => {
-  expect((await watched([other, null])).ports.peerState().isOutdated).toBe(isOutdated);
+  expect((await watched([other, null])).ports.state.peerVerdict.isOutdated).toBe(isOutdated);
 });
 
 test.each<[string, readonly (PeerReport | null)[], RegExp | null, boolean]>([
@@ -75,12 +78,12 @@ test.each<[string, readonly (PeerReport | null)[], RegExp | null, boolean]>([
   const watch = await watched(reports);
   if (problem === null) expect(problemIn(watch)).toBeNull();
   else expect(problemIn(watch)).toMatch(problem);
-  expect(watch.ports.peerState().isForeign).toBe(isForeign);
+  expect(watch.ports.state.peerVerdict.isForeign).toBe(isForeign);
 });
 
 test('the host names of the other nodes are noted', async () => {
   const { ports } = await watched([{ ...report('old', 5), hostname: 'rpki-b' }, report('old', 5)]);
-  expect(reportedNames(ports.peerTable, 'hostname')).toEqual({ '10.0.0.2': 'rpki-b' });
+  expect(reportedNames(ports.state.peerTable, 'hostname')).toEqual({ '10.0.0.2': 'rpki-b' });
 });
 
 test.each([
@@ -91,13 +94,13 @@ test.each([
   async (_what, unverified, problem) => {
     const watch = await watched([{ unverified }, { unverified }]);
     expect(problemIn(watch)).toMatch(problem);
-    expect(watch.ports.peerState()).toMatchObject({ isForeign: false, lag: null });
+    expect(watch.ports.state.peerVerdict).toMatchObject({ isForeign: false, lag: null });
   },
 );
 
 test('the names of the markers are noted, for the nodes that have one', async () => {
   const { ports } = await watched([report('old', 5), { ...report('old', 5), barrierName: 'c-1' }]);
-  expect(reportedNames(ports.peerTable, 'barrierName')).toEqual({ '10.0.0.3': 'c-1' });
+  expect(reportedNames(ports.state.peerTable, 'barrierName')).toEqual({ '10.0.0.3': 'c-1' });
 });
 
 test.each([

@@ -12,17 +12,26 @@ import {
   readableToAll,
   type ServedVersions,
 } from '@krillmanager/core';
-import type { Task } from '@krillmanager/tasks';
+import type { Task, Writes } from '@krillmanager/tasks';
 import { lagFault, lagTracker, majorityOfCluster } from './lag/lag.ts';
 import { foreignClusterFault } from './membership/foreign-cluster.ts';
+import type { HealthState } from './state.ts';
 import type { HealthTaskPorts } from './task-ports.ts';
 
 const servedFile = `${paths.heartbeats}/${agentReports.served}`;
 
 /** Compares this node with the others: their clusters, floating addresses and served versions. */
-export function checkPeers(ports: HealthTaskPorts): Task {
-  const { askPeer, served, monotonicMs, setPeerState, actions, local, clock } = ports;
-  const { peerReports } = ports.peerTable;
+export function checkPeers(ports: HealthTaskPorts & Writes<HealthState, 'peerVerdict'>): Task {
+  const {
+    served,
+    monotonicMs,
+    actions,
+    local,
+    clock,
+    state,
+    peers: { report: askPeer },
+  } = ports;
+  const { peerReports } = ports.state.peerTable;
   const trackLag = lagTracker();
   const keepLasting = lastingFaults();
   return {
@@ -62,7 +71,7 @@ export function checkPeers(ports: HealthTaskPorts): Task {
       const isOutdated = allReports.some(
         (report) => isOurs(report) && (report.cluster?.epoch ?? 0) > (cluster?.epoch ?? 0),
       );
-      setPeerState({ lag, isOutdated, isForeign: foreignBy([...reports.values()]) !== null });
+      state.peerVerdict = { lag, isOutdated, isForeign: foreignBy([...reports.values()]) !== null };
 
       // Krill's supervisor lets an old key be revoked only when the nodes serve the new key's objects.
       const nodeVersions = [

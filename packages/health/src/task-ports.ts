@@ -1,15 +1,18 @@
-import type { Actions, Ip, Pause, PeerQueries } from '@krillmanager/core';
+import type { Actions, Pause, PeerQueries } from '@krillmanager/core';
 import type { StorageTaskPorts } from '@krillmanager/storage/tasks/ports';
 import type { TaskPorts } from '@krillmanager/tasks';
-import type { HealthReadings } from './readings.ts';
+import type { HealthState } from './state.ts';
 
-export interface HealthTaskPorts extends TaskPorts, HealthReadings {
+export interface HealthTaskPorts extends TaskPorts {
+  readonly state: Readonly<HealthState>;
   readonly actions: Actions & {
     readonly offerPause: (pause: Pause) => Promise<void>;
     readonly awaitPeers: (isWaiting: boolean) => void;
   };
-  readonly askPeer: PeerQueries['report'];
-  /** Whether this TCP port accepts a connection. */
-  readonly answers: (ip: Ip, port: number) => Promise<boolean>;
-  readonly checkReverts: StorageTaskPorts['checkReverts'];
+  readonly peers: Pick<PeerQueries, 'report'>;
+  readonly network: {
+    /** Whether this TCP port accepts a connection. */
+    readonly answers: (ip: string, port: number) => Promise<boolean>;
+  };
+  readonly reverts: StorageTaskPorts['reverts'];
 }

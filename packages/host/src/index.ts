@@ -70,6 +70,7 @@ export {
   mtuOf,
   resolveName,
 } from './network/network.ts';
+export type { Route } from './network/route.ts';
 export { floatingAddresses, serviceAddresses } from './network/service-addresses.ts';
 export { tcpAnswers, tcpReaches } from './network/tcp-answers.ts';
 export { detachChildren, interruptChildren } from './programs/child-sessions.ts';

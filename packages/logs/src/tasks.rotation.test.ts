@@ -48,7 +48,7 @@ beforeEach(async () => {
     local: hostFiles(),
     clock: { now: () => nowMs },
   };
-  rotation = tryTasks(rotateLogs, { rotateLogs: logRotation(ports, directory) });
+  rotation = tryTasks(rotateLogs, { logs: { rotate: logRotation(ports, directory) } });
   await makeAccessLog(ports.local, 'nginx', directory);
   await makeAccessLog(ports.local, 'krillsync', directory);
   await poll();
@@ -125,7 +125,7 @@ testIfRoot('old logs are removed also if the disk has no room for a new one', as
     local,
     clock: { now: () => noon },
   };
-  rotation = tryTasks(rotateLogs, { rotateLogs: logRotation(ports, directory) });
+  rotation = tryTasks(rotateLogs, { logs: { rotate: logRotation(ports, directory) } });
   rmSync(path('nginx.log'));
   writeFileSync(path('nginx.log-old'), line);
   utimesSync(path('nginx.log-old'), 1, 1);

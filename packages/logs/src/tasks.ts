@@ -8,17 +8,19 @@ import type { RequestCounts } from './request-counts.ts';
 import { type LastUpload, loadLastUpload } from './upload/last-upload.ts';
 
 export interface LogTaskPorts extends TaskPorts {
-  readonly rotateLogs: ReturnType<typeof logRotation>;
-  readonly requests: RequestCounts;
+  readonly logs: {
+    readonly rotate: ReturnType<typeof logRotation>;
+    readonly requests: RequestCounts;
+  };
 }
 
-export const rotateLogs = (ports: Pick<LogTaskPorts, 'rotateLogs'>): Task => ({
+export const rotateLogs = (ports: LogTaskPorts): Task => ({
   name: 'log-rotation',
   roles: allRoles,
   everyMs: 0,
   timeoutMs: 5 * minuteMs,
   run: async ({ localState: { settings }, containers }) => {
-    if (settings !== null && containers !== null) await ports.rotateLogs(settings.log, containers);
+    if (settings !== null && containers !== null) await ports.logs.rotate(settings.log, containers);
   },
   explain: failsAs(
     'logs-not-rotated',
@@ -33,11 +35,7 @@ const copyEveryMs = 9 * minuteMs;
 const graceMs = hourMs;
 
 /** Copies logs to `log.remote`. A new remote is tried at once, so the operator sees whether it works. */
-export function copyLogs({
-  jobs,
-  clock,
-  local,
-}: Pick<LogTaskPorts, 'jobs' | 'clock' | 'local'>): Task {
+export function copyLogs({ jobs, clock, local }: LogTaskPorts): Task {
   let done: LastUpload['uploaded'];
   const remoteOf = ({ localState }: NodeView): string => localState.settings?.log.remote ?? '';
   return {
@@ -65,7 +63,7 @@ export function copyLogs({
 }
 
 /** Reads new lines of the access logs for the metrics, before a rotation removes them. */
-export const countRequests = ({ requests }: Pick<LogTaskPorts, 'requests'>): Task => ({
+export const countRequests = ({ logs: { requests } }: LogTaskPorts): Task => ({
   name: 'request-counts',
   roles: allRoles,
   everyMs: 0,

@@ -2,40 +2,47 @@ import type { Tasks } from '@krillmanager/agent/logic';
 import {
   type Attempts,
   type Automation,
-  agentReadings,
   controlRoutes,
   describeTick,
   isFailure,
+  loopState,
   type MembershipWatch,
   membershipWatch,
   type NodePorts,
+  newAgentState,
   newAttempts,
   nodeListAge,
   nodeStatus,
   openAutomation,
   openTasks,
   pauseAfter,
-  reportSighting,
+  reportLastSeen,
   startTasks,
   type Tick,
   tick,
 } from '@krillmanager/agent/logic';
-import { type Ip, type NodeStatus, type PeerReport, paths } from '@krillmanager/core';
+import {
+  type Ip,
+  type NodeStatus,
+  type PeerReport,
+  paths,
+  type ServiceName,
+} from '@krillmanager/core';
 import type { LocalState } from '@krillmanager/host';
 import { localStore } from '@krillmanager/host';
 import type { SimulatedNode, Surroundings } from './simulated-node.ts';
-import { simulatedTaskPorts } from './simulated-tasks.ts';
+import { simulatedAdapters, withoutSockets } from './simulated-tasks.ts';
 
 const archive = '/images.tar';
 
 /** Runs the agent's real code on a simulated server, and holds what the process has in memory. */
 export class AgentProcess {
-  readonly ports: Omit<NodePorts, 'actions'>;
+  readonly ports: Omit<NodePorts, 'actions' | keyof ReturnType<typeof loopState>>;
   /** Null while the agent does not run. */
   actions: Automation | null = null;
   #tick: Tick | null = null;
   #tasks: Tasks | null = null;
-  #readings = agentReadings();
+  #state = newAgentState();
   #attempts: Attempts;
   #failures = 0;
   #restsUntilMs = 0;
@@ -67,11 +74,7 @@ export class AgentProcess {
       storageTls: node.storageTls,
       agents,
       brick: node.brick,
-      lag: () => this.#readings.peerState().lag,
       release: () => node.installation.present.release,
-      peerCertificate: () => this.#readings.peerCertificate(),
-      imageReload: () => this.#readings.imageReload(),
-      clearImageReload: () => this.#readings.setImageReload(null),
       nginxStatus: async () =>
         node.refusesFiles ? 'ok' : ((await node.local.read(`${paths.serving}/nginx.conf`)) ?? ''),
       images: Object.values(release.images),
@@ -82,7 +85,7 @@ export class AgentProcess {
   }
 
   /**
-   * The agent looks and acts once. It does nothing if the machine is off, or if the agent is
+   * The agent observes and acts once. It does nothing if the machine is off, or if the agent is
    * stopped or paused.
    */
   async act(interposed: (ports: NodePorts) => NodePorts): Promise<void> {
@@ -98,20 +101,27 @@ export class AgentProcess {
     const { actions } = this;
     // Its calls are synchronous, and stay inside the agent.
     const ports = {
-      ...interposed({ ...this.ports, actions, role, mount, volume: files }),
+      ...interposed({
+        ...this.ports,
+        ...loopState(this.#state),
+        actions,
+        role,
+        mount,
+        volume: files,
+      }),
       actions,
     };
     this.#tasks ??= await this.#startTasks(actions);
     try {
       const done = await tick(ports, localStore(ports.local), this.#attempts);
-      // No other cause makes a look fail here.
+      // No other cause makes an observation fail here.
       if (done.view === null) throw new Error(done.error);
       this.#tick = done;
       this.#failures = isFailure(done) ? this.#failures + 1 : 0;
       this.#restsUntilMs = host.clock.now() + pauseAfter(done, this.#failures);
       await this.#tasks.poll(done.view);
     } catch {
-      // The agent died during its look. systemd restarts it.
+      // The agent died during its observation. systemd restarts it.
       this.end();
     }
     await this.#node.serving.synchronise();
@@ -124,31 +134,24 @@ export class AgentProcess {
 
   async #startTasks(actions: Automation): Promise<Tasks> {
     const { machine, local, glusterd, brick, storageTls, installation, log } = this.#node;
-    const inodes = { freeInodes: 1, totalInodes: 1 };
-    const ports = simulatedTaskPorts({
-      log,
-      machine: {
-        ...machine,
-        ...this.#node.storeOf(this.#node.role),
-        ...this.#surroundings.taskPortsAt(machine.ip),
-        ...{ actions, local, glusterd, brick, storageTls },
-        clock: machine.host.clock,
-        served: this.#node.serving.files,
-        listening: async () => this.#node.foreignPorts,
-        routes: async () => this.#node.routes,
-        memoryBytes: () => this.#node.memoryBytes,
-        brickState: async () => this.#node.ownBrick.state(),
-        tryImage: (service) => this.#node.tryImage(service),
-        cleartextOf: this.#node.cleartextOf,
-        brickSeed: this.#node.brickSeed,
-        ...this.#readings,
-        status: () => this.status(),
-        release: () => installation.present.release,
-        installationOf: async () => installation.state,
-        inspectPaths: async () => this.#node.pathProblems,
-        diskFacts: async () => [{ ...this.#node.disk, ...inodes }],
-      },
-    });
+    const { clock } = machine.host;
+    const ports = {
+      ...machine,
+      ...simulatedAdapters(this.#node),
+      ...withoutSockets,
+      ...this.#node.storeOf(this.#node.role),
+      ...this.#surroundings.taskPortsAt(machine.ip),
+      ...{ actions, local, glusterd, brick, storageTls, clock },
+      state: this.#state,
+      served: this.#node.serving.files,
+      brickSeed: this.#node.brickSeed,
+      tryImage: (service: ServiceName) => this.#node.tryImage(service),
+      status: () => this.status(),
+      release: () => installation.present.release,
+      monotonicMs: () => clock.now(),
+      log: (line: string) => void log.push(line),
+      warn: (line: string) => void log.push(`! ${line}`),
+    };
     const tasks = openTasks(ports);
     await startTasks(tasks, ports);
     return tasks;
@@ -160,7 +163,7 @@ export class AgentProcess {
       cluster: this.#tick?.view.localState.cluster ?? null,
       serves: this.#node.serving.published,
       pause: this.actions?.pause() ?? null,
-      ...reportSighting(this.#readings.krillSighting(), this.#node.machine.host.clock.now()),
+      ...reportLastSeen(this.#state.krillLastSeen, this.#node.machine.host.clock.now()),
     };
   }
 
@@ -214,7 +217,7 @@ export class AgentProcess {
     this.#tick = null;
     this.#tasks = null;
     this.actions = null;
-    this.#readings = agentReadings();
+    this.#state = newAgentState();
     this.#attempts = this.#newAttempts();
     this.#membership = this.#newMembershipWatch();
     this.#failures = 0;
@@ -231,10 +234,10 @@ export class AgentProcess {
   #newMembershipWatch(): MembershipWatch {
     return membershipWatch({
       membership: this.#surroundings.agentsAt(this.#node.machine.ip).membership,
-      peerTable: this.#readings.peerTable,
+      peerTable: this.#state.peerTable,
       pool: this.#node.machine.pool,
       monotonicMs: () => this.#node.machine.host.clock.now(),
-      isOutdated: () => this.#readings.peerState().isOutdated,
+      isOutdated: () => this.#state.peerVerdict.isOutdated,
     });
   }
 }

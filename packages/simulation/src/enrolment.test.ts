@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { readTerms } from '@krillmanager/agent/machine/recruitment';
 import { type Enrolment, enrolmentText, type Ip, rootOnly, Secret } from '@krillmanager/core';
+import { readTerms } from '@krillmanager/machine/enrolment/enrolment-terms';
 import { addresses, formedWorld, freshWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { initWith, krillmanager } from './run-command.ts';

@@ -47,14 +47,12 @@ export class FakeWorld {
     const { cluster, releases } = this;
     const taskPortsAt = (ip: Ip) => {
       const { units, certificates, agents } = this.portsAt(ip);
-      const { report: askPeer, serverPair: askServerPair } = this.#agentsAt(ip);
       const volumeLock = (command: string) => this.lock('volume', ip, command);
       return {
         units,
         certificates,
         agents,
-        askPeer,
-        askServerPair,
+        peers: this.#agentsAt(ip),
         volumeLock,
         jobs: simulatedJobs(this, ip),
       };

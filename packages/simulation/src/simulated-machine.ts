@@ -1,7 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { Writable } from 'node:stream';
-import { prepareForNodes } from '@krillmanager/agent/logic';
 import { makeBackup } from '@krillmanager/backup/archive/make-backup';
 import type { CommandMachine } from '@krillmanager/cli';
 import type { Role } from '@krillmanager/core';
@@ -17,12 +16,13 @@ import {
 } from '@krillmanager/core';
 import { leaveEvent } from '@krillmanager/host';
 import { checkManifests } from '@krillmanager/krill-data';
+import { prepareForNodes } from '@krillmanager/machine/enrolment/answer-enrolment';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { across, type Crossing } from './crossing.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { backupSourceOf, krillDataOn } from './krill-data-on-disk.ts';
 import { joinSecret } from './simulated-node.ts';
-import { withoutKeys } from './simulated-tasks.ts';
+import { refuse, simulatedAdapters } from './simulated-tasks.ts';
 
 /** What happens to a command. */
 export interface Conditions {
@@ -68,10 +68,12 @@ export function simulatedMachine(
     const own = { ...machine, ...across(node.storeOf(role), crossing) };
     return { ...own, ...replace?.(own) };
   };
+  const adapters = simulatedAdapters(node);
   let steps = 0;
   let interrupt = (): void => undefined;
   const machine: CommandMachine = {
     ...notSimulated,
+    ...adapters,
     ...ports,
     addresses: () => node.addresses,
     hasIpv6: () => true,
@@ -87,9 +89,6 @@ export function simulatedMachine(
     brick: node.brick,
     brickSeed: node.brickSeed,
     served: node.serving.files,
-    brickState: async () => (await node.facts()).brick,
-    inspectPaths: async () => node.pathProblems,
-    explainUnit: async () => (node.agentActive ? null : 'its unit is stopped'),
 
     stdout,
     stderr,
@@ -129,14 +128,9 @@ export function simulatedMachine(
     withReleaseDirectory: async (use) => use(await newDirectory()),
 
     network: {
-      hostName: async () => `host-${ip}`,
+      ...adapters.network,
       resolve: async () => [ip],
-      addressTowards: async () => ip,
-      serviceAddresses: () => [],
-      reaches: async (other) => world.at(other).machine.host.up,
-      roundTrip: async () => 0,
-      isForeign: async () => false,
-      losesLargePackets: async () => false,
+      reaches: async (other) => world.at(other as Ip).machine.host.up,
     },
 
     krillData: krillDataOn(() => node.mount.tree, ports.files),
@@ -156,8 +150,6 @@ export function simulatedMachine(
     },
 
     makeBackup,
-    cleartextOf: node.cleartextOf,
-    keys: withoutKeys(ports),
     backups: {
       listOn: async () => ({ automatic: [], others: [] }),
       deleteOn: async () => undefined,
@@ -170,14 +162,6 @@ export function simulatedMachine(
       findDamaged: async () => [],
       replaceFile: async ({ node: other, path }) =>
         void world.at(other).ownBrick.corruptFiles.delete(path),
-    },
-    survivors: {
-      find: async () => ({ running: new Map(), absent: new Map() }),
-      list: refuse,
-      findDamaged: refuse,
-      pack: refuse,
-      change: refuse,
-      stopKrill: refuse,
     },
     auditCas: async () => ({
       cas: [...world.krill.audited],
@@ -237,15 +221,9 @@ const installed = (release: Release) => ({
   imageArchive: async () => '/images.tar',
 });
 
-const refuse = (): never => {
-  throw new Error('the simulated cluster does not have this: test it in the lab');
-};
-
 const notSimulated = {
-  obtainCertificate: refuse,
   readLog: refuse,
   readRunbooks: refuse,
-  memoryOf: refuse,
   jobs: { run: refuse },
   roaSources: refuse,
   currentData: refuse,

@@ -1,9 +1,4 @@
-import type { TaskPorts } from '@krillmanager/agent/logic';
-import { answerEnrolment, type NodePorts } from '@krillmanager/agent/logic';
-import { nodeFacts } from '@krillmanager/agent/machine/node-facts';
-import { writeTerms } from '@krillmanager/agent/machine/recruitment';
-import type { Store } from '@krillmanager/agent/machine/store';
-import { mirrorMount } from '@krillmanager/agent/machine/store';
+import type { NodePorts, TaskPorts } from '@krillmanager/agent/logic';
 import type { Role } from '@krillmanager/core';
 import {
   type Agents,
@@ -19,6 +14,11 @@ import {
   Secret,
 } from '@krillmanager/core';
 import { localStore } from '@krillmanager/host';
+import { answerEnrolment } from '@krillmanager/machine/enrolment/answer-enrolment';
+import { writeTerms } from '@krillmanager/machine/enrolment/enrolment-terms';
+import { nodeFacts } from '@krillmanager/machine/facts/node-facts';
+import type { Store } from '@krillmanager/machine/store';
+import { mirrorMount } from '@krillmanager/machine/store';
 import { storageTls } from '@krillmanager/storage/glusterd/storage-tls';
 import type { FakeCluster, FakeMachine } from '@krillmanager/testkit/fakes/fake-cluster';
 import { FakeHostFiles } from '@krillmanager/testkit/fakes/fake-host-files';
@@ -47,10 +47,7 @@ export interface Surroundings {
   /** What the tasks of a node get from the world. */
   readonly taskPortsAt: (
     ip: Ip,
-  ) => Pick<
-    TaskPorts,
-    'units' | 'certificates' | 'volumeLock' | 'agents' | 'askPeer' | 'askServerPair' | 'jobs'
-  >;
+  ) => Pick<TaskPorts, 'units' | 'certificates' | 'volumeLock' | 'agents' | 'peers' | 'jobs'>;
 }
 
 /** A server with our package: its disk, its fake daemons and its agent. Tests change its fields. */
@@ -143,7 +140,7 @@ export class SimulatedNode {
       ? `${service}: not found`
       : null;
 
-  readonly cleartextOf: TaskPorts['cleartextOf'] = async (remote) =>
+  readonly cleartextOf: TaskPorts['offSite']['cleartextOf'] = async (remote) =>
     this.cleartextRemotes.includes(remote)
       ? { why: 'it is simulated', store: 'store', freeName: 'vault' }
       : null;

@@ -1,56 +1,16 @@
-import type { Probes, Readings, TaskPorts } from '@krillmanager/agent/logic';
+import type { TaskPorts } from '@krillmanager/agent/logic';
 import { capabilitiesOf, dataPatches, systemAccounts, unsentBytes } from '@krillmanager/core';
+import type { Machine } from '@krillmanager/machine/machine';
 import { keyStore } from '@krillmanager/storage/keys/key-store';
 import { isFakePair } from './fake-certificates.ts';
+import type { SimulatedNode } from './simulated-node.ts';
 
-/** The part of a simulated server that its tasks see. */
-export interface TaskHost {
-  readonly machine: Pick<
-    TaskPorts,
-    | 'actions'
-    | 'role'
-    | 'files'
-    | 'local'
-    | 'clock'
-    | 'swarm'
-    | 'pool'
-    | 'mount'
-    | 'glusterd'
-    | 'containers'
-    | 'brick'
-    | 'storageTls'
-    | 'units'
-    | 'certificates'
-    | 'volumeLock'
-    | 'agents'
-    | 'askPeer'
-    | 'askServerPair'
-    | keyof Readings
-    | 'status'
-    | 'release'
-    | 'installationOf'
-    | 'diskFacts'
-    | 'inspectPaths'
-    | 'served'
-    | 'brickSeed'
-    | 'jobs'
-    | 'listening'
-    | 'routes'
-    | 'memoryBytes'
-    | 'brickState'
-    | 'tryImage'
-    | 'cleartextOf'
-  >;
-  /** The agent's log. */
-  readonly log: string[];
-}
-
-const refuse = (): never => {
+export const refuse = (): never => {
   throw new Error('the simulated cluster does not have this: test it in the lab');
 };
 
 /** The simulated Krill has no private keys. The model of bricks has them. */
-export const withoutKeys = ({ local }: Pick<TaskPorts, 'local'>): TaskPorts['keys'] => ({
+const withoutKeys = ({ local }: Pick<TaskPorts, 'local'>): TaskPorts['keys'] => ({
   openStore: async () => keyStore(local, 'simulated'),
   brickFiles: { list: async () => [], read: async () => null },
   hasDataBrick: async () => null,
@@ -66,69 +26,108 @@ export const withoutKeys = ({ local }: Pick<TaskPorts, 'local'>): TaskPorts['key
   },
 });
 
-/** The ports of the agent's tasks. */
-export function simulatedTaskPorts({
-  machine,
-  log,
-}: TaskHost): Omit<TaskPorts, 'isChosen' | 'collectEvents'> {
-  const { clock } = machine;
-  const probes: Omit<Probes, keyof typeof machine> = {
-    resolve: async () => ['192.0.2.1'],
-    reaches: async () => true,
-    listenerUids: async () => [],
-    answers: async () => true,
-    hasFreshTroubles: async () => true,
-    readSupervisorActions: async () => [],
-    readTimeSync: async () => ({ hasService: true, isSynchronised: true }),
-    dockerUnit: { hasFailed: async () => false, stop: refuse, start: refuse },
-    raftState: {
-      saveRoot: async () => undefined,
-      hasCrashed: async () => false,
-      restart: refuse,
-    },
-    checkReverts: async () => null,
-    admissionFaults: () => [],
-    findBricks: async () => ({ running: new Map(), absent: new Map() }),
-    judgeServer: async () => ({}),
-    isPair: isFakePair,
-    countConnections: async () => 0,
-    sysctl: { read: async () => unsentBytes, write: refuse },
-    missingFiles: async () => [],
-    uploadBackups: async () => ({ isOffSite: true, notes: [] }),
-    clusterOfArchive: async () => null,
-    syncGlusterdWrites: async () => undefined,
+type Groups =
+  | 'keys'
+  | 'storage'
+  | 'docker'
+  | 'krill'
+  | 'tls'
+  | 'logs'
+  | 'offSite'
+  | 'server'
+  | 'network'
+  | 'firewall'
+  | 'survivors';
+
+/** The groups of adapters that the agent and the commands of a simulated server share. */
+export const simulatedAdapters = (node: SimulatedNode): Pick<Machine, Groups> => ({
+  keys: withoutKeys(node),
+  survivors: {
+    find: async () => ({ running: new Map(), absent: new Map() }),
+    ...{ list: refuse, findDamaged: refuse, pack: refuse, change: refuse, stopKrill: refuse },
+  },
+  storage: {
+    brickState: async () => node.ownBrick.state(),
     backlog: { hasAtLeast: async () => false, orderFullHeals: refuse },
     setHealSweeps: async () => false,
+    syncGlusterdWrites: async () => undefined,
     readClientMemory: async () => ({ bytes: null, limitBytes: null }),
-    stopKrill: refuse,
-    readKrillPhase: async () => undefined,
-    krillCan: async () => capabilitiesOf(dataPatches),
     krillOnBrick: { identity: async () => null, isSet: refuse, set: refuse, clear: refuse },
-    rotateLogs: async () => undefined,
-    requests: { poll: async () => undefined, metrics: () => [] },
-    readFirewalls: async () => ({ chains: [], server: { addresses: [], interfaces: [] } }),
-    firewall: { apply: async () => undefined, isLoaded: async () => true },
-    accountsOf: async () => systemAccounts.map(({ name, id }) => `${name}:x:${id}`).join('\n'),
-    repairPermissions: async () => ({}),
-    refreshParents: async () => undefined,
-  };
-  return {
-    ...machine,
-    ...probes,
-    keys: withoutKeys(machine),
-    monotonicMs: () => clock.now(),
-    isDegraded: () => false,
-    hasShutOut: () => false,
-    log: (line) => void log.push(line),
-    warn: (line) => void log.push(`! ${line}`),
-    // Heartbeats need sockets.
-    link: {
-      follow: async () => [],
-      health: () => null,
-      seen: () => ({ majority: true, nodes: {} }),
-      sharesTime: () => true,
-    },
+  },
+  docker: {
+    unit: { hasFailed: async () => false, stop: refuse, start: refuse },
+    raftState: { saveRoot: async () => undefined, hasCrashed: async () => false, restart: refuse },
     memoryOf: async () => ({ usedBytes: 0, limitBytes: Number.POSITIVE_INFINITY }),
+  },
+  krill: {
+    stop: refuse,
+    readPhase: async () => undefined,
+    capabilities: async () => capabilitiesOf(dataPatches),
+    hasFreshTroubles: async () => true,
+    readSupervisorActions: async () => [],
+    refreshParents: async () => undefined,
+  },
+  tls: {
     obtainCertificate: async () => 'later',
-  };
-}
+    judgeServer: async () => ({}),
+    isPair: isFakePair,
+  },
+  logs: {
+    rotate: async () => undefined,
+    requests: { poll: async () => undefined, metrics: () => [] },
+  },
+  offSite: {
+    uploadBackups: async () => ({ isOffSite: true, notes: [] }),
+    cleartextOf: node.cleartextOf,
+    clusterOfArchive: async () => null,
+  },
+  server: {
+    memoryBytes: () => node.memoryBytes,
+    readTimeSync: async () => ({ hasService: true, isSynchronised: true }),
+    sysctl: { read: async () => unsentBytes, write: refuse },
+    diskFacts: async () => [{ ...node.disk, freeInodes: 1, totalInodes: 1 }],
+    inspectPaths: async () => node.pathProblems,
+    repairPermissions: async () => ({}),
+    explainUnit: async () => (node.agentActive ? null : 'its unit is stopped'),
+    missingFiles: async () => [],
+    installationOf: async () => node.installation.state,
+    accountsOf: async () => systemAccounts.map(({ name, id }) => `${name}:x:${id}`).join('\n'),
+  },
+  network: {
+    hostName: async () => `host-${node.machine.ip}`,
+    resolve: async () => ['192.0.2.1'],
+    addressTowards: async () => node.machine.ip,
+    serviceAddresses: () => [],
+    routes: async () => node.routes,
+    listening: async () => node.foreignPorts,
+    listenerUids: async () => [],
+    countConnections: async () => 0,
+    reaches: async () => true,
+    answers: async () => true,
+    roundTrip: async () => 0,
+    isForeign: async () => false,
+    losesLargePackets: async () => false,
+  },
+  firewall: {
+    apply: async () => undefined,
+    isLoaded: async () => true,
+    readForeign: async () => ({ chains: [], server: { addresses: [], interfaces: [] } }),
+  },
+});
+
+/** Stands in for the components of the agent that need sockets or a firewall, such as heartbeats. */
+export const withoutSockets: Pick<
+  TaskPorts,
+  'link' | 'isDegraded' | 'hasShutOut' | 'reverts' | 'admission'
+> = {
+  link: {
+    follow: async () => [],
+    health: () => null,
+    seen: () => ({ majority: true, nodes: {} }),
+    sharesTime: () => true,
+  },
+  isDegraded: () => false,
+  hasShutOut: () => false,
+  reverts: { check: async () => null },
+  admission: { faults: () => [] },
+};

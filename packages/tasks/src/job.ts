@@ -9,7 +9,7 @@ import { ourselves, runCommand } from '@krillmanager/host';
 
 /**
  * Work that needs more than a few MB. It runs in a process of its own, so that the agent stays small.
- * Input and output pass as JSON. `cli/src/jobs.ts` lists all jobs.
+ * Input and output pass as JSON. Each subject lists its jobs.
  */
 export interface Job<Input, Output, Context = never> {
   /** The process is `krillmanager job NAME`. */

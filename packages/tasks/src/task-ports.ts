@@ -10,16 +10,17 @@ import type {
 import type { ServedFiles } from '@krillmanager/host';
 import type { Jobs } from './job.ts';
 import type { Link } from './link.ts';
-import type { SubjectReadings } from './readings.ts';
 import type { SchedulerPorts } from './scheduler.ts';
+import type { SharedState } from './state.ts';
 
 /**
  * What every task can use. Each subject adds its own adapters in its `tasks/ports.ts`.
- * A task picks its part, so its test needs no more.
+ * `state`, `link` and every function without a promise read memory. The other ports ask the server.
  */
-export interface TaskPorts extends SchedulerPorts, SubjectReadings {
+export interface TaskPorts extends SchedulerPorts {
+  readonly state: Readonly<SharedState>;
   readonly role: Role;
-  /** The volume, or a mirror's directory. */
+  /** The volume, or a mirror's directory. A file is read again only after a change of the brick. */
   readonly files: VolumeFiles & RecordFiles;
   /** This server's own disk. */
   readonly local: HostFiles;

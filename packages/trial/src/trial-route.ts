@@ -23,8 +23,8 @@ import {
   until,
   writable,
 } from '@krillmanager/core';
+import type { Route } from '@krillmanager/host';
 import { askAgent } from '@krillmanager/peers/cluster-port/ask-agent';
-import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
 import { readIdentity } from '@krillmanager/peers/cluster-port/identity';
 import { keptSigners } from '@krillmanager/supervisor/trial/try-krill';
 import { missingFiles } from './missing-files.ts';

@@ -1,9 +1,9 @@
 import { text } from 'node:stream/consumers';
 import type { Containers, Ip, Release, ServiceName } from '@krillmanager/core';
 import { mebibyte, messageOf, minuteMs, printable } from '@krillmanager/core';
+import type { Route } from '@krillmanager/host';
 import { runContainer } from '@krillmanager/host';
 import { type AskingMachine, askNode } from '@krillmanager/peers/cluster-port/ask-agent';
-import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
 
 /** Each prints its version. */
 const programs: Readonly<Record<ServiceName, readonly string[]>> = {

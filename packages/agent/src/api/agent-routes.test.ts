@@ -11,6 +11,7 @@ function scene(spare: DrainSafety | null = null) {
   const asked = { facts: 0, status: 0 };
   const machine = {
     clock: { now: () => 0, sleep: nothing },
+    network: { listening: none },
     containers: {
       list: none,
       singletons: none,
@@ -45,7 +46,7 @@ function scene(spare: DrainSafety | null = null) {
 test.each([
   ['/facts', 'facts'],
   ['/status', 'status'],
-] as const)('many requests to %s cause only one look at the node', async (path, what) => {
+] as const)('many requests to %s cause only one observation of the node', async (path, what) => {
   const { asked, routes } = scene();
   const flood = Array.from({ length: 100 }, () => routes[path]?.(new URLSearchParams()));
   await Promise.all(flood);

@@ -1,8 +1,8 @@
 import type { NodeStatus } from '@krillmanager/core';
+import { answerEnrolment } from '@krillmanager/machine/enrolment/answer-enrolment';
+import { collectFacts, type Machine } from '@krillmanager/machine/machine';
 import { nextAnswer, sharedAnswer } from '@krillmanager/peers/limit-answers';
 import type { DrainSafety } from '@krillmanager/plan';
-import { answerEnrolment } from '../machine/enrolment.ts';
-import { collectFacts, type Machine } from '../machine/machine.ts';
 import type { WakeUp } from '../reconcile/wake-up.ts';
 import type { Routes } from './serve.ts';
 

@@ -1,16 +1,16 @@
 import type { NodeStatus } from '@krillmanager/core';
 import { describeDistance, ownAddress } from '@krillmanager/core';
 import { shortestRoundTrips } from '@krillmanager/health/heartbeats/seen-nodes';
+import type { Machine } from '@krillmanager/machine/machine';
 import {
   checkDrainSafety,
   type DrainSafety,
   managerCountFor,
   observeDrainSafety,
 } from '@krillmanager/plan';
-import type { Machine } from '../machine/machine.ts';
 import type { Tick } from '../reconcile/loop.ts';
 import { statusNow } from '../status/status-now.ts';
-import type { AgentParts, AgentState } from './agent-parts.ts';
+import type { Agent } from '../tasks/agent.ts';
 
 /** Whether this server can be spared; null if it is in no cluster. */
 export async function readDrainSafety(
@@ -26,19 +26,17 @@ export async function readDrainSafety(
 }
 
 /** The status of this node; null before the agent's first observation. */
-export async function agentStatus(
-  { tick, observationFault, doing, portFaults }: AgentState,
-  parts: Omit<AgentParts, 'state' | 'wakeUp' | 'probes' | 'reverts' | 'status'>,
-): Promise<NodeStatus | null> {
+export async function agentStatus(agent: Agent): Promise<NodeStatus | null> {
+  const { tick, observationFault, doing, peerTable } = agent.state;
   if (tick === null) return null;
-  const { machine, release, tasks, link, serving, freshness, readings } = parts;
+  const { installedRelease, tasks, link, serving, freshness, portFaults } = agent;
   const taskResults = tasks.sources();
-  const latencyNote = describeDistance(shortestRoundTrips(readings.peerTable));
+  const latencyNote = describeDistance(shortestRoundTrips(peerTable));
   const health = link.health();
   const shutOut = health?.shutOut();
-  const status = await statusNow(machine, {
+  const status = await statusNow(agent, {
     ...taskResults,
-    release: release.release,
+    release: installedRelease.release,
     tick,
     doing,
     serving,

@@ -1,16 +1,15 @@
-/** Connects the routes to the agent's parts, and says which caller gets which routes. */
+/** Connects the routes to the agent's components, and says which caller gets which routes. */
 import { hostname } from 'node:os';
 import { agentPort, ownAddress } from '@krillmanager/core';
 import { barrierNameIn } from '@krillmanager/health/heartbeats/barrier-peers';
-import { reportSighting } from '@krillmanager/health/witnesses/krill-seen';
+import { reportLastSeen } from '@krillmanager/health/witnesses/krill-seen';
 import { floatingAddresses, monotonicMs, readServedVersion } from '@krillmanager/host';
 import { askPlain } from '@krillmanager/peers/plain-port';
 import { keptContext } from '@krillmanager/tls/certificates/kept-context';
-import { krillImagePath, krillImageRoute } from '@krillmanager/trial/try-image';
 import { historySchema } from '../status/history.ts';
 import { readSyncHealth } from '../status/serving-watch.ts';
+import type { Agent } from '../tasks/agent.ts';
 import { admitKnown, knownCallers } from './admit-known.ts';
-import type { AgentParts } from './agent-parts.ts';
 import { agentRoutes, decisiveRoutes } from './agent-routes.ts';
 import { readDrainSafety } from './agent-status.ts';
 import { clusterRoutes } from './cluster-routes.ts';
@@ -23,51 +22,37 @@ import { readyRoute } from './ready-route.ts';
 import { httpServer } from './serve.ts';
 import { statusPage } from './status-page/status-page.ts';
 
-export function routesByCaller(parts: AgentParts) {
-  const { machine, release, readings, wakeUp, link, reverts, probes, freshness, tasks } = parts;
-  const node = nodeRoutes(parts);
-  const control = controlRoutes(machine.actions, tasks.collectEvents, machine.clock, (ip) =>
+export function routesByCaller(agent: Agent) {
+  const { actions, clock, link, freshness, tasks } = agent;
+  const node = nodeRoutes(agent);
+  const control = controlRoutes(actions, tasks.collectEvents, clock, (ip) =>
     link.health()?.readmit(ip),
   );
   return {
     /** Port 9655, without TLS. */
     plain: {
       ...node,
-      ...readinessRoute(parts),
-      ...metricsRoutes(parts),
-      ...pageRoutes(parts),
-      ...healthRoute({ ...machine, status: parts.status }),
+      ...readinessRoute(agent),
+      ...metricsRoutes(agent),
+      ...pageRoutes(agent),
+      ...healthRoute(agent),
     },
     /** The socket for every account on this server. */
     local: decisiveRoutes(node),
     /** The socket for root. */
     root: control,
     /** Port 9654, behind mutual TLS. */
-    peers: {
-      ...clusterRoutes(machine, release, {
-        ...decisiveRoutes(node),
-        ...control,
-        '/serving': async () => ({ status: 200, body: await freshness.report() }),
-      }),
-      ...reverts.routes,
-      ...parts.admission.routes,
-      [krillImagePath]: krillImageRoute(
-        () => probes.tryImage('krill'),
-        () => {
-          readings.setImageSuspect(true);
-          wakeUp.request();
-        },
-      ),
-    },
+    peers: clusterRoutes(agent, {
+      ...decisiveRoutes(node),
+      ...control,
+      '/serving': async () => ({ status: 200, body: await freshness.report() }),
+    }),
   };
 }
 
 /** They do not listen yet. The server for peers belongs to the cluster's link. */
-export function agentServers(
-  { machine, state }: AgentParts,
-  routes: ReturnType<typeof routesByCaller>,
-) {
-  const access = { ...machine, admitted: () => state.tick?.view?.volume?.admitted ?? [] };
+export function agentServers(agent: Agent, routes: ReturnType<typeof routesByCaller>) {
+  const access = { ...agent, admitted: () => agent.state.tick?.view?.volume?.admitted ?? [] };
   return {
     plain: httpServer(routes.plain, admitKnown(access), knownCallers(access)),
     local: httpServer(routes.local),
@@ -75,10 +60,11 @@ export function agentServers(
   };
 }
 
-const nodeRoutes = ({ machine, release, state, readings, wakeUp, link, status }: AgentParts) =>
-  agentRoutes({
-    machine,
-    release: release.release,
+function nodeRoutes(agent: Agent) {
+  const { state, wakeUp, link, status } = agent;
+  return agentRoutes({
+    machine: agent,
+    release: agent.installedRelease.release,
     wakeUp,
     status,
     doing: () => state.doing,
@@ -88,74 +74,67 @@ const nodeRoutes = ({ machine, release, state, readings, wakeUp, link, status }:
       serves: await readServedVersion(),
       hostname: hostname(),
       floating: floatingAddresses(),
-      pause: machine.actions.pause(),
-      ...reportSighting(readings.krillSighting(), monotonicMs()),
-      barrierName: barrierNameIn(await readSyncHealth(), machine.clock.now()),
+      pause: agent.actions.pause(),
+      ...reportLastSeen(state.krillLastSeen, monotonicMs()),
+      barrierName: barrierNameIn(await readSyncHealth(), agent.clock.now()),
     }),
-    spare: () => readDrainSafety(machine, state.tick),
+    spare: () => readDrainSafety(agent, state.tick),
   });
+}
 
-const readinessRoute = ({
-  machine,
-  state,
-  readings,
-  serving,
-  link,
-  freshness,
-  status,
-}: AgentParts) =>
+const readinessRoute = ({ state, serving, link, freshness, status, clock }: Agent) =>
   readyRoute({
     serving,
     status,
     view: () => state.tick?.view ?? null,
-    isForeign: () => readings.peerState().isForeign,
+    isForeign: () => state.peerVerdict.isForeign,
     isCutOff: link.isCutOff,
     isDrainedByPeers: () => link.health()?.isDrained() === true,
-    isDiskStalled: readings.isDiskStalled,
+    isDiskStalled: () => state.isDiskStalled,
     // On a stalled disk, the last status may be old.
     faults: () => [
       ...freshness.faults(),
-      ...readings.nodeFaults().filter(({ code }) => code !== 'node-aside'),
+      ...state.nodeFaults.filter(({ code }) => code !== 'node-aside'),
     ],
     doing: () => state.doing,
-    clock: machine.clock,
+    clock,
   });
 
 const metricsRoutes = ({
-  machine,
-  release,
   state,
-  readings,
   link,
-  probes,
   tasks,
   status,
-}: AgentParts) =>
+  logs,
+  local,
+  clock,
+  installedRelease,
+}: Agent) =>
   monitoringRoutes({
     status,
     settings: () => state.tick?.view.localState.settings ?? null,
-    refreshed: release.refreshed,
+    refreshed: installedRelease.refreshed,
     others: () => link.seen().nodes,
-    disks: readings.disks,
-    copies: () => readings.storageState().bricks,
+    disks: () => state.disks,
+    copies: () => state.storage.bricks,
     usage: serviceUsage,
-    requests: probes.requests,
+    requests: logs.requests,
     tasks: () => [...tasks.metrics(), ...(link.health()?.metrics() ?? [])],
-    krill: krillMetrics(machine.local, keptContext()),
-    clock: machine.clock,
+    krill: krillMetrics(local, keptContext()),
+    clock,
   });
 
-function pageRoutes({ machine, release, state, readings }: AgentParts) {
+function pageRoutes({ state, clock, addresses, agents, installedRelease }: Agent) {
   const nodes = () => state.tick?.view.localState.settings?.nodes ?? [];
   return statusPage({
     nodes,
-    templates: release.templates,
-    clock: machine.clock,
+    templates: installedRelease.templates,
+    clock,
     doing: () => state.doing,
-    self: () => ownAddress(nodes(), machine.addresses()),
-    status: async (ip) => (await machine.agents.plainStatus(ip))?.unverified ?? null,
+    self: () => ownAddress(nodes(), addresses()),
+    status: async (ip) => (await agents.plainStatus(ip))?.unverified ?? null,
     history: async (ip) =>
       (await askPlain(historySchema, ip, agentPort, '/history'))?.unverified ?? null,
-    ownHistory: readings.history,
+    ownHistory: () => state.history,
   });
 }

@@ -3,11 +3,10 @@ import { ownFitness, type SeenNode, sharesTime } from '@krillmanager/health/fail
 import { lastHeartbeats, seenPeer } from '@krillmanager/health/heartbeats/seen-nodes';
 import { healthProtocol } from '@krillmanager/health/shut-out/health-frames';
 import { type PeerWatch, type WatchPorts, watchPeers } from '@krillmanager/health/watch-peers';
+import type { Route } from '@krillmanager/host';
 import { monotonicMs } from '@krillmanager/host';
-import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
 import type { NodeState } from '@krillmanager/peers/cluster-port/heartbeat-frame';
 import type { IdentityPorts } from '@krillmanager/peers/cluster-port/identity';
-import { reading } from '@krillmanager/tasks';
 import { nodeListAge } from '../reconcile/node-list-age.ts';
 import type { View } from '../reconcile/view.ts';
 import { type LeaderPorts, leaderDuties } from './leadership.ts';
@@ -16,8 +15,7 @@ import { portKeeper } from './port-keeper.ts';
 export type LinkPorts = IdentityPorts &
   LeaderPorts &
   WatchPorts & {
-    readonly isKrillPortTaken: () => boolean;
-    readonly isKrillImageDamaged: () => boolean;
+    readonly state: { readonly isKrillPortTaken: boolean; readonly isKrillImageDamaged: boolean };
   };
 
 export type ClusterLink = ReturnType<typeof clusterLink>;
@@ -36,8 +34,10 @@ export function clusterLink(ports: LinkPorts) {
   let fitnessFault: Fault | null = null;
   /** The nodes without Krill's port, as the loop last heard of them. */
   let lastPortConflicts = '';
-  const [swarmDrained, setSwarmDrained] = reading<readonly Ip[]>([]);
-  const lead = leaderDuties(ports, setSwarmDrained);
+  let swarmDrained: readonly Ip[] = [];
+  const lead = leaderDuties(ports, (drained) => {
+    swarmDrained = drained;
+  });
   const port = portKeeper(ports);
 
   const majority = (): boolean => peers?.heartbeats.seesMajority() ?? false;
@@ -45,8 +45,8 @@ export function clusterLink(ports: LinkPorts) {
     volume: lastView?.volume != null,
     manager: lastView !== null && managesSwarm(lastView),
     majority: majority(),
-    ...(ports.isKrillPortTaken() && { krillPortTaken: true }),
-    ...(ports.isKrillImageDamaged() && { krillImageDamaged: true }),
+    ...(ports.state.isKrillPortTaken && { krillPortTaken: true }),
+    ...(ports.state.isKrillImageDamaged && { krillImageDamaged: true }),
   });
   const seenNodes = (): readonly SeenNode[] =>
     nodes.map((ip) => ({
@@ -101,7 +101,7 @@ export function clusterLink(ports: LinkPorts) {
     }
     if (view.volume !== null && view.swarm?.leader === true)
       await lead(view, own, majority() ? seenNodes() : null);
-    else setSwarmDrained([]);
+    else swarmDrained = [];
     return fitnessFault === null ? [] : [fitnessFault];
   };
 
@@ -113,7 +113,7 @@ export function clusterLink(ports: LinkPorts) {
     withKrillPortTaken,
     areBricksInSync: (): boolean =>
       lastView?.volume != null && (peers?.health.areBricksInSync() ?? false),
-    swarmDrained,
+    swarmDrained: () => swarmDrained,
     /** Null while the node has no heartbeats. */
     health: (): Pick<
       PeerWatch['health'],

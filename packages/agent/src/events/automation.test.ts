@@ -2,6 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { dayMs, hourMs, mebibyte, minuteMs, paths, rootOnly } from '@krillmanager/core';
+import { readSupervisorActions } from '@krillmanager/machine/krill/supervisor-reports';
 import { actionsOf } from '@krillmanager/supervisor/actions';
 import { krillPathsBelow } from '@krillmanager/supervisor/paths';
 import { FakeHostFiles } from '@krillmanager/testkit/fakes/fake-host-files';
@@ -10,7 +11,7 @@ import * as fc from 'fast-check';
 import { repairSwarmState } from '../tasks/swarm/swarm-state.ts';
 import { tryTasks } from '../tasks/testing/try-tasks.ts';
 import { type Automation, openAutomation } from './automation.ts';
-import { eventCollector, readSupervisorActions } from './collect-events.ts';
+import { eventCollector } from './collect-events.ts';
 
 function newNode() {
   const local = new FakeHostFiles();
@@ -131,7 +132,7 @@ test("each of the supervisor's actions is counted once, and it cannot record the
       clock,
       actions,
       warn: () => undefined,
-      readSupervisorActions: () => readSupervisorActions(dirname(krillPaths.actions)),
+      krill: { readSupervisorActions: () => readSupervisorActions(dirname(krillPaths.actions)) },
     });
     await Promise.all([collect(), collect()]);
     await actions.save();
@@ -159,9 +160,11 @@ test(
         const { poll } = tryTasks(repairSwarmState, {
           actions,
           clock,
-          raftState: {
-            hasCrashed: async () => true,
-            restart: async () => void deletedAtMs.push(node.nowMs),
+          docker: {
+            raftState: {
+              hasCrashed: async () => true,
+              restart: async () => void deletedAtMs.push(node.nowMs),
+            },
           },
           link: { seen: () => ({ majority: true, nodes: { b: manager, c: manager } }) },
         });

@@ -31,8 +31,11 @@ import {
 import { imagesToLoad, loadImages } from '@krillmanager/docker';
 import type { FormerCluster, LocalStore } from '@krillmanager/host';
 import { makeAccessLog } from '@krillmanager/logs/log-rotation';
+import {
+  expireGeneratedSecret,
+  forgetTerms,
+} from '@krillmanager/machine/enrolment/enrolment-terms';
 import { type JoinRequest, requestPath } from '@krillmanager/peers/cluster-port/requests';
-import { expireGeneratedSecret, forgetTerms } from '../machine/recruitment.ts';
 import type { NodePorts } from './node-ports.ts';
 import { reloadNginx } from './reload-nginx.ts';
 import type { FileChange } from './view.ts';

@@ -1,7 +1,7 @@
 import type { Actions, Agents, Ip, ServerPair, VolumeFiles } from '@krillmanager/core';
 import type { Lag } from '@krillmanager/health/lag/lag';
 import type { MembershipWatch } from '@krillmanager/health/membership/membership-watch';
-import type { Machine } from '../machine/machine.ts';
+import type { Machine } from '@krillmanager/machine/machine';
 import type { ImageReload } from './view.ts';
 
 /** The adapters ("ports") through which the reconcile loop observes and changes its node. */

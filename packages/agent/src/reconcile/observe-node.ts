@@ -21,8 +21,8 @@ import {
 } from '@krillmanager/core';
 import { imagesToLoad } from '@krillmanager/docker';
 import type { LocalState, LocalStore } from '@krillmanager/host';
+import { checkSeal, readTerms, type Seal } from '@krillmanager/machine/enrolment/enrolment-terms';
 import { isDrained, selfOf } from '@krillmanager/tasks';
-import { checkSeal, readTerms, type Seal } from '../machine/recruitment.ts';
 import { drainedSpec, withBackupUpstreams, withoutIpv6 } from './adapt-spec.ts';
 import { isRepositoryUnreadable } from './decide/follow-peers.ts';
 import type { NodePorts } from './node-ports.ts';

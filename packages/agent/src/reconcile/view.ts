@@ -20,8 +20,8 @@ import type {
 } from '@krillmanager/core';
 import type { Lag } from '@krillmanager/health/lag/lag';
 import type { Standing } from '@krillmanager/health/membership/membership-watch';
+import type { Seal } from '@krillmanager/machine/enrolment/enrolment-terms';
 import type { NodeView, VolumeRecords } from '@krillmanager/tasks';
-import type { Seal } from '../machine/recruitment.ts';
 
 /** A file of the serving stack whose local copy is missing or outdated. */
 export interface FileChange {

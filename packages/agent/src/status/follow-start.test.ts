@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
+import { readKrillStart } from '@krillmanager/machine/krill/supervisor-reports';
 import {
   describeStart,
   describeTestbed,
@@ -8,7 +9,6 @@ import {
 } from '@krillmanager/supervisor/watch/follow-start';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { waitUntil } from '@krillmanager/testkit/until';
-import { readKrillStart } from './supervisor-reports.ts';
 
 let directory: string;
 

@@ -6,10 +6,10 @@ import {
   paths,
 } from '@krillmanager/core';
 import { readReport, tcpAnswers } from '@krillmanager/host';
+import type { Machine } from '@krillmanager/machine/machine';
 import { lastIfLate } from '@krillmanager/peers/limit-answers';
 import { selfOf } from '@krillmanager/tasks';
 import type { ContextOf } from '@krillmanager/tls/certificates/kept-context';
-import type { Machine } from '../machine/machine.ts';
 import type { View } from '../reconcile/view.ts';
 import { ageingOf, withoutPublishersAgeing } from './read-ageing.ts';
 import { type ServedContent, servedContent, servedKrillProxy } from './served-content.ts';

@@ -10,19 +10,19 @@ import {
   parseServedRanges,
 } from '@krillmanager/core';
 import { listenerUids, readHeldUpdate, readRsyncVersion, within } from '@krillmanager/host';
-import type { Machine } from '../machine/machine.ts';
+import {
+  readCaReport,
+  readKrillRefusal,
+  readKrillStart,
+  readKrillTroubles,
+} from '@krillmanager/machine/krill/supervisor-reports';
+import type { Machine } from '@krillmanager/machine/machine';
 import { failureOf, isStuck, type Tick } from '../reconcile/loop.ts';
 import { nodeListAge } from '../reconcile/node-list-age.ts';
 import { servingSinceMsOf } from './history.ts';
 import { nodeStatus } from './node-status.ts';
 import { hasServices, readSyncHealth, type ServingWatch } from './serving-watch.ts';
 import type { StatusSources } from './status-sources.ts';
-import {
-  readCaReport,
-  readKrillRefusal,
-  readKrillStart,
-  readKrillTroubles,
-} from './supervisor-reports.ts';
 
 /** What the agent already knows. */
 interface AgentFindings

@@ -6,9 +6,9 @@ import {
 } from '@krillmanager/health/step-aside/step-aside';
 import { withoutOverlap } from '@krillmanager/health/without-overlap';
 import { applyNftRules, monotonicMs } from '@krillmanager/host';
+import type { Machine } from '@krillmanager/machine/machine';
 import { lastIfLate } from '@krillmanager/peers/limit-answers';
 import { isDrained, selfOf } from '@krillmanager/tasks';
-import type { Machine } from '../machine/machine.ts';
 import type { View } from '../reconcile/view.ts';
 import { isReached, isReady } from './readiness.ts';
 import { isSyncAlive } from './service-health.ts';

@@ -5,7 +5,7 @@ import type { View } from '../reconcile/view.ts';
 import type { TaskPorts } from './task-ports.ts';
 
 /** Keeps the port and the heartbeats between agents, and on the leader its duties. */
-export const keepLink = ({ link }: Pick<TaskPorts, 'link'>): Task<View> => ({
+export const keepLink = ({ link }: TaskPorts): Task<View> => ({
   name: 'link',
   roles: membersOnly,
   everyMs: 0,

@@ -29,10 +29,6 @@ function keeperOf(change: Partial<AuditRecord> = {}, cas: readonly CaAudit[] = [
     release: () => 'r',
     served: { rsync: version, rrdp: version },
     isChosen: () => scene.isChosen,
-    refreshParents: async (ca: string) => {
-      if (krill.isAway) throw new Error('no answer');
-      krill.asked.push(ca);
-    },
     jobs: jobDoes(auditJob, async () => {
       const [{ nowMs }, state] = [scene, `r s ${scene.serial}`];
       scene.seconds.push((nowMs - dayMs) / 1000);
@@ -40,6 +36,12 @@ function keeperOf(change: Partial<AuditRecord> = {}, cas: readonly CaAudit[] = [
       record = JSON.stringify({ ...found, triedAtMs: nowMs, state, cpuMs: 100, ...change });
       return { failure: null };
     }),
+    krill: {
+      refreshParents: async (ca: string) => {
+        if (krill.isAway) throw new Error('no answer');
+        krill.asked.push(ca);
+      },
+    },
   });
   const pass = async (minutes: number, isChosen = true) => {
     for (const end = scene.nowMs + minutes * minuteMs; scene.nowMs < end; scene.nowMs += 5000) {

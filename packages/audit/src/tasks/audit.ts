@@ -24,19 +24,16 @@ import {
   readRecord,
   uncheckedForMs,
 } from '@krillmanager/core';
-import type { NodeView, Task } from '@krillmanager/tasks';
+import type { NodeView, SharedState, Task, Writes } from '@krillmanager/tasks';
 import { isRunning as areServicesStarted } from '@krillmanager/tasks';
 import { auditFingerprint } from '../audit-fingerprint.ts';
 import { auditJob } from '../jobs.ts';
 import type { AuditTaskPorts } from './ports.ts';
 
-type AuditPorts = Pick<
-  AuditTaskPorts,
-  'files' | 'clock' | 'jobs' | 'served' | 'release' | 'setKeysSinceMs' | 'refreshParents' | 'log'
->;
+type AuditPorts = AuditTaskPorts & Writes<SharedState, 'keysSinceMs'>;
 
 export function auditTasks(ports: AuditPorts): readonly Task[] {
-  const { files, clock, jobs, served, release, setKeysSinceMs } = ports;
+  const { files, clock, jobs, served, release, state } = ports;
   let record = noAudit;
   let hasInputChanged = false;
   let hasContent = false;
@@ -58,7 +55,7 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
       const auditedFingerprint = record.state;
       hasInputChanged = auditedFingerprint !== (await auditFingerprint(release(), served));
       // The backup task makes an extra backup if the CAs' keys are newer than its last one.
-      setKeysSinceMs(record.keysSinceMs);
+      state.keysSinceMs = record.keysSinceMs;
       if (record.summary !== null || settings === null) awaitedSinceMs = clock.now();
       const { faults, note } = judgeAudit(record, clock.now(), awaitedSinceMs);
       return { faults, notes: note === null ? [] : [note], status: { audit: record.summary } };
@@ -115,7 +112,7 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
       for (const ca of casWithChangedResources()) {
         const refreshedAgoMs = clock.now() - (refreshedAtMs.get(ca) ?? 0);
         if (isFresh(refreshedAgoMs, auditEveryMs)) continue;
-        await ports.refreshParents(ca);
+        await ports.krill.refreshParents(ca);
         refreshedAtMs.set(ca, clock.now());
         ports.log(`CA ${ca} asks its parents, because one of them publishes other resources`);
       }

@@ -8,11 +8,7 @@ import type { AuditTaskPorts } from './ports.ts';
  * they are derived from the changes of its state.
  * @returns a function to call regularly with the held update, or with null if there is none
  */
-export function holdEventRecorder({
-  actions,
-  served,
-  clock,
-}: Pick<AuditTaskPorts, 'actions' | 'served' | 'clock'>) {
+export function holdEventRecorder({ actions, served, clock }: AuditTaskPorts) {
   const startedAtMs = clock.now();
   let previous: { readonly held: HeldUpdate; readonly servedSession: string | undefined } | null =
     null;

@@ -14,12 +14,7 @@ export const reviewEveryMs = minuteMs;
 /** How often a review may fetch certificates from the repositories of parent CAs. */
 const askParentsEveryMs = 2 * minuteMs;
 
-export function throttledAcceptor({
-  files,
-  clock,
-  actions,
-  served,
-}: Pick<AuditTaskPorts, 'files' | 'clock' | 'actions' | 'served'>) {
+export function throttledAcceptor({ files, clock, actions, served }: AuditTaskPorts) {
   let lastAcceptance = { serial: 0, atMs: -Infinity };
   /** @param because null if no event is to be recorded */
   return async (held: HeldUpdate, because: string | null): Promise<void> => {
@@ -37,7 +32,7 @@ export function throttledAcceptor({
   };
 }
 
-export function throttledReviewer(ports: Pick<AuditTaskPorts, 'clock' | 'jobs'>) {
+export function throttledReviewer(ports: AuditTaskPorts) {
   const { clock } = ports;
   let lastReview = { atMs: -Infinity, cooldownMs: 0, parentsAskedAtMs: -Infinity };
   const isInCooldown = (atMs: number) => isFresh(atMs - lastReview.atMs, lastReview.cooldownMs);

@@ -67,7 +67,7 @@ function holdingCluster(changes: object = {}) {
       held,
       keeper,
       view,
-      shown: () => ({ ...held(), ...keeper.ports.holdReview() }),
+      shown: () => ({ ...held(), ...keeper.ports.state.holdReview }),
     });
   };
   const nodes = [nodeAt(0), nodeAt(1), nodeAt(2)] as const;

@@ -28,7 +28,7 @@ import {
   readRecord,
   statusOfAll,
 } from '@krillmanager/core';
-import type { Task } from '@krillmanager/tasks';
+import type { SharedState, Task, Writes } from '@krillmanager/tasks';
 import { selfOf } from '@krillmanager/tasks';
 import { readLeaseEndMs } from '../hold/restore-lease.ts';
 import { holdEventRecorder } from './hold-events.ts';
@@ -37,16 +37,13 @@ import { belongsToHold, type HoldRecord, holdSchema } from './hold-record.ts';
 import { reviewEveryMs, throttledAcceptor, throttledReviewer } from './hold-throttle.ts';
 import type { AuditTaskPorts } from './ports.ts';
 
-type HoldPorts = Pick<
-  AuditTaskPorts,
-  'files' | 'local' | 'clock' | 'agents' | 'served' | 'jobs' | 'setHoldReview' | 'actions'
->;
+type HoldPorts = AuditTaskPorts & Writes<SharedState, 'holdReview'>;
 
 /** Accept this much before the deadline, so that the update is served by the announced time. */
 const leadMs = 30_000;
 
 export function watchHold(ports: HoldPorts): Task {
-  const { files, clock, served, setHoldReview } = ports;
+  const { files, clock, served, state } = ports;
   let notes: readonly string[] = [];
   let record: HoldRecord | null = null;
   let maxDelayMs = 0;
@@ -119,7 +116,7 @@ export function watchHold(ports: HoldPorts): Task {
       if (held === null || settings === null || self === null || settings.stopped) {
         record = null;
         notes = [];
-        setHoldReview({});
+        state.holdReview = {};
         return {};
       }
       maxDelayMs = holdDelayMinutes(settings) * minuteMs;
@@ -128,11 +125,11 @@ export function watchHold(ports: HoldPorts): Task {
       const updateStatus = (): void => {
         // krillsync ends the hold itself at `held.endsAt`, before served manifests expire.
         const isDeadlineFirst = deadlineAtMs() < (held.endsAt ? Date.parse(held.endsAt) : Infinity);
-        setHoldReview({
+        state.holdReview = {
           ...(record && { review: record.review }),
           ...(isDeadlineFirst && { endsAt: new Date(deadlineAtMs()).toISOString() }),
           ...(backup && { backup: join(settings.backup.directory, backup) }),
-        });
+        };
       };
       // Update the status before the review, too, because that may take minutes.
       updateStatus();

@@ -77,8 +77,8 @@ test('the probe reports no stale fault after a first start or a fault of a servi
   scene.serves = false;
   expect(await codesAfter(9)).toEqual([]);
   scene.serves = true;
-  tried.ports.setNodeFaults([fault('rsyncd-full', '', '')]);
+  tried.ports.state.nodeFaults = [fault('rsyncd-full', '', '')];
   expect(await codesAfter(9)).toEqual([]);
-  tried.ports.setNodeFaults([]);
+  tried.ports.state.nodeFaults = [];
   expect(await codesAfter(2)).toEqual([]);
 });

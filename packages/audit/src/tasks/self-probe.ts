@@ -29,11 +29,7 @@ class NotServed extends Error {
  * load balancers' check `/ready` ignores the result, because one cause would take out all nodes at
  * once.
  */
-export function checkServing({
-  jobs,
-  served,
-  nodeFaults,
-}: Pick<AuditTaskPorts, 'jobs' | 'served' | 'nodeFaults'>): Task {
+export function checkServing({ jobs, served, state }: AuditTaskPorts): Task {
   /** Consecutive failures of deltas. A single one is not reported: a reboot can cause it. */
   let deltaFailures = 0;
   let lastDeltaProblem: string | null = null;
@@ -50,7 +46,7 @@ export function checkServing({
       ['nginx', 'rsyncd'].every((name) =>
         containers?.some((container) => container.name === name && container.running),
       ) &&
-      !nodeFaults().some(({ code }) => rootCauseCodes.includes(code)) &&
+      !state.nodeFaults.some(({ code }) => rootCauseCodes.includes(code)) &&
       (await served.rrdp(notificationName(localState.settings))) !== null,
     run: async () => {
       const { problem, problemCode, deltaProblem } = await jobs.run(probeSelfJob, undefined);

@@ -7,8 +7,8 @@
 import { basename } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { count, hourMs, type Ip, type Ports } from '@krillmanager/core';
+import type { Route } from '@krillmanager/host';
 import type { AskingMachine } from '@krillmanager/peers/cluster-port/ask-agent';
-import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
 import { readNames, requestNode } from '@krillmanager/peers/cluster-port/request-node';
 import type { Jobs } from '@krillmanager/tasks';
 import { backupJob, deleteOwnBackupsJob, ownBackupsJob } from '../jobs.ts';

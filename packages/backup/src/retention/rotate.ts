@@ -9,7 +9,9 @@ import { backupsIn, surplusBackups } from './list-backups.ts';
  * cluster's backups stay, too: the directory may have outlasted a reinstallation.
  */
 export async function deleteOldBackups(
-  ports: Parameters<typeof keptBackups>[0] & { readonly clusterOfArchive: typeof clusterOfArchive },
+  ports: Parameters<typeof keptBackups>[0] & {
+    readonly offSite: { readonly clusterOfArchive: typeof clusterOfArchive };
+  },
   settings: ClusterSettings,
   cluster: string | undefined,
 ): Promise<void> {
@@ -17,7 +19,7 @@ export async function deleteOldBackups(
   const kept = await keptBackups(ports, settings);
   const ownNames: string[] = [];
   for (const { name } of await backupsIn(ports, directory)) {
-    const origin = await ports.clusterOfArchive(join(directory, name));
+    const origin = await ports.offSite.clusterOfArchive(join(directory, name));
     if (origin === null || origin === cluster) ownNames.push(name);
   }
   for (const name of surplusBackups(ownNames, keep)) {

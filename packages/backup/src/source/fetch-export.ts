@@ -10,9 +10,9 @@ import {
   supervisorReports,
   UserError,
 } from '@krillmanager/core';
+import type { Route } from '@krillmanager/host';
 import { errorCode, keepMemorySmall, withoutLinks } from '@krillmanager/host';
 import { type AskingMachine, askNode } from '@krillmanager/peers/cluster-port/ask-agent';
-import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
 import { exportAtRest } from '@krillmanager/supervisor/export/export-at-rest';
 
 export const exportPath = '/krill-copy';

@@ -53,7 +53,11 @@ function keeper(own = nodes[1], change: object = {}, records = new Map<string, s
     await writeFile(join(directory, `backup-${stamp.slice(0, 15)}.tgz`), '');
     return 'made' as const;
   };
-  const uploadBackups: BackupTaskPorts['uploadBackups'] = async (to, archives, local) => {
+  const uploadBackups: BackupTaskPorts['offSite']['uploadBackups'] = async (
+    to,
+    archives,
+    local,
+  ) => {
     if (state.cleartext) throw new CleartextRemote(to.remote, state.cleartext);
     if (state.isAway) throw new Error('rclone: no route to host');
     const name = archives.at(-1)?.name;
@@ -65,7 +69,6 @@ function keeper(own = nodes[1], change: object = {}, records = new Map<string, s
     return { isOffSite: true, notes: [] };
   };
   const kept = tryTasks(backupTasks, {
-    clusterOfArchive: async (file: string) => (await readFile(file, 'utf8')) || null,
     local: {
       ...hostFiles(),
       read: async (path) => records.get(path) ?? null,
@@ -73,15 +76,17 @@ function keeper(own = nodes[1], change: object = {}, records = new Map<string, s
     },
     files: { list: async (path) => (path.endsWith('/cas') ? state.cas : state.objects) },
     clock,
-    jobs: jobDoes(backupJob, backUp),
-    // As on a node that follows its peers, where only the parked note tells of the hold.
+    jobs: jobDoes(backupJob, backUp), // As on a node that follows its peers, where only the parked note tells of the hold.
     served: { held: async (options) => (options?.orParked ? state.held : null) },
     agents: { facts: async () => null },
-    uploadBackups,
-    cleartextOf: async () => state.cleartext,
     hasShutOut: () => state.hasShutOut,
     brick: { report: async () => ({ complete: state.complete, aheadOf: [] }) },
     link: { seen: () => ({ majority: true, nodes: others as never }) },
+    offSite: {
+      clusterOfArchive: async (file: string) => (await readFile(file, 'utf8')) || null,
+      uploadBackups,
+      cleartextOf: async () => state.cleartext,
+    },
   });
   const backup = { everyHours: 24, keep: 2, keepRemote: 9, directory, ...change };
   const view = {
@@ -93,7 +98,7 @@ function keeper(own = nodes[1], change: object = {}, records = new Map<string, s
   };
   const after = async (hours: number) => {
     state.now += hours * hourMs;
-    kept.ports.setKeysSinceMs(state.keysSinceMs);
+    kept.ports.state.keysSinceMs = state.keysSinceMs;
     for (const _ of ['list', 'make', 'copy']) await kept.poll(view);
     return {
       made: (await readdir(directory)).length,
@@ -165,7 +170,7 @@ test('without a CA, the last backup with the repository stays', async () => {
 test('a clock that is 100 days ahead does not push out the last good backup', async () => {
   const { after, kept } = keeper(nodes[1], { keep: 1 });
   await after(1);
-  kept.ports.setClockReport({ state: 'unsynchronised', offsetMs: 0 });
+  kept.ports.state.clockReport = { state: 'unsynchronised', offsetMs: 0 };
   await after(2400);
   await after(24);
   expect(await readdir(directory)).toEqual([

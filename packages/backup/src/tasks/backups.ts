@@ -17,30 +17,9 @@ const restMs = hourMs;
 /** Backups after a new key: the least time since the last one, and how many in one interval. */
 const extra = { restMs: 5 * minuteMs, most: 3 };
 
-type BackupPorts = Pick<
-  BackupTaskPorts,
-  | 'local'
-  | 'files'
-  | 'clock'
-  | 'monotonicMs'
-  | 'jobs'
-  | 'served'
-  | 'uploadBackups'
-  | 'cleartextOf'
-  | 'agents'
-  | 'clusterOfArchive'
-  | 'isChosen'
-  | 'brick'
-  | 'keysSinceMs'
-  | 'clockReport'
-  | 'isDegraded'
-  | 'hasShutOut'
-  | 'log'
->;
-
 /** The first two nodes that are up make backups on their own disks, and delete the oldest. */
-export function backupTasks(ports: BackupPorts): readonly Task[] {
-  const { clock, monotonicMs, keysSinceMs, clockReport, log } = ports;
+export function backupTasks(ports: BackupTaskPorts): readonly Task[] {
+  const { clock, monotonicMs, log, state } = ports;
   const startedAtMs = monotonicMs();
   const upMs = (): number => monotonicMs() - startedAtMs;
   /** Null until they are listed. */
@@ -51,7 +30,7 @@ export function backupTasks(ports: BackupPorts): readonly Task[] {
 
   /** A backup without a CA's present key is of little use. But extra ones must not push out all others. */
   const wantsExtra = (view: NodeView): boolean =>
-    (doneAtMs() ?? 0) < keysSinceMs() &&
+    (doneAtMs() ?? 0) < state.keysSinceMs &&
     monotonicMs() - (extraAtMs.at(-extra.most) ?? -Infinity) >=
       settingsOf(view).backup.everyHours * hourMs;
 
@@ -60,7 +39,7 @@ export function backupTasks(ports: BackupPorts): readonly Task[] {
     view: NodeView,
     backup: MadeBackup | undefined,
   ): Promise<readonly string[]> => {
-    if (backup === undefined || ['awaited', 'unsynchronised'].includes(clockReport().state))
+    if (backup === undefined || ['awaited', 'unsynchronised'].includes(state.clockReport.state))
       return [];
     if (!isComplete(backup.name)) return [`the last backup, ${backup.name}, lacks a key`];
     return keepBackup(backup.name, settingsOf(view), ports).catch(() => []);
@@ -127,7 +106,7 @@ export function backupTasks(ports: BackupPorts): readonly Task[] {
       return backupFails(`${which}: ${why}`, view);
     },
   };
-  const encryption = checkEncryption(ports, lastAt);
+  const encryption = checkEncryption(ports.offSite, lastAt);
   return [list, make, encryption.task, copyOffSite(ports, () => made ?? [], encryption.isRefused)];
 }
 
@@ -141,7 +120,7 @@ function backupFails(what: string, view: NodeView): Findings {
 }
 
 /** Agents that started together want their backups at the same time. Krill gives one at a time. */
-function backUpInTurn(ports: BackupPorts, directory: string): Promise<void> {
+function backUpInTurn(ports: BackupTaskPorts, directory: string): Promise<void> {
   const { jobs, clock, isDegraded, hasShutOut } = ports;
   const isMade = async (): Promise<boolean> =>
     (await jobs.run(backupJob, { directory, isBrickOnly: isDegraded() && !hasShutOut() })) ===

@@ -10,11 +10,6 @@ import type { MadeBackup } from '../retention/list-backups.ts';
 import { isOlder, timeOfBackup } from '../retention/list-backups.ts';
 import type { BackupTaskPorts } from './ports.ts';
 
-type Ports = Pick<
-  BackupTaskPorts,
-  'local' | 'served' | 'clock' | 'uploadBackups' | 'isChosen' | 'log' | 'agents'
->;
-
 /**
  * Copies backups to `backup.remote`: a new one at once, and all that are missing there. A node without
  * backups checks the remote, so that a mistake shows before the node has to take over.
@@ -22,11 +17,17 @@ type Ports = Pick<
  * @param isRefused whether the task "backup-encryption" reports the remote
  */
 export function copyOffSite(
-  ports: Ports,
+  ports: BackupTaskPorts,
   made: () => readonly MadeBackup[],
   isRefused: () => boolean,
 ): Task {
-  const { clock, local, uploadBackups, isChosen, log } = ports;
+  const {
+    clock,
+    local,
+    isChosen,
+    log,
+    offSite: { uploadBackups },
+  } = ports;
   /** When the newest backup that is off site was made. */
   let copiedAt: string | null = null;
   const remoteOf = (view: NodeView): string => view.localState.settings?.backup.remote ?? '';

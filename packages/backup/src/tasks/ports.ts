@@ -4,9 +4,11 @@ import type { clusterOfArchive } from '../retention/archive-origin.ts';
 import type { CleartextPorts } from '../retention/cleartext-remote.ts';
 import type { uploadBackups } from '../retention/off-site.ts';
 
-export interface BackupTaskPorts extends TaskPorts, CleartextPorts {
+export interface BackupTaskPorts extends TaskPorts {
   /** Null if this node has no brick. */
   readonly brick: { readonly report: () => Promise<BrickReport | null> };
-  readonly uploadBackups: typeof uploadBackups;
-  readonly clusterOfArchive: typeof clusterOfArchive;
+  readonly offSite: CleartextPorts & {
+    readonly uploadBackups: typeof uploadBackups;
+    readonly clusterOfArchive: typeof clusterOfArchive;
+  };
 }

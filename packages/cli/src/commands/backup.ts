@@ -47,7 +47,7 @@ async function makeAndCopy(context: Context, given: string | undefined): Promise
   const copies = remote !== undefined && options.local !== true;
   if (options.dryRun) {
     const krill = await findKrill(settings, machine, log);
-    const cleartext = copies ? await machine.cleartextOf(remote).catch(() => null) : null;
+    const cleartext = copies ? await machine.offSite.cleartextOf(remote).catch(() => null) : null;
     if (copies && cleartext) log(`! ${describeCleartext(remote, cleartext)}`);
     const then = copies && !cleartext ? `, and copy it to ${remote}` : '';
     print({ file, krill }, `would write ${file} (${describeSource(krill)})${then}\n`);

@@ -114,7 +114,7 @@ async function checkOwnSettings(configuration: Configuration, context: Context) 
 async function checkBackupRemote({ backup }: Configuration, context: Context) {
   if (!context.machine.isRoot) return [];
   const cluster = await readAppliedSettings(context);
-  return refuseNewCleartext(backup.remote, cluster?.backup.remote, context.machine);
+  return refuseNewCleartext(backup.remote, cluster?.backup.remote, context.machine.offSite);
 }
 
 /** The same checks as in `init`, where --slave-ips may give another list. */

@@ -34,7 +34,7 @@ export async function leaveCommand(context: Context): Promise<number> {
   const isDoubted =
     options.force === true && (await machine.local.read(paths.krillBlocked)) !== null;
   const exit = await poolExit(machine, outlived ?? isDoubted);
-  const hasCopy = !['absent', 'empty'].includes(await machine.brickState());
+  const hasCopy = !['absent', 'empty'].includes(await machine.storage.brickState());
   const steps = leaveSteps(machine, exit);
   // Repeats what is left to do, because --yes skips the question that mentions it.
   const tellPool = (): void => (staysInPool(exit) ? log(`! ${exit.told}`) : undefined);

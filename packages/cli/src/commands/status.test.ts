@@ -27,7 +27,11 @@ async function watched(words: Words): Promise<readonly string[]> {
   };
   const { machine } = contextHere(
     {},
-    { agents, clock: { now: Date.now, sleep: rest }, explainUnit: async () => null },
+    {
+      agents,
+      clock: { now: Date.now, sleep: rest },
+      server: { explainUnit: async () => null } as never,
+    },
   );
   for await (const text of statusEvery(machine, words)) {
     if (seen.push(text.split('\n')[0] ?? '') === 3) break;

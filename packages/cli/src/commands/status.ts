@@ -56,7 +56,7 @@ async function statusNow(machine: CommandMachine): Promise<ClusterStatus> {
   const [found, configuration, release] = await Promise.all([
     ownStatus(agents).then(
       (own) => clusterStatus(own, agents, network.resolve),
-      (error: unknown) => explainSilentAgent(error, machine),
+      (error: unknown) => explainSilentAgent(error, machine.server),
     ),
     configurationDrift(machine),
     machine.release().catch(() => null),

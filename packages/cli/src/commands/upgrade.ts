@@ -149,7 +149,7 @@ async function followRelease(context: Context): Promise<number> {
     finish: async (desired, steps) => {
       const leftOut = await nodesWithout(desired, context);
       const { remote } = desired.settings.backup;
-      for (const line of await refuseNewCleartext(remote, remote, machine))
+      for (const line of await refuseNewCleartext(remote, remote, machine.offSite))
         context.log(`! ${line}`);
       // `upgrade FILE` runs this command without a way to answer, so it only names the last step.
       const formerDefaults = await readFormerDefaults(desired.settings, machine);

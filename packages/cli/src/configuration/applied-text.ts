@@ -1,4 +1,3 @@
-import type { Machine } from '@krillmanager/agent/machine/machine';
 import {
   type ClusterSettings,
   type Configuration,
@@ -8,6 +7,7 @@ import {
   parseConfiguration,
   servicesOf,
 } from '@krillmanager/core';
+import type { Machine } from '@krillmanager/machine/machine';
 
 /** The applied configuration, with the comments of its file if the volume has it. */
 export const readAppliedText = async (

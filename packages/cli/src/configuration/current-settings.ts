@@ -1,4 +1,3 @@
-import type { Machine } from '@krillmanager/agent/machine/machine';
 import {
   addressFault,
   type ClusterSettings,
@@ -10,6 +9,7 @@ import {
   type VolumeFiles,
 } from '@krillmanager/core';
 import { localStore } from '@krillmanager/host';
+import type { Machine } from '@krillmanager/machine/machine';
 import { checkPermanent, readKrillState } from '@krillmanager/plan';
 
 export type SettingsSources = Pick<Machine, 'mount' | 'files' | 'local'>;

@@ -1,4 +1,3 @@
-import type { Machine } from '@krillmanager/agent/machine/machine';
 import {
   type ClusterSettings,
   exitCodes,
@@ -12,6 +11,7 @@ import {
   usageError,
   withRestarted,
 } from '@krillmanager/core';
+import type { Machine } from '@krillmanager/machine/machine';
 import type { Context } from '../run/context.ts';
 import type { Draft } from './draft.ts';
 import { readGivenFiles, withStandIns } from './given-files.ts';

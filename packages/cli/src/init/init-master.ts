@@ -248,7 +248,11 @@ async function requestedCluster(context: Context, draft?: Draft) {
   const risks = await refuseNewRisks(desired, applied, machine.files);
   // A variable may have replaced the remote of a backup, so that one is read from the draft.
   const former = draft?.awaitsData ? parseConfiguration({ file: draft }) : current;
-  const uploads = await refuseNewCleartext(services.backup.remote, former?.backup.remote, machine);
+  const uploads = await refuseNewCleartext(
+    services.backup.remote,
+    former?.backup.remote,
+    machine.offSite,
+  );
   const logins = {
     ...(await configuredPasswords(desired, current, machine.files)),
     allowsRevoked: options.allowRevoked === true,

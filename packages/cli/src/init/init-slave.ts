@@ -1,9 +1,4 @@
 import {
-  type EnrolmentTerms,
-  readTerms,
-  writeTerms,
-} from '@krillmanager/agent/machine/recruitment';
-import {
   type Agents,
   agentUnit,
   type Clock,
@@ -19,6 +14,11 @@ import {
   usageError,
 } from '@krillmanager/core';
 import { localStore, readJoinSecrets } from '@krillmanager/host';
+import {
+  type EnrolmentTerms,
+  readTerms,
+  writeTerms,
+} from '@krillmanager/machine/enrolment/enrolment-terms';
 import { startAgent } from '@krillmanager/plan';
 import type { Context } from '../run/context.ts';
 import { requireRole } from '../run/require-role.ts';

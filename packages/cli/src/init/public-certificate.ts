@@ -1,5 +1,5 @@
-import type { Machine } from '@krillmanager/agent/machine/machine';
 import { until } from '@krillmanager/core';
+import type { Machine } from '@krillmanager/machine/machine';
 import { NotReady } from '@krillmanager/tls/acme/order-certificate';
 import type { Obtained } from '@krillmanager/tls/acme/public-certificate';
 
@@ -12,7 +12,9 @@ interface Wish {
   readonly log: (line: string) => void;
 }
 
-type AcmeMachine = Pick<Machine, 'obtainCertificate' | 'clock'>;
+type AcmeMachine = Pick<Machine, 'clock'> & {
+  readonly tls: Pick<Machine['tls'], 'obtainCertificate'>;
+};
 
 /**
  * Gets a certificate from the public authority now. If an agent is at it already, this waits for it.
@@ -24,7 +26,7 @@ export async function getPublicCertificate(machine: AcmeMachine, request: Wish):
   let end: Obtained = 'busy';
   const attempt = async (): Promise<boolean> => {
     try {
-      end = await machine.obtainCertificate({ ...request, atOnce: true });
+      end = await machine.tls.obtainCertificate({ ...request, atOnce: true });
     } catch (error) {
       if (!(error instanceof NotReady) || clock.now() - startedMs > readyMs) throw error;
       return false;

@@ -1,5 +1,3 @@
-import type { Machine } from '@krillmanager/agent/machine/machine';
-import { forgetTerms } from '@krillmanager/agent/machine/recruitment';
 import {
   agentUnit,
   type Brick,
@@ -10,6 +8,8 @@ import {
   paths,
   volumeName,
 } from '@krillmanager/core';
+import { forgetTerms } from '@krillmanager/machine/enrolment/enrolment-terms';
+import type { Machine } from '@krillmanager/machine/machine';
 import type { SevereAct } from '../run/confirm.ts';
 
 export type LeavingMachine = Pick<

@@ -1,4 +1,3 @@
-import type { Machine } from '@krillmanager/agent/machine/machine';
 import {
   type Agents,
   agentPort,
@@ -16,6 +15,7 @@ import {
   UserError,
 } from '@krillmanager/core';
 import { localStore } from '@krillmanager/host';
+import type { Machine } from '@krillmanager/machine/machine';
 import { isWaitingSlave } from '@krillmanager/plan';
 import { currentSettings } from '../configuration/current-settings.ts';
 import { ownAddressIn } from '../init/parse-options.ts';

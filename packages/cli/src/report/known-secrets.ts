@@ -1,9 +1,9 @@
 import { realpath } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Machine } from '@krillmanager/agent/machine/machine';
-import { readTerms } from '@krillmanager/agent/machine/recruitment';
 import { onVolume, paths } from '@krillmanager/core';
 import { confinedFiles } from '@krillmanager/host';
+import { readTerms } from '@krillmanager/machine/enrolment/enrolment-terms';
+import type { Machine } from '@krillmanager/machine/machine';
 import { parseKrillSecrets, secretValues } from '@krillmanager/supervisor/krill/krill-secrets';
 
 /** Shorter texts would also match where they are no secret. */

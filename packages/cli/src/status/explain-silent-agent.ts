@@ -4,7 +4,7 @@ import type { CommandMachine } from '../run/machine.ts';
 /** Adds systemd's reason to the error of an agent that does not answer, and a cause in our paths. */
 export async function explainSilentAgent(
   cause: unknown,
-  { explainUnit, inspectPaths }: Pick<CommandMachine, 'explainUnit' | 'inspectPaths'>,
+  { explainUnit, inspectPaths }: Pick<CommandMachine['server'], 'explainUnit' | 'inspectPaths'>,
 ): Promise<never> {
   const reason = await explainUnit(agentUnit).catch(() => null);
   if (reason === null) throw cause;

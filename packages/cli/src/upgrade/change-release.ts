@@ -4,7 +4,6 @@ import { mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Transform } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { type Machine, openMachine } from '@krillmanager/agent/machine/machine';
 import {
   type Agents,
   type Clock,
@@ -38,6 +37,7 @@ import {
   runTar,
   withWorkDirectory,
 } from '@krillmanager/host';
+import { type Machine, openMachine } from '@krillmanager/machine/machine';
 
 /** The main function of krillmanager-release.service, in the release that is to be replaced. */
 export async function runReleaseChange(): Promise<number> {

@@ -5,8 +5,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import type { View } from '@krillmanager/agent/reconcile/view';
-import { agentReadings } from '@krillmanager/agent/tasks/readings';
 import { checkClock, markClockUnverified } from '@krillmanager/agent/tasks/server/clock';
+import { newAgentState } from '@krillmanager/agent/tasks/state';
 import { allNodesWereDown } from '@krillmanager/core';
 import { hostFiles, monotonicMs, readTimeSync, systemClock } from '@krillmanager/host';
 import { krillApi, overSocket } from '@krillmanager/krill-api';
@@ -22,11 +22,11 @@ for (const file of [paths.clock, paths.troubles]) mkdirSync(dirname(file), { rec
 writeFileSync(paths.witnesses, JSON.stringify({ askedAtMs: 0, doubt: allNodesWereDown }));
 
 const ports = {
-  readTimeSync,
+  server: { readTimeSync },
   local: hostFiles(),
   clock: systemClock,
   monotonicMs,
-  ...agentReadings(),
+  state: newAgentState(),
 };
 await markClockUnverified(ports);
 const tasks = scheduler([checkClock(ports)], { ...ports, isChosen: () => true, warn: log });

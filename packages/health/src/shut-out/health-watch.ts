@@ -18,8 +18,9 @@ import { managerCountFor } from '@krillmanager/plan';
 import { readBrickWaits } from '@krillmanager/storage/brick/brick-waits';
 import type { OwnBrick } from '@krillmanager/storage/brick/own-brick';
 import { brickPinger, connectToBrick } from '@krillmanager/storage/brick/ping-brick';
-import type { NodeView } from '@krillmanager/tasks';
+import type { NodeView, Writes } from '@krillmanager/tasks';
 import { pulse } from '../pulse.ts';
+import type { HealthState } from '../state.ts';
 import { areBricksInSync } from './bricks-in-sync.ts';
 import type { Decision } from './decide/decide-shut-out.ts';
 import { degradedFaults } from './decide/degraded-faults.ts';
@@ -35,7 +36,7 @@ import { failingScore } from './thresholds.ts';
 export interface HealthPorts extends HandOverPorts, Pick<LinkPorts, 'way' | 'hears' | 'peerTable'> {
   readonly brick: OwnBrick;
   readonly actions: Actions & { readonly isPauseAssumed: () => boolean };
-  readonly setDiskStalled: (isStalled: boolean) => void;
+  readonly state: Writes<HealthState, 'isDiskStalled'>['state'];
   /** Ends the pause of the agent's loop. */
   readonly observeSoon: () => void;
 }
@@ -132,7 +133,7 @@ export function watchHealth(ports: HealthPorts, self: Ip, firstSettings: Cluster
   const timer = setInterval(() => {
     // If the agent itself is starved, late answers say nothing about disk or brick.
     if (monotonicMs() - tickedAtMs < 1.5 * tickMs) node.tick();
-    ports.setDiskStalled((node.health().disks[0]?.strain ?? 0) >= failingScore / 2);
+    ports.state.isDiskStalled = (node.health().disks[0]?.strain ?? 0) >= failingScore / 2;
     tickedAtMs = monotonicMs();
     const before = voter.decision();
     voter.tick();
@@ -162,7 +163,7 @@ export function watchHealth(ports: HealthPorts, self: Ip, firstSettings: Cluster
     faults: () => [...voter.faults(), ...firewall.faults()],
     close: async (): Promise<void> => {
       clearInterval(timer);
-      ports.setDiskStalled(false);
+      ports.state.isDiskStalled = false;
       voter.links.setOthers([]);
       await Promise.all([firewall.close(), node.close()]);
     },

@@ -9,13 +9,13 @@ test('a node that stays up forgets Krill after a long loss of the volume, but no
   let isPortOpen = false;
   let parts: ComponentStatus[] = [];
   const { after } = tryTasks(recordKrillSeen, {
-    answers: async () => isPortOpen,
-    askPeer: async () => null,
     agents: { status: async () => ({ parts }) as unknown as NodeStatus },
     local: {
       write: async (path) => void files.add(path),
       remove: async (path) => void files.delete(path),
     },
+    network: { answers: async () => isPortOpen },
+    peers: { report: async () => null },
   });
   const isSeenAfter = (seconds: number, view = {}) =>
     after(seconds * 1000, view).then(() => files.size > 0);
@@ -57,8 +57,6 @@ test.each([
   async ({ reports, runsGluster = true, keepsSession }) => {
     const files = new Set<string>();
     const { after } = tryTasks(recordKrillSeen, {
-      answers: async (_ip: string, port: number) => port !== glusterdPort || runsGluster,
-      askPeer: async (ip: string) => reports[Number(ip)],
       agents: {
         status: async () => ({ parts: [{ name: 'krill', running: true, healthy: true }] }) as never,
       },
@@ -66,6 +64,10 @@ test.each([
         write: async (path) => void files.add(path),
         remove: async (path) => void files.delete(path),
       },
+      network: {
+        answers: async (_ip: string, port: number) => port !== glusterdPort || runsGluster,
+      },
+      peers: { report: async (ip: string) => reports[Number(ip)] },
     });
     const view = {
       addresses: ['2'],

@@ -12,9 +12,12 @@ import {
   paths,
   readableToAll,
 } from '@krillmanager/core';
+import type { Writes } from '@krillmanager/tasks';
 import { hasSettings, type NodeView, settingsOf, type Task } from '@krillmanager/tasks';
-import type { KrillSighting } from '../readings.ts';
+import type { HealthState, KrillLastSeen } from '../state.ts';
 import type { HealthTaskPorts } from '../task-ports.ts';
+
+type WritesLastSeen = Writes<HealthState, 'krillLastSeen'>;
 
 /** Longer than a failover stalls the volume, and shorter than a revert of the nodes with bricks. */
 const lostAfterMs = 20_000;
@@ -25,8 +28,8 @@ export const allowsRevert = (suspects: number, nodes: number): boolean =>
   suspects >= (nodes < 3 ? 1 : 2);
 
 /** What this node tells the others. It never passes on what they have told it. */
-export const reportSighting = (
-  { is, offsetMs, hasFoundRevert }: KrillSighting,
+export const reportLastSeen = (
+  { is, offsetMs, hasFoundRevert }: KrillLastSeen,
   monotonicMs: number,
 ): PeerReport => ({
   hasSeenKrill: is === 'seen',
@@ -36,28 +39,33 @@ export const reportSighting = (
 });
 
 /** This node is no witness until it sees Krill again: the other bricks may be reverted, too. */
-export const noteRevert = ({
-  krillSighting,
-  setKrillSighting,
-}: Pick<HealthTaskPorts, 'krillSighting' | 'setKrillSighting'>): void =>
-  setKrillSighting({ is: krillSighting().is, hasFoundRevert: true });
+export const noteRevert = ({ state }: WritesLastSeen): void => {
+  state.krillLastSeen = { is: state.krillLastSeen.is, hasFoundRevert: true };
+};
 
 export async function loadKrillSeen({
   local,
-  setKrillSighting,
-}: Pick<HealthTaskPorts, 'local' | 'setKrillSighting'>): Promise<void> {
-  setKrillSighting({ is: (await local.read(file)) === null ? 'none' : 'seen' });
+  state,
+}: HealthTaskPorts & WritesLastSeen): Promise<void> {
+  state.krillLastSeen = { is: (await local.read(file)) === null ? 'none' : 'seen' };
 }
 
 /** Lets Krill's supervisor tell a failover from a start after all bricks were down. */
-export function recordKrillSeen(ports: HealthTaskPorts): readonly Task[] {
-  const { agents, answers, askPeer, clock, local, monotonicMs } = ports;
-  const { krillSighting, setKrillSighting } = ports;
-  const hasSeenKrill = (): boolean => krillSighting().is === 'seen';
+export function recordKrillSeen(ports: HealthTaskPorts & WritesLastSeen): readonly Task[] {
+  const {
+    agents,
+    clock,
+    local,
+    monotonicMs,
+    network: { answers },
+    peers: { report: askPeer },
+    state,
+  } = ports;
+  const hasSeenKrill = (): boolean => state.krillLastSeen.is === 'seen';
   const clockOffsetMs = (): number => clock.now() - monotonicMs();
   /** After a restart of the agent, a jump of the clock or a revert, this node has to see Krill again. */
-  const isSightingValid = (): boolean => {
-    const { offsetMs } = krillSighting();
+  const isLastSeenValid = (): boolean => {
+    const { offsetMs } = state.krillLastSeen;
     return offsetMs !== undefined && !hasClockJumped(clockOffsetMs(), offsetMs);
   };
   /** It has not booted since it saw Krill, and its GlusterFS is not stopped. */
@@ -78,7 +86,7 @@ export function recordKrillSeen(ports: HealthTaskPorts): readonly Task[] {
   const findKrill: Task = {
     ...schedule,
     name: 'krill-seen',
-    isNeeded: (view) => !isSightingValid() && hasSettings(view) && view.volume !== null,
+    isNeeded: (view) => !isLastSeenValid() && hasSettings(view) && view.volume !== null,
     run: async (view) => {
       const settings = settingsOf(view);
       const offsetMs = clockOffsetMs();
@@ -89,7 +97,7 @@ export function recordKrillSeen(ports: HealthTaskPorts): readonly Task[] {
       const runsKrillByNode = await Promise.all(settings.nodes.map(runsKrill));
       if (!runsKrillByNode.includes(true)) return;
       await local.write(file, '', readableToAll);
-      setKrillSighting({ is: 'seen', offsetMs });
+      state.krillLastSeen = { is: 'seen', offsetMs };
     },
   };
   const forgetKrill: Task = {
@@ -100,7 +108,7 @@ export function recordKrillSeen(ports: HealthTaskPorts): readonly Task[] {
     run: async (view) => {
       if (!(await mayBeReverted(view))) return;
       await local.remove(file);
-      setKrillSighting({ is: 'lost' });
+      state.krillLastSeen = { is: 'lost' };
     },
   };
   return [findKrill, forgetKrill];

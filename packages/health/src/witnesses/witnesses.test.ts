@@ -9,7 +9,7 @@ import {
   usualSettings,
 } from '@krillmanager/core';
 import { tryTasks } from '../testing/try-tasks.ts';
-import { loadKrillSeen, noteRevert, recordKrillSeen, reportSighting } from './krill-seen.ts';
+import { loadKrillSeen, noteRevert, recordKrillSeen, reportLastSeen } from './krill-seen.ts';
 import { askWitnesses } from './witnesses.ts';
 
 /** Servers with the agent's real tasks. Each has its own clocks, and loses its reports at a boot. */
@@ -28,22 +28,26 @@ async function clusterOf(...names: readonly string[]) {
     const agent = tryTasks((ports) => [...recordKrillSeen(ports), askWitnesses(ports)], {
       clock: { now: () => world.nowMs - server.behindMs },
       monotonicMs: () => server.upMs,
-      answers: async (ip: string, port: number) =>
-        port === glusterdPort ? node(ip).server.runsGluster : world.runsKrill,
-      askPeer: async (ip: string) => {
-        const peer = node(ip);
-        const report = reportSighting(peer.agent.ports.krillSighting(), peer.server.upMs);
-        return peer.server.isUp ? peer.server.answer(report) : null;
-      },
       agents: {
         status: async () => ({ parts: [{ name: 'krill', running: true, healthy: true }] }) as never,
       },
-      checkReverts: async () => server.exchangeStamps(),
       local: {
         read: async (path) => server.files.get(path) ?? null,
         write: async (path, text) => void server.files.set(path, String(text)),
         remove: async (path) => void server.files.delete(path),
       },
+      network: {
+        answers: async (ip: string, port: number) =>
+          port === glusterdPort ? node(ip).server.runsGluster : world.runsKrill,
+      },
+      peers: {
+        report: async (ip: string) => {
+          const peer = node(ip);
+          const report = reportLastSeen(peer.agent.ports.state.krillLastSeen, peer.server.upMs);
+          return peer.server.isUp ? peer.server.answer(report) : null;
+        },
+      },
+      reverts: { check: async () => server.exchangeStamps() },
     });
     await loadKrillSeen(agent.ports);
     return { server, agent };

@@ -34,13 +34,13 @@ const describeDoubt = (facts: readonly string[]): string =>
 
 /** Tells Krill's supervisor what the other nodes have seen, until this node sees Krill itself. */
 export function askWitnesses(ports: HealthTaskPorts): Task {
-  const { krillSighting, local, monotonicMs } = ports;
+  const { local, monotonicMs, state } = ports;
   return {
     name: 'witnesses',
     roles: membersOnly,
     everyMs: 1000,
     timeoutMs: 15 * minuteMs,
-    isNeeded: (view) => krillSighting().is !== 'seen' && hasSettings(view),
+    isNeeded: (view) => state.krillLastSeen.is !== 'seen' && hasSettings(view),
     run: async (view) => {
       const askedAtMs = monotonicMs();
       const report: WitnessReport = { askedAtMs, doubt: await findDoubt(ports, view) };
@@ -53,17 +53,18 @@ async function findDoubt(ports: HealthTaskPorts, view: NodeView): Promise<string
   const doubt = await askPeers(ports, view);
   if (doubt !== null) return doubt;
   // Any node may be the one that finds a reverted brick. After this exchange of stamps, it has.
-  const stamps = await ports.checkReverts();
+  const stamps = await ports.reverts.check();
   if (stamps?.hasSilentPeer) return describeDoubt(['another brick does not answer']);
-  if (ports.krillSighting().hasFoundRevert) return describeDoubt([`this node ${hasFoundRevert}`]);
+  if (ports.state.krillLastSeen.hasFoundRevert)
+    return describeDoubt([`this node ${hasFoundRevert}`]);
   return askPeers(ports, view);
 }
 
 async function askPeers(ports: HealthTaskPorts, view: NodeView): Promise<string | null> {
   const { nodes } = settingsOf(view);
   const peers = nodes.filter((ip) => !view.addresses.includes(ip));
-  const ownObjection = ports.krillSighting().is === 'lost' ? hasLostVolume : hasBooted;
-  const objections = await Promise.all(peers.map((ip) => findFailoverLimitation(ports, ip)));
+  const ownObjection = ports.state.krillLastSeen.is === 'lost' ? hasLostVolume : hasBooted;
+  const objections = await Promise.all(peers.map((ip) => whyNoWitness(ports, ip)));
   if ([ownObjection, ...objections].every((each) => each === hasBooted)) return allNodesWereDown;
   const facts = peers.flatMap((ip, at) => (objections[at] ? [`${ip} ${objections[at]}`] : []));
   if (allowsRevert(1, nodes.length)) facts.push('the cluster has fewer than three nodes');
@@ -71,8 +72,8 @@ async function askPeers(ports: HealthTaskPorts, view: NodeView): Promise<string 
 }
 
 /** Why this peer is no witness; null if it is one. */
-async function findFailoverLimitation(
-  { answers, askPeer, clock }: HealthTaskPorts,
+async function whyNoWitness(
+  { clock, network: { answers }, peers: { report: askPeer } }: HealthTaskPorts,
   ip: Ip,
 ): Promise<string | null> {
   const report = await askPeer(ip);

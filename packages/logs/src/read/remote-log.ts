@@ -1,9 +1,10 @@
 import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { mebibyte } from '@krillmanager/core';
+import type { Route } from '@krillmanager/host';
 import { keepMemorySmall, linesOf } from '@krillmanager/host';
 import { askAgent } from '@krillmanager/peers/cluster-port/ask-agent';
-import type { Dial, Route } from '@krillmanager/peers/cluster-port/cluster-port';
+import type { Dial } from '@krillmanager/peers/cluster-port/cluster-port';
 import { type LogQuery, type LogStream, parseEntry, parseQuery, queryText } from '../log-entry.ts';
 import { redactedLog } from '../query-strings.ts';
 import { type LogPorts, localLog } from './local-log.ts';

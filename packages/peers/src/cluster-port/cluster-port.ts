@@ -5,6 +5,7 @@ import { type AddressInfo, isIP, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { createSecureContext, type SecureContext, type TLSSocket } from 'node:tls';
 import { type Ip, type Membership, messageOf, parseIp } from '@krillmanager/core';
+import type { Route } from '@krillmanager/host';
 import { inspectCertificate } from '@krillmanager/tls/certificates/certificate-names';
 import type { ContextOf } from '@krillmanager/tls/certificates/kept-context';
 import { echo, framesOf, type NodeState, questionBytes } from './heartbeat-frame.ts';
@@ -24,16 +25,6 @@ interface ClusterPortOptions {
 }
 
 type Reader = (chunk: Buffer) => void;
-
-/**
- * Writes an answer. The signal aborts if the caller has disconnected.
- * The route "POST /PATH" reads a body from `to.req`. All others are for GET.
- */
-export type Route = (
-  query: URLSearchParams,
-  to: ServerResponse,
-  gone: AbortSignal,
-) => Promise<void>;
 
 export const heartbeatProtocol = 'krillmanager-heartbeat';
 /** Tells a 404 from that of an agent before 1.3.0, after which the caller asks on the plain port. */

@@ -31,11 +31,7 @@ const noCheck = (why: string): RoutesCheck => ({ invalid: [], notChecked: [{ ca:
 const isCompared = (view: NodeView): boolean =>
   hasSettings(view) && comparesWithBgp(settingsOf(view)) && isRunning(view);
 
-export function routeTasks({
-  files,
-  clock,
-  jobs,
-}: Pick<TaskPorts, 'files' | 'clock' | 'jobs'>): readonly Task[] {
+export function routeTasks({ files, clock, jobs }: TaskPorts): readonly Task[] {
   let record: RoutesRecord | null = null;
 
   const reportTask: Task = {

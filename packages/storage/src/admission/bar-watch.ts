@@ -2,6 +2,7 @@
 import { json } from 'node:stream/consumers';
 import type { Agents, Ip } from '@krillmanager/core';
 import { ownAddress, parseIp, parseOrNull, paths, servedPorts } from '@krillmanager/core';
+import type { Route } from '@krillmanager/host';
 import {
   applyNftRules,
   type BarredAddresses,
@@ -12,7 +13,6 @@ import {
   ownedTable,
 } from '@krillmanager/host';
 import { type AskingMachine, askNode } from '@krillmanager/peers/cluster-port/ask-agent';
-import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
 import { barKeeper, isBrickGone, noBarredBricks, type Place } from './bar-keeper.ts';
 import { type Bars, barsSchema, endBars, mergeBars, standingBars } from './bars.ts';
 import { keepRules } from './keep-rules.ts';

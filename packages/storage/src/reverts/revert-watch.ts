@@ -10,10 +10,10 @@ import {
   recordOf,
   rootOnly,
 } from '@krillmanager/core';
+import type { Route } from '@krillmanager/host';
 import { localStore, orWhenMissing } from '@krillmanager/host';
 import type { AskingMachine } from '@krillmanager/peers/cluster-port/ask-agent';
 import { askNode } from '@krillmanager/peers/cluster-port/ask-agent';
-import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
 import { stampsFileOf } from '../brick/brick-layout.ts';
 import { markForHeal } from '../brick/mark-for-heal.ts';
 import type { OwnBrick } from '../brick/own-brick.ts';
@@ -151,3 +151,5 @@ function mergeStamps(oldStamps: StampsByNode, newStamps: StampsByNode, storedSta
   });
   return Object.fromEntries(entries);
 }
+
+export type RevertWatch = ReturnType<typeof revertWatch>;

@@ -1,5 +1,5 @@
 import { parseIp } from '@krillmanager/core';
-import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
+import type { Route } from '@krillmanager/host';
 import { readNames } from '@krillmanager/peers/cluster-port/request-node';
 import type { Jobs } from '@krillmanager/tasks';
 import { takeOverKeysJob } from '../jobs.ts';

@@ -1,7 +1,7 @@
 import { json } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { oneAtATime, paths } from '@krillmanager/core';
-import type { Route } from '@krillmanager/peers/cluster-port/cluster-port';
+import type { Route } from '@krillmanager/host';
 import { readNames } from '@krillmanager/peers/cluster-port/request-node';
 import type { Jobs } from '@krillmanager/tasks';
 import { requireOnVolume } from '../brick/brick-files.ts';

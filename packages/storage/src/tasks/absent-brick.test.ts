@@ -9,17 +9,21 @@ const absence = { entries: 9000, connected: 2, allRun: false, isDegraded: false 
 function survivor() {
   const node = { ...absence, sweeps: 'usual', fullHeals: [] as string[] };
   const tried = tryTasks(absentBrickTasks, {
-    backlog: {
-      hasAtLeast: async (entries) => node.entries >= entries,
-      orderFullHeals: async (id) => node.fullHeals.push(id),
+    storage: {
+      backlog: {
+        hasAtLeast: async (entries) => node.entries >= entries,
+        orderFullHeals: async (id) => node.fullHeals.push(id),
+      },
+      setHealSweeps: async (interval: string) => {
+        node.sweeps = interval;
+        return false;
+      },
     },
-    findBricks: async () => ({
-      running: new Map(ips.slice(0, node.connected).map((ip, at) => [ip, `v-client-${at}`])),
-      absent: new Map(ips.map((ip, at) => [ip, `v-client-${at}`] as const).slice(node.connected)),
-    }),
-    setHealSweeps: async (interval: string) => {
-      node.sweeps = interval;
-      return false;
+    survivors: {
+      find: async () => ({
+        running: new Map(ips.slice(0, node.connected).map((ip, at) => [ip, `v-client-${at}`])),
+        absent: new Map(ips.map((ip, at) => [ip, `v-client-${at}`] as const).slice(node.connected)),
+      }),
     },
   });
   return async (change: Partial<typeof absence>) => {

@@ -8,21 +8,22 @@ import { count, membersOnly, minuteMs } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
 import type { StorageTaskPorts } from './ports.ts';
 
-type AbsencePorts = Pick<
-  StorageTaskPorts,
-  'backlog' | 'setHealSweeps' | 'findBricks' | 'storageState' | 'isDegraded' | 'log'
->;
-
 /** A sweep of fewer entries takes a fraction of a second. */
 const largeBacklog = 100;
 
-export function absentBrickTasks(ports: AbsencePorts): readonly Task[] {
-  const { backlog, setHealSweeps, findBricks, storageState, isDegraded, log } = ports;
+export function absentBrickTasks(ports: StorageTaskPorts): readonly Task[] {
+  const {
+    isDegraded,
+    log,
+    state,
+    storage: { backlog, setHealSweeps },
+    survivors: { find: findBricks },
+  } = ports;
   let absentIds: readonly string[] = [];
 
   const findAbsentIds = async (): Promise<readonly string[]> => {
     // glusterd may count a brick that is shut out as online.
-    if (storageState().allRun && !isDegraded()) return [];
+    if (state.storage.allRun && !isDegraded()) return [];
     if (!(await backlog.hasAtLeast(largeBacklog))) return [];
     const bricks = await findBricks();
     // A client that does not answer tells nothing.

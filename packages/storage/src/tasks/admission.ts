@@ -4,8 +4,8 @@ import type { StorageTaskPorts } from './ports.ts';
 
 /** Reports strangers and barred bricks. A timer finds them, and sets the firewall. */
 export const reportAdmission = ({
-  admissionFaults,
-}: Pick<StorageTaskPorts, 'admissionFaults'>): Task => ({
+  admission: { faults: admissionFaults },
+}: StorageTaskPorts): Task => ({
   name: 'admission',
   roles: membersOnly,
   everyMs: 0,

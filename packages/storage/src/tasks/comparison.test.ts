@@ -63,7 +63,7 @@ test.each(['volume-file-stale', 'backup-fails'] as const)(
   '%s lets any agent compare soon, and then less and less often',
   async (code) => {
     const { keeper, comparedAfter, pass } = keeperOf();
-    keeper.ports.setNodeFaults([fault(code, '', '')]);
+    keeper.ports.state.nodeFaults = [fault(code, '', '')];
     await pass(hourMs, false, 5000);
     expect(comparedAfter.map((ms) => ms / 1000)).toEqual([15, 45, 105, 225, 465, 945, 1905]);
   },
@@ -74,7 +74,7 @@ test.each([
   [['backup-fails', 'copies-differ'], 48],
 ] as const)('%j that last lead to %i comparisons in two days', async (codes, times) => {
   const { keeper, comparedAfter, pass } = keeperOf();
-  keeper.ports.setNodeFaults(codes.map((code) => fault(code, '', '')));
+  keeper.ports.state.nodeFaults = codes.map((code) => fault(code, '', ''));
   await pass(4 * dayMs, false, 10 * minuteMs);
   expect(comparedAfter.filter((ms) => ms >= 2 * dayMs)).toHaveLength(times);
 });

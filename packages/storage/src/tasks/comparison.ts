@@ -38,31 +38,19 @@ export function comparisonTasks({
   clock,
   jobs,
   brick,
-  storageState,
-  nodeFaults,
   isDegraded,
   actions,
   collectEvents,
-}: Pick<
-  StorageTaskPorts,
-  | 'local'
-  | 'clock'
-  | 'jobs'
-  | 'brick'
-  | 'storageState'
-  | 'nodeFaults'
-  | 'isDegraded'
-  | 'actions'
-  | 'collectEvents'
->): readonly Task[] {
+  state,
+}: StorageTaskPorts): readonly Task[] {
   let lastComparison: Comparison | null = null;
   let isRepairDue = false;
   const hasReplicas = (view: NodeView): boolean =>
-    hasSettings(view) && (storageState().replicaCount ?? 0) > 1;
+    hasSettings(view) && (state.storage.replicaCount ?? 0) > 1;
   // While a brick is absent, the task "survivors" compares the others.
-  const canCompare = (view: NodeView): boolean => hasReplicas(view) && storageState().allRun;
+  const canCompare = (view: NodeView): boolean => hasReplicas(view) && state.storage.allRun;
   const activeSymptoms = (): readonly FaultCode[] =>
-    symptoms.filter((symptom) => nodeFaults().some(({ code }) => code === symptom));
+    symptoms.filter((symptom) => state.nodeFaults.some(({ code }) => code === symptom));
   const hasSymptom = (): boolean => activeSymptoms().length > 0;
   // Backups mostly fail for other reasons, such as a full disk, and may do so for weeks.
   const longestPauseMs = (): number =>
@@ -70,7 +58,7 @@ export function comparisonTasks({
 
   const awaitsHeal = async (): Promise<boolean> =>
     lastComparison?.awaitsHeal === true &&
-    (storageState().bricks?.healPending !== 0 || Boolean((await brick.report())?.aheadOf?.length));
+    (state.storage.bricks?.healPending !== 0 || Boolean((await brick.report())?.aheadOf?.length));
 
   const compare = async (daily: boolean): Promise<undefined> => {
     const mayRepair = actions.permits('file-replace', { isDue: false });

@@ -10,11 +10,6 @@ import type { Task } from '@krillmanager/tasks';
 import { backOff, failsAs, isDrained, selfOf, settingsOf } from '@krillmanager/tasks';
 import type { StorageTaskPorts } from './ports.ts';
 
-type GlusterdPorts = Pick<
-  StorageTaskPorts,
-  'glusterd' | 'pool' | 'agents' | 'storageState' | 'log' | 'actions'
->;
-
 /** glusterd takes some seconds to start a brick, and `init` to move one. */
 const idleMs = 15_000;
 
@@ -22,9 +17,9 @@ const idleMs = 15_000;
  * Starts a glusterd that has failed, and a brick whose process has ended. systemd would wait a minute,
  * give up after six starts, and never notice the brick. A glusterd that was stopped stays stopped.
  */
-export function restartGlusterd(ports: GlusterdPorts): Task {
-  const { glusterd, pool, storageState, log, actions } = ports;
-  const graceMs = (): number => (storageState().isIdle ? idleMs : 0);
+export function restartGlusterd(ports: StorageTaskPorts): Task {
+  const { glusterd, pool, log, actions, state } = ports;
+  const graceMs = (): number => (state.storage.isIdle ? idleMs : 0);
   const everyMs = (count: number): number =>
     Math.max(graceMs(), backOff(10_000, 10 * minuteMs)(count));
 
@@ -45,19 +40,19 @@ export function restartGlusterd(ports: GlusterdPorts): Task {
       selfOf(view) !== null &&
       !isDrained(view) &&
       actions.permits('glusterd-restart') &&
-      (storageState().isIdle || glusterd.hasFailed().catch(() => false)),
+      (state.storage.isIdle || glusterd.hasFailed().catch(() => false)),
     firstAfterMs: graceMs,
     retryMs: everyMs,
     run: async (view) => {
       const self = selfOf(view);
-      if (self === null || (storageState().isIdle && !(await isStillIdle(self)))) return;
+      if (self === null || (state.storage.isIdle && !(await isStillIdle(self)))) return;
       if (await glusterd.hasDamagedPeers()) {
         log("writing glusterd's damaged peer files anew");
         const others = settingsOf(view).nodes.filter((ip) => ip !== self);
         await glusterd.writePeers(await askPeers(ports, others));
       }
       // Unlike "gluster volume start force", this starts no brick on another server, nor an empty one.
-      const cause = storageState().isIdle ? 'the brick does not run' : 'glusterd has failed';
+      const cause = state.storage.isIdle ? 'the brick does not run' : 'glusterd has failed';
       actions.record('glusterd-restart', `starting glusterd and its brick again: ${cause}`);
       await glusterd.restart();
     },
@@ -71,7 +66,7 @@ export function restartGlusterd(ports: GlusterdPorts): Task {
 
 /** Each agent reads the identity of its own glusterd from a file, also if that one does not run. */
 async function askPeers(
-  { agents }: GlusterdPorts,
+  { agents }: StorageTaskPorts,
   others: readonly Ip[],
 ): Promise<PoolRecord['members']> {
   return Promise.all(

@@ -12,12 +12,7 @@ const standstillFault = fault(
 );
 
 /** Starts self-heal daemons that have ended, which glusterd does not. Names a heal that stands still. */
-export function keepHealing({
-  pool,
-  monotonicMs,
-  storageState,
-  actions,
-}: Pick<StorageTaskPorts, 'pool' | 'monotonicMs' | 'storageState' | 'actions'>): Task {
+export function keepHealing({ pool, monotonicMs, actions, state }: StorageTaskPorts): Task {
   let standstill: { entries: number | null; sinceMs: number; seenMs: number } | null = null;
 
   const startDaemons = async (): Promise<void> => {
@@ -28,7 +23,7 @@ export function keepHealing({
   };
 
   const run = async (): Promise<Findings> => {
-    const [bricks, nowMs] = [storageState().bricks, monotonicMs()];
+    const [bricks, nowMs] = [state.storage.bricks, monotonicMs()];
     const isOver = standstill !== null && !isFresh(nowMs - standstill.seenMs, returnTimeoutMs);
     if (isOver || bricks?.healPending === 0) standstill = null;
     // A brick that is down is a fault of its own.

@@ -14,9 +14,7 @@ import { storeKeys } from '../keys/collect-keys.ts';
 import type { KeyReport } from '../keys/repair-keys.ts';
 import type { StorageTaskPorts } from './ports.ts';
 
-type Ports = Pick<StorageTaskPorts, 'actions' | 'collectEvents' | 'jobs' | 'keys' | 'monotonicMs'>;
-
-export const keyTasks = (ports: Ports): readonly Task[] => [
+export const keyTasks = (ports: StorageTaskPorts): readonly Task[] => [
   storeNewKeys(ports),
   watchKeys(ports),
   repairStore(ports),
@@ -24,7 +22,7 @@ export const keyTasks = (ports: Ports): readonly Task[] => [
 ];
 
 /** Listing thousands of keys is the costly part, so it is left out while their directory rests. */
-function storeNewKeys({ keys }: Ports): Task {
+function storeNewKeys({ keys }: StorageTaskPorts): Task {
   // A file's time is coarse. So a key may follow a listing without changing it, but not two listings.
   let completeAt: readonly (number | null)[] = [];
   return {
@@ -44,7 +42,7 @@ function storeNewKeys({ keys }: Ports): Task {
 }
 
 /** The job reads the state of every CA, so it runs only if a key or Krill's data has been replaced. */
-function watchKeys({ actions, collectEvents, jobs, keys, monotonicMs }: Ports): Task {
+function watchKeys({ actions, collectEvents, jobs, keys, monotonicMs }: StorageTaskPorts): Task {
   let last: (KeyReport & { readonly fingerprint: string; readonly atMs: number }) | null = null;
   return {
     name: 'keys',
@@ -71,7 +69,7 @@ function watchKeys({ actions, collectEvents, jobs, keys, monotonicMs }: Ports): 
 }
 
 /** Without the volume, no job runs. But the heal at the node's return may take a key from its brick. */
-function repairStore({ keys }: Ports): Task {
+function repairStore({ keys }: StorageTaskPorts): Task {
   let lastFingerprint: string | null = null;
   return {
     name: 'key-store-check',
@@ -100,7 +98,7 @@ function findingsOf({ lostKeys, isRestartDue }: KeyReport): Findings {
 }
 
 /** A node has lost its data brick to another one, or has become the arbiter. */
-const handOverKeys = ({ keys }: Ports): Task => ({
+const handOverKeys = ({ keys }: StorageTaskPorts): Task => ({
   name: 'key-handover',
   roles: membersOnly,
   everyMs: minuteMs,

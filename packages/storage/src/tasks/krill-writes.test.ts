@@ -12,14 +12,16 @@ test.each([
   const made: string[] = [];
   const task = syncKrillWrites({
     release: () => 'own',
-    krillCan: async () => capabilitiesOf(patches),
-    krillOnBrick: {
-      isSet: async () => false,
-      identity: async () => identity,
-      set: async () => void made.push('set'),
-      clear: async () => void made.push('clear'),
+    krill: { capabilities: async () => capabilitiesOf(patches) },
+    storage: {
+      krillOnBrick: {
+        isSet: async () => false,
+        identity: async () => identity,
+        set: async () => void made.push('set'),
+        clear: async () => void made.push('clear'),
+      },
     },
-  });
+  } as never);
   await task.run({ localState: { settings: { release: applied } } } as NodeView);
   expect(made).toEqual(changes);
 });

@@ -3,10 +3,12 @@ import type { NodeView, Task } from '@krillmanager/tasks';
 import { hasSettings, settingsOf } from '@krillmanager/tasks';
 import type { StorageTaskPorts } from './ports.ts';
 
-type Ports = Pick<StorageTaskPorts, 'krillCan' | 'krillOnBrick' | 'release'>;
-
 /** An unpatched Krill never calls fsync. So the kernel syncs its writes on each brick (docs/adr/0031). */
-export function syncKrillWrites({ krillCan, krillOnBrick, release }: Ports): Task {
+export function syncKrillWrites({
+  release,
+  krill: { capabilities: krillCan },
+  storage: { krillOnBrick },
+}: StorageTaskPorts): Task {
   const chooseChange = async (view: NodeView): Promise<'set' | 'clear' | null> => {
     if (!(await krillCan()).syncsWrites) return 'set';
     // During an upgrade, the Krill of the former release still runs.

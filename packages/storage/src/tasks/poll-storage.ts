@@ -19,10 +19,7 @@ import type { BrickCounts, NodeView } from '@krillmanager/tasks';
 import { selfOf } from '@krillmanager/tasks';
 import type { StorageTaskPorts } from './ports.ts';
 
-export type StoragePorts = Pick<
-  StorageTaskPorts,
-  'files' | 'clock' | 'brick' | 'pool' | 'isDegraded'
->;
+export type StoragePorts = StorageTaskPorts;
 
 /** How often glusterd is asked. Its commands lock the whole cluster. */
 export const storagePollMs = 30_000;

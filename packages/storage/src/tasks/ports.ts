@@ -23,23 +23,27 @@ export interface StorageTaskPorts extends TaskPorts {
   readonly glusterd: Glusterd;
   readonly brick: OwnBrick;
   readonly keys: KeyPorts;
-  readonly backlog: HealBacklog;
-  /** @returns whether the interval has changed */
-  readonly setHealSweeps: (interval: 'usual' | 'hourly') => Promise<boolean>;
-  readonly mount: VolumeMount;
-  readonly readClientMemory: () => Promise<NonNullable<NodeStatus['volumeClient']>>;
-  readonly volumeLock: (command: string) => NamedLock;
-  readonly containers: Containers;
-  /** A planned stop of Krill's container: its open calls finish. The Swarm starts the next one. */
-  readonly stopKrill: (containerId: string) => Promise<void>;
   readonly brickSeed: BrickSeed;
+  readonly mount: VolumeMount;
+  readonly volumeLock: (command: string) => NamedLock;
   readonly storageTls: OwnStorageTls;
+  readonly containers: Containers;
   readonly units: Units;
-  readonly checkReverts: () => Promise<{ readonly hasSilentPeer: boolean } | null>;
-  readonly admissionFaults: () => readonly Fault[];
-  readonly findBricks: () => Promise<RunningBricks>;
-  readonly syncGlusterdWrites: () => Promise<void>;
-  readonly krillCan: () => Promise<KrillCapabilities>;
-  /** Krill's directory in this node's brick. */
-  readonly krillOnBrick: SynchronousDirectories;
+  readonly storage: {
+    readonly backlog: HealBacklog;
+    /** @returns whether the interval has changed */
+    readonly setHealSweeps: (interval: 'usual' | 'hourly') => Promise<boolean>;
+    readonly syncGlusterdWrites: () => Promise<void>;
+    readonly readClientMemory: () => Promise<NonNullable<NodeStatus['volumeClient']>>;
+    /** Krill's directory in this node's brick. */
+    readonly krillOnBrick: SynchronousDirectories;
+  };
+  readonly krill: {
+    /** A planned stop of Krill's container: its open calls finish. The Swarm starts the next one. */
+    readonly stop: (containerId: string) => Promise<void>;
+    readonly capabilities: () => Promise<KrillCapabilities>;
+  };
+  readonly survivors: { readonly find: () => Promise<RunningBricks> };
+  readonly reverts: { readonly check: () => Promise<{ readonly hasSilentPeer: boolean } | null> };
+  readonly admission: { readonly faults: () => readonly Fault[] };
 }

@@ -24,7 +24,7 @@ function preparing(local: object, units: object) {
   let nowMs = 1_000_000;
   const preparation = tryTasks(prepareStorage, {
     ...machine,
-    syncGlusterdWrites: async () => undefined,
+    storage: { syncGlusterdWrites: async () => undefined },
   });
   const pollAfter = async (ms: number) => {
     nowMs += ms;

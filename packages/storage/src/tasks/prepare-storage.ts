@@ -1,23 +1,20 @@
 import { dirname } from 'node:path';
 import { membersOnly, messageOf, minuteMs, openDirectory, paths } from '@krillmanager/core';
-import type { Task } from '@krillmanager/tasks';
+import type { SharedState, Task, Writes } from '@krillmanager/tasks';
 import { failsAs, hasSettings } from '@krillmanager/tasks';
 import { tuneGlusterd } from '../glusterd/glusterd-options.ts';
 import type { StorageTaskPorts } from './ports.ts';
 
-type PreparationPorts = Pick<
-  StorageTaskPorts,
-  | 'local'
-  | 'units'
-  | 'storageTls'
-  | 'syncGlusterdWrites'
-  | 'setGlusterPrepared'
-  | 'isGlusterPrepared'
->;
+type PreparationPorts = StorageTaskPorts & Writes<SharedState, 'isGlusterPrepared'>;
 
 /** Prepares this machine for GlusterFS. One step that fails does not stop the others. */
 export async function prepareGluster(ports: PreparationPorts): Promise<void> {
-  const { local, units, storageTls, syncGlusterdWrites } = ports;
+  const {
+    local,
+    units,
+    storageTls,
+    storage: { syncGlusterdWrites },
+  } = ports;
   const failures: string[] = [];
   const noteFailure = (error: unknown) => void failures.push(messageOf(error));
   // glusterd creates a brick's directory, but not the parent directory.
@@ -29,23 +26,21 @@ export async function prepareGluster(ports: PreparationPorts): Promise<void> {
     .catch(noteFailure);
   await tuneGlusterd(local, units).catch(noteFailure);
   if (failures.length > 0) throw new Error(failures.join('; '));
-  ports.setGlusterPrepared(true);
+  ports.state.isGlusterPrepared = true;
 }
 
 /**
  * Repeats a preparation that has failed at the agent's start. And a purge of GlusterFS's packages takes
  * our options away, together with the volume.
  */
-export const prepareStorage = (
-  ports: PreparationPorts & Pick<StorageTaskPorts, 'storageState'>,
-): Task => ({
+export const prepareStorage = (ports: PreparationPorts & StorageTaskPorts): Task => ({
   name: 'prepare-storage',
   roles: membersOnly,
   everyMs: minuteMs,
   timeoutMs: 10 * minuteMs,
   isNeeded: (view) =>
-    !ports.isGlusterPrepared() ||
-    (hasSettings(view) && !view.mount.answering && ports.storageState().health === 'absent'),
+    !ports.state.isGlusterPrepared ||
+    (hasSettings(view) && !view.mount.answering && ports.state.storage.health === 'absent'),
   retryMs: minuteMs,
   run: async () => void (await prepareGluster(ports)),
   explain: failsAs(

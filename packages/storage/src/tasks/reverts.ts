@@ -5,11 +5,11 @@ import { hasSettings, heartbeatTimeoutMs, settingsOf } from '@krillmanager/tasks
 import type { StorageTaskPorts } from './ports.ts';
 
 export const revertTasks = ({
-  checkReverts,
   served,
   local,
   link,
-}: Pick<StorageTaskPorts, 'checkReverts' | 'served' | 'local' | 'link'>): readonly Task[] => [
+  reverts: { check: checkReverts },
+}: StorageTaskPorts): readonly Task[] => [
   {
     name: 'brick-stamps',
     roles: membersOnly,

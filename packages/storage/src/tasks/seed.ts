@@ -18,19 +18,14 @@ import { recordComparison } from '../compare/comparison-record.ts';
 import { unpackSeedJob } from '../jobs.ts';
 import type { StorageTaskPorts } from './ports.ts';
 
-type SeedPorts = Pick<
-  StorageTaskPorts,
-  'files' | 'local' | 'clock' | 'monotonicMs' | 'brickSeed' | 'jobs' | 'storageState' | 'log'
->;
-
 /** `init` uses a seed within seconds. */
 const discardAfterMs = 10 * minuteMs;
 /** A client marks a file a second after its last write. */
 const markTimeoutMs = 5000;
 
 /** Follows the order of an `init` that seeds a new brick, and deletes a seed that is left over. */
-export function seedBrick(ports: SeedPorts): Task {
-  const { files, local, clock, monotonicMs, brickSeed, jobs, storageState, log } = ports;
+export function seedBrick(ports: StorageTaskPorts): Task {
+  const { files, local, clock, monotonicMs, brickSeed, jobs, log, state } = ports;
   let lastOrderId = '';
   let workedAtMs = monotonicMs();
 
@@ -90,7 +85,7 @@ export function seedBrick(ports: SeedPorts): Task {
     everyMs: 0,
     timeoutMs: 2 * hourMs,
     isNeeded: async ({ volume }) =>
-      (volume !== null && !storageState().allRun) || brickSeed.exists(),
+      (volume !== null && !state.storage.allRun) || brickSeed.exists(),
     run: async ({ volume, addresses }) => {
       // Without a quorum the volume gives no file. That is a fault of its own.
       const order =

@@ -4,28 +4,25 @@ import { isHealing } from './is-healing.ts';
 import type { StorageTaskPorts } from './ports.ts';
 
 /** Looks for what failed writes have left on this brick. Its fault starts a comparison, which repairs it. */
-export const watchSplitBrain = ({
-  brick,
-  storageState,
-  isDegraded,
-  actions,
-}: Pick<StorageTaskPorts, 'brick' | 'storageState' | 'isDegraded' | 'actions'>): Task => ({
+export const watchSplitBrain = (ports: StorageTaskPorts): Task => ({
   name: 'split-brain',
   roles: membersOnly,
   // Without its quorum, the volume refuses sound files, too.
-  isNeeded: (view) => isHealing({ storageState, isDegraded }, view),
+  isNeeded: (view) => isHealing(ports, view),
   // Most heals are over by then.
   firstAfterMs: minuteMs / 4,
   everyMs: minuteMs / 4,
   timeoutMs: 15 * minuteMs,
   run: async () => {
-    const removedPaths = await brick.removeWithoutGfid(() => actions.permits('entry-delete'));
+    const removedPaths = await ports.brick.removeWithoutGfid(() =>
+      ports.actions.permits('entry-delete'),
+    );
     if (removedPaths.length > 0)
-      actions.record(
+      ports.actions.record(
         'entry-delete',
         `removed from the brick, because empty and without a GFID or its link: ${removedPaths.join(', ')}`,
       );
-    const files = await brick.findSplitBrains();
+    const files = await ports.brick.findSplitBrains();
     if (files.length === 0) return {};
     const what = `the volume has ${count(files.length, 'file')} in split-brain, such as ${files[0]}`;
     const remedy =

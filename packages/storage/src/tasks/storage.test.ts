@@ -63,7 +63,7 @@ test('a copy counts as down after two failed questions, not after one', async ()
   for (fails of [false, true, true, false, true]) {
     watch.pollAs(view, true);
     await settled();
-    seen.push(watch.ports.storageState().health);
+    seen.push(watch.ports.state.storage.health);
     now += storagePollMs;
   }
   expect(seen).toEqual(['absent', 'absent', 'down', 'absent', 'absent']);
@@ -94,7 +94,7 @@ test('a node that has just joined is not called without a copy for long', async 
       false,
     );
     await settled();
-    seen.push(watch.ports.storageState().health);
+    seen.push(watch.ports.state.storage.health);
     now += storagePollMs / 6;
   }
   expect(seen).toEqual(['absent', 'ok']);
@@ -126,7 +126,7 @@ test('a full volume is reported, and its copies still count as up', async () => 
   for (full of [false, true, true, true, false]) {
     watch.pollAs(mounted, true);
     await settled();
-    seen.push([watch.ports.storageState().health, problemIn(watch)]);
+    seen.push([watch.ports.state.storage.health, problemIn(watch)]);
     now += storagePollMs;
   }
   const problem = expect.stringMatching(
@@ -160,7 +160,7 @@ test.each([
     true,
   );
   await settled();
-  expect(watch.ports.storageState().health).toBe(health);
+  expect(watch.ports.state.storage.health).toBe(health);
   expect(problemIn(watch)).toContain(
     'here and on 10.55.0.1 reject each other; run "krillmanager init"',
   );
@@ -186,7 +186,7 @@ test('a node whose copy runs asks no glusterd while another agent polls', async 
   const localState = { settings: { nodes: [self] } };
   watch.pollAs({ mount, addresses: [self], localState } as unknown as NodeView, false);
   await settled();
-  expect([watch.ports.storageState().health, problemIn(watch)]).toEqual(['ok', null]);
+  expect([watch.ports.state.storage.health, problemIn(watch)]).toEqual(['ok', null]);
 });
 
 test('a copy that is being filled is noted, with what it lacks', async () => {
@@ -249,7 +249,7 @@ test.each([
       { mount, addresses: [nodes[0]], localState: { settings: { nodes } } } as unknown as NodeView,
       false,
     );
-    expect([complete, watch.ports.storageState().health]).toEqual([
+    expect([complete, watch.ports.state.storage.health]).toEqual([
       isMarked,
       isMarked ? 'ok' : 'healing',
     ]);
@@ -277,7 +277,7 @@ test('a copy that does not run is noticed while the volume lacks its quorum', as
     false,
   );
   await settled();
-  expect(watch.ports.storageState()).toMatchObject({ health: 'down', isIdle: true });
+  expect(watch.ports.state.storage).toMatchObject({ health: 'down', isIdle: true });
 });
 
 test.each([
@@ -300,7 +300,7 @@ test.each([
   const localState = { settings: { nodes: [h1, h2] } };
   await watch.pollAs({ mount, localState, addresses: [h1] } as never, false);
   // No heal was counted, so none is announced.
-  expect([watch.ports.storageState().health, watch.notes]).toEqual([health, []]);
+  expect([watch.ports.state.storage.health, watch.notes]).toEqual([health, []]);
 });
 
 test('while a brick is down, its growing backlog is written once a minute, and news at once', async () => {

@@ -6,7 +6,7 @@ import {
   membersOnly,
   minuteMs,
 } from '@krillmanager/core';
-import type { NodeView, Task } from '@krillmanager/tasks';
+import type { NodeView, SharedState, Task, Writes } from '@krillmanager/tasks';
 import { volumeFault } from '@krillmanager/tasks';
 import { isHealing } from './is-healing.ts';
 import type { StoragePorts } from './poll-storage.ts';
@@ -33,10 +33,9 @@ const faultPollMs = storagePollMs / 6;
 
 /** Polls the state of the volume. */
 export function storageTasks(
-  ports: StoragePorts &
-    Pick<StorageTaskPorts, 'isChosen' | 'monotonicMs' | 'storageState' | 'setStorageState' | 'log'>,
+  ports: StoragePorts & StorageTaskPorts & Writes<SharedState, 'storage'>,
 ): readonly Task[] {
-  const { isChosen, storageState, setStorageState, log } = ports;
+  const { isChosen, log, state } = ports;
   const healingText = healProgress(ports.monotonicMs);
   let isSettled = false;
   let hadWriteFailure = false;
@@ -51,8 +50,8 @@ export function storageTasks(
     run: async (view) => {
       const result = await pollStorage(ports, view, isChosen('lowest-address', view));
       const { health, bricks, isIdle, allRun, volume, writeFailure, rejected } = result;
-      if (health !== storageState().health) log(`storage: ${health}`);
-      setStorageState({ health, bricks, isIdle, allRun, replicaCount: volume?.bricks.length });
+      if (health !== state.storage.health) log(`storage: ${health}`);
+      state.storage = { health, bricks, isIdle, allRun, replicaCount: volume?.bricks.length };
       allowedIps = volume?.options['auth.allow']?.split(',') ?? [];
       isSettled = result.isWhole && (health === 'ok' || health === 'client');
       const faults = [
@@ -65,8 +64,8 @@ export function storageTasks(
     },
     explain: ({ times }) => {
       // If glusterd is busy once, the brick does not count as down. After that, `brick-down` tells it.
-      const health = times > 1 ? 'down' : storageState().health;
-      setStorageState({ ...storageState(), health, bricks: null, isIdle: false });
+      const health = times > 1 ? 'down' : state.storage.health;
+      state.storage = { ...state.storage, health, bricks: null, isIdle: false };
       return {};
     },
   };

@@ -19,20 +19,22 @@ function watchSurvivors(result: Partial<SurvivorResult> = {}) {
   const calls: string[] = [];
   const state = { running: [h1, h2], runMs: 0 };
   const watch = tryTasks(keepSurvivorsEqual, {
-    checkReverts: async () => void calls.push('stamps'),
-    findBricks: async () => ({
-      running: new Map(state.running.map((node) => [node, node])),
-      absent: new Map(
-        [h1, h2, '10.0.0.3' as Ip]
-          .filter((node) => !state.running.includes(node))
-          .map((node) => [node, node]),
-      ),
-    }),
     jobs: jobDoes(repairSurvivorsJob, async ({ mayRepair }) => {
       calls.push(mayRepair ? 'repair' : 'compare');
       watch.time.nowMs += state.runMs;
       return { ...equal, ...result };
     }),
+    reverts: { check: async () => void calls.push('stamps') },
+    survivors: {
+      find: async () => ({
+        running: new Map(state.running.map((node) => [node, node])),
+        absent: new Map(
+          [h1, h2, '10.0.0.3' as Ip]
+            .filter((node) => !state.running.includes(node))
+            .map((node) => [node, node]),
+        ),
+      }),
+    },
   });
   watch.changeStorage({ health: 'healing', allRun: false });
   const settle = async () => {

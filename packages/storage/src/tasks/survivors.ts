@@ -16,19 +16,6 @@ import { hasSurvivors } from '../survivors/running-bricks.ts';
 import { isHealing } from './is-healing.ts';
 import type { StorageTaskPorts } from './ports.ts';
 
-type Ports = Pick<
-  StorageTaskPorts,
-  | 'actions'
-  | 'checkReverts'
-  | 'collectEvents'
-  | 'findBricks'
-  | 'isDegraded'
-  | 'jobs'
-  | 'monotonicMs'
-  | 'nodeFaults'
-  | 'storageState'
->;
-
 /** A name that the running bricks disagree on may cause these. */
 const symptoms: readonly FaultCode[] = [
   'volume-file-stale',
@@ -47,15 +34,20 @@ const restAfter = (runMs: number): number => Math.min(hourMs, Math.max(minuteMs,
  * While a brick is absent, each node with a running brick compares the running ones: when they
  * change, and every hour. Any node does so while it has a symptom.
  */
-export function keepSurvivorsEqual(ports: Ports): Task {
-  const { actions, findBricks, jobs, storageState } = ports;
+export function keepSurvivorsEqual(ports: StorageTaskPorts): Task {
+  const {
+    actions,
+    jobs,
+    state,
+    survivors: { find: findBricks },
+  } = ports;
   let runningNodes: readonly string[] = [];
   let restMs = hourMs;
   const hasSymptom = (): boolean =>
-    ports.nodeFaults().some(({ code }) => symptoms.some((symptom) => symptom === code));
+    ports.state.nodeFaults.some(({ code }) => symptoms.some((symptom) => symptom === code));
 
   const isNeeded = async (view: NodeView): Promise<boolean> => {
-    const { allRun, health } = storageState();
+    const { allRun, health } = state.storage;
     // This spares a healthy cluster the question.
     if (!hasSettings(view) || (allRun && health !== 'down' && !ports.isDegraded())) return false;
     const bricks = await findBricks();
@@ -77,7 +69,7 @@ export function keepSurvivorsEqual(ports: Ports): Task {
     timeoutMs: 2 * hourMs,
     run: async () => {
       // A reverted brick has to be marked first, or it could become the source.
-      await ports.checkReverts();
+      await ports.reverts.check();
       const mayRepair = actions.permits('survivor-repair', { isDue: false });
       const startedAtMs = ports.monotonicMs();
       // Its event spends the budget.
@@ -108,27 +100,21 @@ function faultsOf(result: SurvivorResult, isHeldBack: boolean): readonly Fault[]
 }
 
 /** Looks for the directories that keep a heal from ever ending. */
-export const removeOrphans = ({
-  actions,
-  checkReverts,
-  isDegraded,
-  jobs,
-  storageState,
-}: Pick<Ports, 'actions' | 'checkReverts' | 'isDegraded' | 'jobs' | 'storageState'>): Task => ({
+export const removeOrphans = (ports: StorageTaskPorts): Task => ({
   name: 'orphans',
   roles: membersOnly,
-  isNeeded: (view) => isHealing({ storageState, isDegraded }, view),
+  isNeeded: (view) => isHealing(ports, view),
   // Most heals are over by then.
   firstAfterMs: 2 * minuteMs,
   everyMs: backOff(minuteMs, hourMs),
   retryMs: backOff(minuteMs, hourMs),
   timeoutMs: 2 * hourMs,
   run: async () => {
-    if (!actions.permits('orphan-remove', { isDue: false })) return;
-    await checkReverts();
-    const removedPaths = await jobs.run(removeOrphansJob, undefined);
+    if (!ports.actions.permits('orphan-remove', { isDue: false })) return;
+    await ports.reverts.check();
+    const removedPaths = await ports.jobs.run(removeOrphansJob, undefined);
     if (removedPaths.length > 0)
-      actions.record(
+      ports.actions.record(
         'orphan-remove',
         `removed from the brick, because all other bricks have deleted it: ${removedPaths.slice(0, 10).join(', ')}`,
       );

@@ -32,7 +32,6 @@ async function lookAt(change: Partial<typeof usual>) {
         [krills, krillsync] = [[container('krill')], container('krillsync')];
       },
     },
-    readClientMemory: async () => ({ bytes: node.usedMiB * mebibyte, limitBytes }),
     volumeLock: () => ({
       tryLock: async () =>
         node.isLocked
@@ -49,16 +48,19 @@ async function lookAt(change: Partial<typeof usual>) {
     },
     pool: { volume: async () => (node.hasGlusterd ? ({} as VolumeState) : Promise.reject()) },
     containers: { singletons: async () => krills, list: async () => [krillsync] },
-    stopKrill: async () => {
-      calls.push('stop Krill');
-      krills = node.isSwarmQuick && calls.length === 1 ? [container('krill')] : [];
-    },
     mount: {
       unmount: async () => void calls.push('unmount'),
       mount: async () => {
         if (node.mountFails) throw new Error('no quorum');
         calls.push('mount');
         node.usedMiB = 20;
+      },
+    },
+    storage: { readClientMemory: async () => ({ bytes: node.usedMiB * mebibyte, limitBytes }) },
+    krill: {
+      stop: async () => {
+        calls.push('stop Krill');
+        krills = node.isSwarmQuick && calls.length === 1 ? [container('krill')] : [];
       },
     },
   });

@@ -19,23 +19,10 @@ import {
 import { hasSettings, settingsOf, type Task } from '@krillmanager/tasks';
 import type { StorageTaskPorts } from './ports.ts';
 
-type ClientPorts = Pick<
-  StorageTaskPorts,
-  | 'readClientMemory'
-  | 'mount'
-  | 'pool'
-  | 'containers'
-  | 'stopKrill'
-  | 'volumeLock'
-  | 'agents'
-  | 'actions'
-  | 'clock'
->;
-
 /** The rest lasts for a day at a registry, and has room for the new client beside the former one. */
 const remountShare = 0.7;
 
-export const watchVolumeClient = (ports: ClientPorts): Task => ({
+export const watchVolumeClient = (ports: StorageTaskPorts): Task => ({
   name: 'volume-client',
   roles: membersOnly,
   everyMs: minuteMs,
@@ -43,7 +30,7 @@ export const watchVolumeClient = (ports: ClientPorts): Task => ({
   timeoutMs: 15 * minuteMs,
   isNeeded: hasSettings,
   run: async (view) => {
-    const memory = await ports.readClientMemory();
+    const memory = await ports.storage.readClientMemory();
     const { bytes, limitBytes } = memory;
     const status = { volumeClient: memory };
     if (bytes === null || limitBytes === null || bytes < remountShare * limitBytes)
@@ -51,14 +38,15 @@ export const watchVolumeClient = (ports: ClientPorts): Task => ({
     const toMiB = (each: number): number => Math.round(each / mebibyte);
     const usage = `GlusterFS's client uses ${toMiB(bytes)} of its ${toMiB(limitBytes)} MiB`;
     const obstacle = await remountUnderLock(ports, settingsOf(view), usage);
-    if (obstacle === null) return { status: { volumeClient: await ports.readClientMemory() } };
+    if (obstacle === null)
+      return { status: { volumeClient: await ports.storage.readClientMemory() } };
     const note = `${usage}, and is killed if it needs more. Its remount waits, because ${obstacle}`;
     return { status, notes: [note] };
   },
 });
 
 /** @returns why it has to wait; null if it is done */
-async function remountUnderLock(ports: ClientPorts, settings: ClusterSettings, usage: string) {
+async function remountUnderLock(ports: StorageTaskPorts, settings: ClusterSettings, usage: string) {
   const { actions, volumeLock } = ports;
   if (!actions.permits('volume-remount')) return 'that action is paused, or over its budget';
   const lock = await volumeLock('remount of the volume').tryLock();
@@ -74,7 +62,7 @@ async function remountUnderLock(ports: ClientPorts, settings: ClusterSettings, u
   }
 }
 
-async function findObstacle({ agents, pool }: ClientPorts, { nodes }: ClusterSettings) {
+async function findObstacle({ agents, pool }: StorageTaskPorts, { nodes }: ClusterSettings) {
   const answers = [...(await statusOfAll(nodes, agents))];
   const [olderNode] = answers.find(([, { volumeClient }]) => volumeClient === undefined) ?? [];
   if (olderNode !== undefined) return `${olderNode} has an earlier release`;
@@ -84,8 +72,14 @@ async function findObstacle({ agents, pool }: ClientPorts, { nodes }: ClusterSet
   return volume === null ? 'glusterd does not answer here' : null;
 }
 
-async function remount(ports: ClientPorts, { nodes }: ClusterSettings): Promise<void> {
-  const { mount, containers, stopKrill, agents, clock } = ports;
+async function remount(ports: StorageTaskPorts, { nodes }: ClusterSettings): Promise<void> {
+  const {
+    mount,
+    containers,
+    agents,
+    clock,
+    krill: { stop: stopKrill },
+  } = ports;
   const stoppedIds: string[] = [];
   const stopKrillsBefore = async (atMs: number): Promise<void> => {
     for (const { name, id, running, startedAtMs } of await containers.singletons()) {

@@ -3,13 +3,14 @@ import { fakeActions } from '@krillmanager/core/testing/fake-actions';
 import { nodeChooser } from '../choose-node.ts';
 import { answerJob, type Job, jobRunner } from '../job.ts';
 import type { NodeView } from '../node-view.ts';
-import { reading, subjectReadings } from '../readings.ts';
 import { scheduler } from '../scheduler.ts';
+import { newSharedState, type SharedState } from '../state.ts';
 import type { Task } from '../task.ts';
 import type { TaskPorts } from '../task-ports.ts';
 import { settledView } from './settled-view.ts';
 
-export type Some<Ports> = { readonly [Key in keyof Ports]?: Partial<Ports[Key]> };
+export type Some<Ports> = { readonly [Key in keyof Ports]?: Given<Ports[Key]> };
+type Given<Port> = Port extends (...args: never) => unknown ? Port | object : Port | Some<Port>;
 
 /** A runner that calls this function in place of the job's own. */
 export const jobDoes = <Input, Output>(
@@ -32,20 +33,20 @@ export function tryTasks<Ports, View extends NodeView>(
   const time = { nowMs: dayMs };
   const log: string[] = [];
   const actions = fakeActions((line) => log.push(line));
-  const [isDegraded, setDegraded] = reading(false);
+  let isDegraded = false;
   const ports = {
     actions,
     collectEvents: async () => undefined,
     clock: { now: () => time.nowMs },
     monotonicMs: (): number => ports.clock.now(),
-    ...subjectReadings(),
-    isDegraded,
+    state: newSharedState(),
+    isDegraded: () => isDegraded,
     log: (line: string) => log.push(line),
     warn: (line: string) => log.push(line),
     link: { seen: () => ({ majority: true, nodes: {} }) },
     isChosen: (...asked: Parameters<typeof isChosen>) => isChosen(...asked),
     ...given,
-  } as unknown as Ports & TaskPorts;
+  } as unknown as Ports & TaskPorts & { readonly state: SharedState };
   const isChosen: TaskPorts['isChosen'] = nodeChooser(ports.link, ports.monotonicMs);
   const { poll, findings, metrics } = scheduler([make(ports)].flat(), ports);
   const tried = {
@@ -54,10 +55,13 @@ export function tryTasks<Ports, View extends NodeView>(
     actions,
     ports,
     metrics,
-    setDegraded,
-    changeStorage: (change: Partial<ReturnType<TaskPorts['storageState']>>) =>
-      ports.setStorageState({ ...ports.storageState(), ...change }),
-    /** One look of the agent. @param view how the node differs from `settledView` */
+    setDegraded: (value: boolean): void => {
+      isDegraded = value;
+    },
+    changeStorage: (change: Partial<SharedState['storage']>): void => {
+      ports.state.storage = { ...ports.state.storage, ...change };
+    },
+    /** One observation of the agent. @param view how the node differs from `settledView` */
     poll: (view: object = {}) => poll({ ...settledView, ...view } as View),
     /** The same, after this time. */
     after: async (ms: number, view: object = {}): Promise<ReturnType<typeof findings>> => {

@@ -1,21 +1,11 @@
 import { allRoles, type Fault, fault, hourMs, messageOf, minuteMs } from '@krillmanager/core';
-import type { Findings, NodeView, Task } from '@krillmanager/tasks';
+import type { Findings, NodeView, SharedState, Task, Writes } from '@krillmanager/tasks';
 import { failsAs, publishedSettings, volumeFault } from '@krillmanager/tasks';
 import { readAcmeState } from '../acme/acme-state.ts';
 import { describeFailure, NotReady, tryNow } from '../acme/order-certificate.ts';
 import type { TlsTaskPorts } from './ports.ts';
 
-type OrderPorts = Pick<
-  TlsTaskPorts,
-  | 'files'
-  | 'obtainCertificate'
-  | 'resolve'
-  | 'monotonicMs'
-  | 'link'
-  | 'renewAtMs'
-  | 'setRenewAtMs'
-  | 'log'
->;
+type OrderPorts = TlsTaskPorts & Writes<SharedState, 'renewAtMs'>;
 
 const everyMs = 30_000;
 /** Before the first certificate. Each run queries all nodes, so it must not follow each call of `status`. */
@@ -30,7 +20,7 @@ const maxMoves = 4;
  * Until the DNS leads to the cluster, every order fails, and the pause grows to hours.
  * @returns whether a name has an address that it did not have at an earlier call
  */
-export function namesWatch(resolve: OrderPorts['resolve']) {
+export function namesWatch(resolve: OrderPorts['network']['resolve']) {
   let known: ReadonlySet<string> | null = null;
   let moves = 0;
   return async (names: readonly string[]): Promise<boolean> => {
@@ -47,13 +37,20 @@ export function namesWatch(resolve: OrderPorts['resolve']) {
 
 /** The leader renews the ACME certificate. Every agent shows when that is due. */
 export function acmeTasks(ports: OrderPorts): readonly Task[] {
-  const { files, obtainCertificate, monotonicMs, link, renewAtMs, setRenewAtMs, log } = ports;
-  const hasMoved = namesWatch(ports.resolve);
+  const {
+    files,
+    monotonicMs,
+    link,
+    log,
+    state,
+    tls: { obtainCertificate },
+  } = ports;
+  const hasMoved = namesWatch(ports.network.resolve);
   let notReadySinceMs: number | null = null;
   const common = {
     roles: allRoles,
     // A new certificate may come from `init`, and operators want to see when it is renewed.
-    everyMs: () => (renewAtMs() === null ? firstMs : everyMs),
+    everyMs: () => (state.renewAtMs === null ? firstMs : everyMs),
     isNeeded: (view: NodeView) => publishedSettings(view)?.tls.mode === 'acme',
   };
 
@@ -80,7 +77,7 @@ export function acmeTasks(ports: OrderPorts): readonly Task[] {
 
   const readRenewal = async (): Promise<undefined> => {
     const { failure, issued } = await readAcmeState(files);
-    setRenewAtMs(failure?.againMs ?? issued?.renewAtMs ?? null);
+    state.renewAtMs = failure?.againMs ?? issued?.renewAtMs ?? null;
   };
   const explain = failsAs('certificate-not-issued', '', tryNow);
   return [

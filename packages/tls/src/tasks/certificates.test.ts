@@ -95,9 +95,9 @@ async function keep(
     certificates: certificatesAt(0),
     clock,
     volumeLock,
-    isPair,
     link: { sharesTime: () => sharesTime },
     log: (line: string) => output.push(line),
+    tls: { isPair },
   };
   const keeper = tryTasks(
     (all: TlsTaskPorts) => [renewCertificates(all), followOwnCertificate(all)],

@@ -12,10 +12,8 @@ import type { Task } from '@krillmanager/tasks';
 import { failsAs, publishedSettings } from '@krillmanager/tasks';
 import type { TlsTaskPorts } from './ports.ts';
 
-type RenewerPorts = RenewalPorts & Pick<TlsTaskPorts, 'volumeLock' | 'link' | 'log'>;
-
 /** Renews the certificates of the cluster's own TLS CA. */
-export function renewCertificates(ports: RenewerPorts): Task {
+export function renewCertificates(ports: TlsTaskPorts): Task {
   const { files, volumeLock, link, log } = ports;
   const findDue = async (): Promise<readonly Renewal[]> => {
     const settings = await readSettings(files);
@@ -58,8 +56,6 @@ export function renewCertificates(ports: RenewerPorts): Task {
 const notOurTime = (what: string): string =>
   `${what} is due to be renewed. The renewal waits until this server reaches a majority of the nodes, and their clocks agree with its own`;
 
-type RenewalPorts = Pick<TlsTaskPorts, 'files' | 'certificates' | 'clock' | 'isPair'>;
-
 interface Renewal {
   readonly what: string;
   readonly issue: () => Promise<void>;
@@ -68,7 +64,7 @@ interface Renewal {
 /** Certificates of the cluster's own authority that expire soon or are invalid. */
 async function dueRenewals(
   { tls, domains }: ClusterSettings,
-  ports: RenewalPorts,
+  ports: TlsTaskPorts,
 ): Promise<readonly Renewal[]> {
   const names = [...new Set(Object.values(domains))].sort();
   const due: Renewal[] = [];
@@ -91,7 +87,7 @@ async function dueRenewals(
 }
 
 /** Until the ACME server has issued one, the certificate is from the cluster's own TLS CA. */
-async function servesOwn({ files, certificates }: RenewalPorts): Promise<boolean> {
+async function servesOwn({ files, certificates }: TlsTaskPorts): Promise<boolean> {
   const served = await files.read(onVolume.certificate);
   const tlsCa = await files.read(onVolume.authority);
   return served !== null && tlsCa !== null && certificates.isSignedBy(tlsCa, served);
@@ -106,7 +102,7 @@ const krillPair = { certificate: onVolume.krillCertificate, key: onVolume.krillK
  * authority, e.g. from a backup. `init` issues missing certificates.
  */
 async function isDue(
-  { files, certificates, clock, isPair }: RenewalPorts,
+  { files, certificates, clock, tls: { isPair } }: TlsTaskPorts,
   pair: { readonly certificate: string; readonly key: string },
   days: number,
 ): Promise<boolean> {

@@ -16,11 +16,7 @@ const refused = failsAs(
 );
 
 /** Takes up the operator's own certificate after its renewal, on every node that has the files. */
-export const followOwnCertificate = ({
-  files,
-  certificates,
-  log,
-}: Pick<TlsTaskPorts, 'files' | 'certificates' | 'log'>): Task => ({
+export const followOwnCertificate = ({ files, certificates, log }: TlsTaskPorts): Task => ({
   name: 'own-certificate',
   roles: allRoles,
   everyMs: 30_000,

@@ -9,8 +9,12 @@ export interface TlsTaskPorts extends TaskPorts {
   readonly certificates: Certificates;
   /** The lock that `init` takes. @param command names the holder to others */
   readonly volumeLock: (command: string) => NamedLock;
-  readonly obtainCertificate: (options: ObtainOptions) => Promise<Obtained>;
-  readonly judgeServer: typeof judgeServer;
-  readonly isPair: typeof isPair;
-  readonly resolve: (name: string) => Promise<readonly string[]>;
+  readonly tls: {
+    readonly obtainCertificate: (options: ObtainOptions) => Promise<Obtained>;
+    readonly judgeServer: typeof judgeServer;
+    readonly isPair: typeof isPair;
+  };
+  readonly network: {
+    readonly resolve: (name: string) => Promise<readonly string[]>;
+  };
 }

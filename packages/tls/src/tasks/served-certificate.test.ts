@@ -32,7 +32,7 @@ function watching(verdicts: Verdict[]) {
   const watch = tryTasks(checkServedCertificate, {
     local,
     clock: { now: () => now },
-    judgeServer: judge,
+    tls: { judgeServer: judge },
   });
   const pass = (seconds: number) => {
     now += seconds * 1000;

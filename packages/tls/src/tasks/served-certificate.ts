@@ -26,10 +26,7 @@ const untrusted = (flaw: string): Fault =>
   );
 
 /** Verifies the certificate of this node's NGINX as clients do. */
-export function checkServedCertificate({
-  local,
-  judgeServer: judge,
-}: Pick<TlsTaskPorts, 'local' | 'judgeServer'>): Task {
+export function checkServedCertificate({ local, tls: { judgeServer: judge } }: TlsTaskPorts): Task {
   let wasFaulty = false;
 
   const ask = async ({ tls, domains, ports }: ClusterSettings): Promise<Verdict> => {

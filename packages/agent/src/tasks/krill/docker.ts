@@ -4,7 +4,7 @@ import { isRunning } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 
 /** Swarm never brings back a service that was removed, so `status` must not advise to wait. */
-export const checkKrillService = ({ swarm }: Pick<TaskPorts, 'swarm'>): Task => ({
+export const checkKrillService = ({ swarm }: TaskPorts): Task => ({
   name: 'krill-service',
   roles: membersOnly,
   runsOn: 'leader',

@@ -8,8 +8,8 @@ export const recordKrillExit = ({
   actions,
   containers,
   local,
-  readKrillPhase,
-}: Pick<TaskPorts, 'actions' | 'containers' | 'local' | 'readKrillPhase'>): Task => ({
+  krill: { readPhase: readKrillPhase },
+}: TaskPorts): Task => ({
   name: 'krill-exit',
   roles: membersOnly,
   everyMs: minuteMs / 2,

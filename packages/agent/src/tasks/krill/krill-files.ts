@@ -3,7 +3,7 @@ import type { Task } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 
 /** `init` has checked `krill.files`. But without this, a later loss would show only at a failover. */
-export const checkKrillFiles = ({ missingFiles }: Pick<TaskPorts, 'missingFiles'>): Task => ({
+export const checkKrillFiles = ({ server: { missingFiles } }: TaskPorts): Task => ({
   name: 'krill-files',
   roles: membersOnly,
   everyMs: minuteMs,

@@ -14,11 +14,13 @@ async function noteAt(usedMiB: number, { nodes = 1, patches = dataPatches, setti
     containers: {
       singletons: async () => [{ name: 'krill', id: 'a', running: true } as ContainerState],
     },
-    krillCan: async () => capabilitiesOf(patches),
-    memoryOf: async () => ({ usedBytes: usedMiB * mebibyte, limitBytes: 2048 * mebibyte }),
+    krill: { capabilities: async () => capabilitiesOf(patches) },
+    docker: {
+      memoryOf: async () => ({ usedBytes: usedMiB * mebibyte, limitBytes: 2048 * mebibyte }),
+    },
   });
   await watch.poll({
-    memory: {
+    localState: {
       settings: { ...usualSettings, nodes: Array(nodes).fill('10.0.0.1'), krill: { settings } },
     },
   });

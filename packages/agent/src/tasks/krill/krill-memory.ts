@@ -8,9 +8,9 @@ const warningShare = 0.7;
 /** Warns before the kernel kills a Krill that has reached its limit. */
 export const checkKrillMemory = ({
   containers,
-  krillCan,
-  memoryOf,
-}: Pick<TaskPorts, 'containers' | 'krillCan' | 'memoryOf'>): Task => ({
+  krill: { capabilities: krillCan },
+  docker: { memoryOf },
+}: TaskPorts): Task => ({
   name: 'krill-memory',
   roles: membersOnly,
   everyMs: minuteMs,

@@ -14,14 +14,13 @@ test.each([
   ['Krill, and a program on another address', true, [krillUid, 472], false],
 ])("%s on Krill's port", async (_what, isOpen, uids, isTaken) => {
   const { after, ports } = tryTasks(checkKrillPort, {
-    answers: async () => isOpen,
-    listenerUids: async () => uids,
+    network: { answers: async () => isOpen, listenerUids: async () => uids },
   });
   const { faults } = await after(0);
   expect(faults.map(({ what }) => what)).toEqual(
     isTaken ? [expect.stringContaining('port 3000')] : [],
   );
-  expect(ports.isKrillPortTaken()).toBe(isTaken);
+  expect(ports.state.isKrillPortTaken).toBe(isTaken);
 });
 
 test('the kernel names the account of a listener', async () => {

@@ -1,15 +1,15 @@
 import { krillPortOf, krillUid, membersOnly, minuteMs } from '@krillmanager/core';
-import type { Task } from '@krillmanager/tasks';
+import type { Task, Writes } from '@krillmanager/tasks';
 import { selfOf, settingsOf } from '@krillmanager/tasks';
 import { checkFacts } from '../server/server-checks.ts';
+import type { AgentState } from '../state.ts';
 import type { TaskPorts } from '../task-ports.ts';
 
 /** Finds another program on Krill's port. The heartbeats tell the other nodes, which then avoid this one. */
 export const checkKrillPort = ({
-  answers,
-  listenerUids,
-  setKrillPortTaken,
-}: Pick<TaskPorts, 'answers' | 'listenerUids' | 'setKrillPortTaken'>): Task => ({
+  state,
+  network: { answers, listenerUids },
+}: TaskPorts & Writes<AgentState, 'isKrillPortTaken'>): Task => ({
   name: 'krill-port',
   roles: membersOnly,
   everyMs: 1000,
@@ -23,7 +23,7 @@ export const checkKrillPort = ({
     const uids = isOpen ? await listenerUids(port) : [];
     // By the account, because a Krill that has just started is not in the view yet.
     const isTaken = uids.length > 0 && !uids.includes(krillUid);
-    setKrillPortTaken(isTaken);
+    state.isKrillPortTaken = isTaken;
     if (!isTaken) return {};
     const { faults } = checkFacts(view, { takenPorts: [port] });
     return {

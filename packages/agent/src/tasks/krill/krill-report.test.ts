@@ -5,8 +5,8 @@ import { checkKrillReport } from './krill-report.ts';
 test('a Krill without a fresh report is not known, once that has lasted', async () => {
   const krill = { runs: false, isFresh: false };
   const tried = tryTasks(checkKrillReport, {
-    answers: async () => krill.runs,
-    hasFreshTroubles: async () => krill.isFresh,
+    network: { answers: async () => krill.runs },
+    krill: { hasFreshTroubles: async () => krill.isFresh },
   });
   const faultsAfter = async (runs: number, change: Partial<typeof krill>) => {
     Object.assign(krill, change);

@@ -11,10 +11,10 @@ const noReportFault = fault(
 
 /** An old report of the supervisor must not look like a Krill without problems. */
 export function checkKrillReport({
-  answers,
-  hasFreshTroubles,
   clock,
-}: Pick<TaskPorts, 'answers' | 'hasFreshTroubles' | 'clock'>): Task {
+  network: { answers },
+  krill: { hasFreshTroubles },
+}: TaskPorts): Task {
   let misses = 0;
   return {
     name: 'krill-report',

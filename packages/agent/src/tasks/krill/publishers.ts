@@ -11,7 +11,9 @@ import {
   publisherAdvice,
   publisherListSchema,
 } from '@krillmanager/core';
+import type { Writes } from '@krillmanager/tasks';
 import { hasSettings, settingsOf, type Task } from '@krillmanager/tasks';
+import type { AgentState } from '../state.ts';
 import type { TaskPorts } from '../task-ports.ts';
 
 /** Reads the supervisor's list of publishers, and names those whose manifests have a problem. */
@@ -19,8 +21,8 @@ export function watchPublishers({
   files,
   served,
   clock,
-  setPublishers,
-}: Pick<TaskPorts, 'files' | 'served' | 'clock' | 'setPublishers'>): Task {
+  state,
+}: TaskPorts & Writes<AgentState, 'publishers'>): Task {
   let lastList: PublisherList | null = null;
   let isListBehind = false;
   return {
@@ -40,7 +42,7 @@ export function watchPublishers({
       const version = await served.rrdp();
       isListBehind = isKnown && (list.session !== version?.session || list.serial < version.serial);
       const publishers = isKnown ? assessPublishers(list, settingsOf(view), clock.now()) : null;
-      setPublishers(publishers);
+      state.publishers = publishers;
       const ownNames = settingsOf(view).publishers?.own ?? [];
       return publishers === null
         ? {}

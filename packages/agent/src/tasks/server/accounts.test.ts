@@ -6,7 +6,7 @@ const krill = 'krillmanager-krill:x:1012:1012::/nonexistent:/usr/sbin/nologin\n'
 const krillsync = 'krillmanager-sync:x:1013:1013::/nonexistent:/usr/sbin/nologin\n';
 
 const notesFor = async (accounts: string) =>
-  (await tryTasks(checkAccounts, { accountsOf: async () => accounts }).after(0)).notes;
+  (await tryTasks(checkAccounts, { server: { accountsOf: async () => accounts } }).after(0)).notes;
 
 test("an account with Krill's user id is noted", async () => {
   expect(await notesFor(`noc:x:1012:1012::/home/noc:/bin/bash\n${krillsync}`)).toEqual([

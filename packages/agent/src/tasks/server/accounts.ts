@@ -3,7 +3,7 @@ import type { Task } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 
 /** The kernel knows numbers only: an account with Krill's user id can do all that Krill can. */
-export const checkAccounts = ({ accountsOf }: Pick<TaskPorts, 'accountsOf'>): Task => ({
+export const checkAccounts = ({ server: { accountsOf } }: TaskPorts): Task => ({
   name: 'accounts',
   roles: membersOnly,
   everyMs: hourMs,

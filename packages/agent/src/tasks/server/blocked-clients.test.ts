@@ -27,10 +27,12 @@ const admitting = (ports: readonly number[], left: object = dport) =>
 function node(firewalls: ForeignFirewalls | Error, change: object = {}) {
   const scene = { firewalls, reads: 0 };
   const tried = tryTasks(checkBlockedClients, {
-    readFirewalls: async () => {
-      scene.reads += 1;
-      if (scene.firewalls instanceof Error) throw scene.firewalls;
-      return scene.firewalls;
+    firewall: {
+      readForeign: async () => {
+        scene.reads += 1;
+        if (scene.firewalls instanceof Error) throw scene.firewalls;
+        return scene.firewalls;
+      },
     },
   });
   const localState = {

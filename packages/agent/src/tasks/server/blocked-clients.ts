@@ -20,7 +20,7 @@ const confirmAfterMs = 5000;
  * Finds a firewall on this server that keeps clients out. The node's own requests and those of the other
  * nodes cannot show that, because such a firewall admits them. So this reads its rules.
  */
-export function checkBlockedClients({ readFirewalls }: Pick<TaskPorts, 'readFirewalls'>): Task {
+export function checkBlockedClients({ firewall: { readForeign: readFirewalls } }: TaskPorts): Task {
   let badChecks = 0;
   return {
     name: 'blocked-clients',

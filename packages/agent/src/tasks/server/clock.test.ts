@@ -9,12 +9,12 @@ test('the time service is awaited after a boot only, and is asked again at a jum
   const tried = tryTasks(checkClock, {
     monotonicMs: () => time.upMs,
     clock: { now: () => time.upMs + time.offsetMs },
-    readTimeSync: async () => time,
     local: {
       write: async (_, text) => {
         told = JSON.parse(String(text)).state;
       },
     },
+    server: { readTimeSync: async () => time },
   });
   const at = async (seconds: number, change: Partial<typeof time>) => {
     Object.assign(time, { upMs: seconds * 1000, ...change });

@@ -9,13 +9,13 @@ import {
   paths,
   readableToAll,
 } from '@krillmanager/core';
-import type { Task } from '@krillmanager/tasks';
+import type { SharedState, Task, Writes } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 
-type ClockPorts = Pick<
-  TaskPorts,
-  'readTimeSync' | 'local' | 'clock' | 'monotonicMs' | 'setClockReport' | 'clockReport'
->;
+type ClockPorts = Pick<TaskPorts, 'local' | 'clock' | 'monotonicMs'> &
+  Writes<SharedState, 'clockReport'> & {
+    readonly server: Pick<TaskPorts['server'], 'readTimeSync'>;
+  };
 
 const file = `${paths.heartbeats}/${agentReports.clock}`;
 
@@ -26,28 +26,26 @@ const stateBeforeSync = (upMs: number): ClockState =>
 export async function markClockUnverified({
   local,
   monotonicMs,
-  setClockReport,
-  clockReport,
+  state,
 }: ClockPorts): Promise<void> {
-  setClockReport({ state: stateBeforeSync(monotonicMs()), offsetMs: 0 });
+  state.clockReport = { state: stateBeforeSync(monotonicMs()), offsetMs: 0 };
   if ((await local.read(file)) === null)
-    await local.write(file, JSON.stringify(clockReport()), readableToAll);
+    await local.write(file, JSON.stringify(state.clockReport), readableToAll);
 }
 
 /** Tells Krill's supervisor whether it can trust the clock. */
 async function reportClock({
-  readTimeSync,
   local,
   clock,
   monotonicMs,
-  setClockReport,
-  clockReport,
+  state,
+  server: { readTimeSync },
 }: ClockPorts): Promise<void> {
   const offsetMs = clock.now() - monotonicMs();
   const { hasService, isSynchronised } = await readTimeSync();
   const fallbackState = hasService ? stateBeforeSync(monotonicMs()) : 'unmanaged';
-  setClockReport({ state: isSynchronised ? 'synchronised' : fallbackState, offsetMs });
-  await local.write(file, JSON.stringify(clockReport()), readableToAll);
+  state.clockReport = { state: isSynchronised ? 'synchronised' : fallbackState, offsetMs };
+  await local.write(file, JSON.stringify(state.clockReport), readableToAll);
 }
 
 /** Each question starts systemd-timedated, which logs that. */
@@ -59,16 +57,16 @@ const askEveryMs: Readonly<Record<ClockState, number>> = {
 };
 
 export function checkClock(ports: ClockPorts): Task {
-  const { clock, monotonicMs, clockReport } = ports;
+  const { clock, monotonicMs, state } = ports;
   return {
     name: 'clock',
     roles: membersOnly,
     everyMs: () => {
-      const { state, offsetMs } = clockReport();
+      const { state: clockState, offsetMs } = state.clockReport;
       if (hasClockJumped(clock.now() - monotonicMs(), offsetMs)) return 0;
       // The time service may start after the agent.
       return askEveryMs[
-        state === 'unmanaged' && monotonicMs() < clockAwaitedMs ? 'awaited' : state
+        clockState === 'unmanaged' && monotonicMs() < clockAwaitedMs ? 'awaited' : clockState
       ];
     },
     timeoutMs: 5 * minuteMs,
@@ -76,7 +74,7 @@ export function checkClock(ports: ClockPorts): Task {
       await reportClock(ports);
       return {
         notes:
-          clockReport().state === 'unsynchronised'
+          state.clockReport.state === 'unsynchronised'
             ? ['the clock is not synchronised: see "timedatectl"']
             : [],
       };

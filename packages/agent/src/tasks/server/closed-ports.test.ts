@@ -28,9 +28,11 @@ async function problemOf({ polls, leadsTo = nodes, change = {} }: Case): Promise
   let nowMs = 0;
   let answering: readonly number[] = [];
   const watch = tryTasks(checkClosedPorts, {
-    reaches: async (ip: string, port: number) => ip !== nodes[2] || answering.includes(port),
-    resolve: async () => leadsTo,
     monotonicMs: () => nowMs,
+    network: {
+      reaches: async (ip: string, port: number) => ip !== nodes[2] || answering.includes(port),
+      resolve: async () => leadsTo,
+    },
   });
   for (answering of polls) {
     await watch.poll(viewWith(change));

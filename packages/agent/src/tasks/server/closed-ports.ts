@@ -22,10 +22,7 @@ const confirmAfterMs = 60_000;
  * domain name, or the other nodes' NGINX on its way to Krill. A node cannot detect this itself,
  * because its firewall admits local traffic.
  */
-export function checkClosedPorts({
-  reaches,
-  resolve,
-}: Pick<TaskPorts, 'reaches' | 'resolve'>): Task {
+export function checkClosedPorts({ network: { reaches, resolve } }: TaskPorts): Task {
   let problems: readonly string[] = [];
 
   /** A server that is down answers on no port, and is reported elsewhere. */

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { DiskRoom } from '@krillmanager/host';
+import type { Machine } from '@krillmanager/machine/machine';
 import { problemIn } from '@krillmanager/tasks/testing/problem-in';
-import type { Machine } from '../../machine/machine.ts';
 import { tryTasks } from '../testing/try-tasks.ts';
 import { checkDisks } from './disks.ts';
 
@@ -24,7 +24,7 @@ function watching(polls: readonly (readonly DiskRoom[])[], docker: () => Promise
     asked.push(directories);
     return polls[asked.length - 1] ?? [];
   };
-  const watch = tryTasks(checkDisks, { containers, clock, diskFacts });
+  const watch = tryTasks(checkDisks, { containers, clock, server: { diskFacts } });
   const pollAfter = async (ms: number) => {
     nowMs += ms;
     await watch.poll();

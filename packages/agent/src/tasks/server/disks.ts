@@ -1,15 +1,16 @@
 import { allRoles, minuteMs, paths } from '@krillmanager/core';
-import type { Task } from '@krillmanager/tasks';
+import type { Task, Writes } from '@krillmanager/tasks';
 import { failsAs } from '@krillmanager/tasks';
+import type { AgentState } from '../state.ts';
 import type { TaskPorts } from '../task-ports.ts';
 import { checkFacts } from './server-checks.ts';
 
 /** Reports disks that are nearly full, before services fail because of them. */
 export function checkDisks({
   containers,
-  diskFacts,
-  setDisks,
-}: Pick<TaskPorts, 'containers' | 'diskFacts' | 'setDisks'>): Task {
+  state,
+  server: { diskFacts },
+}: TaskPorts & Writes<AgentState, 'disks'>): Task {
   let dockerRoot: string | undefined;
   return {
     name: 'disks',
@@ -22,11 +23,11 @@ export function checkDisks({
       const disks = await diskFacts(
         dockerRoot === undefined ? ownDirectories : [...ownDirectories, dockerRoot],
       );
-      setDisks(disks);
+      state.disks = disks;
       return checkFacts(view, { disks });
     },
     explain: (failure) => {
-      setDisks([]);
+      state.disks = [];
       return failsAs(
         'look-fails',
         'its free disk space is not known: ',

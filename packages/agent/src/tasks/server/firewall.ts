@@ -33,11 +33,7 @@ const addressesOf = ({ hosts }: PoolPeer): readonly Ip[] =>
   hosts.map(ipOfHost).filter((ip) => ip !== null);
 
 /** Keeps the firewall as configured: after a boot or a flush, and when nodes join or leave. */
-export function keepFirewall({
-  local,
-  firewall,
-  log,
-}: Pick<TaskPorts, 'local' | 'firewall' | 'log'>): Task<View> {
+export function keepFirewall({ local, firewall, log }: TaskPorts): Task<View> {
   let appliedRules: string | null = null;
   let admitted: readonly Ip[] = [];
   let pool: readonly Ip[] = [];

@@ -12,11 +12,13 @@ async function withDamaged(service: string) {
   const agent = tryTasks(checkImages, {
     tryImage: async (name: string) => (damaged.has(name) ? 'not found' : null),
     containers: { history: async () => [] },
-    answers: async () => false,
     release: () => 'new',
+    network: { answers: async () => false },
   });
   const after = (ms: number, { release = 'new', freeMiB = 1024 } = {}) => {
-    agent.ports.setDisks([9000, freeMiB].map((free) => ({ freeBytes: free * mebibyte }) as never));
+    agent.ports.state.disks = [9000, freeMiB].map(
+      (free) => ({ freeBytes: free * mebibyte }) as never,
+    );
     const localState = { settings: { ...settings, krill: {}, release } };
     return agent.after(ms, { missingImages: [], localState });
   };
@@ -30,9 +32,9 @@ test.each([
 ])('a damaged image is only reported while %s, and then reloaded', async (_what, obstacle) => {
   const { after, ports, actions } = await withDamaged('krill');
   expect((await after(firstCheckMs, obstacle)).faults).toMatchObject([{ code: 'image-damaged' }]);
-  expect([ports.imageReload(), actions.recorded]).toEqual([null, []]);
+  expect([ports.state.requestedImageReload, actions.recorded]).toEqual([null, []]);
   await after(1000);
-  expect(ports.imageReload()).not.toBeNull();
+  expect(ports.state.requestedImageReload).not.toBeNull();
   expect(actions.recorded).toEqual(['image-reload']);
 });
 
@@ -42,10 +44,10 @@ test.each([
 ])('the heartbeats report a damaged image of %s until it runs: %s', async (service, isReported) => {
   const { after, ports, damaged } = await withDamaged(service);
   await after(firstCheckMs, { freeMiB: 0 });
-  expect(ports.isKrillImageDamaged()).toBe(isReported);
+  expect(ports.state.isKrillImageDamaged).toBe(isReported);
   damaged.clear();
   await after(5 * minuteMs);
-  expect(ports.isKrillImageDamaged()).toBe(false);
+  expect(ports.state.isKrillImageDamaged).toBe(false);
 });
 
 test.each([

@@ -5,6 +5,7 @@
  * serving stack of a node that serves. Their layers are replaced only while the node is drained or stopped.
  * The loop does the repair, because it would otherwise start containers in the middle of it.
  */
+
 import type { ServiceName } from '@krillmanager/core';
 import {
   allRoles,
@@ -17,7 +18,7 @@ import {
   serviceNames,
   servingNames,
 } from '@krillmanager/core';
-import type { Findings, Task } from '@krillmanager/tasks';
+import type { Findings, Task, Writes } from '@krillmanager/tasks';
 import {
   backOff,
   failsAfter,
@@ -27,23 +28,10 @@ import {
   staggeredStartMs,
 } from '@krillmanager/tasks';
 import type { View } from '../../reconcile/view.ts';
+import { type AgentState, dueImageReload } from '../state.ts';
 import type { TaskPorts } from '../task-ports.ts';
 
-type ImagePorts = Pick<
-  TaskPorts,
-  | 'tryImage'
-  | 'containers'
-  | 'answers'
-  | 'disks'
-  | 'isImageSuspect'
-  | 'setImageSuspect'
-  | 'setKrillImageDamaged'
-  | 'setImageReload'
-  | 'imageReload'
-  | 'monotonicMs'
-  | 'actions'
-  | 'release'
->;
+type ImagePorts = TaskPorts & Writes<AgentState, 'isKrillImageDamaged' | 'requestedImageReload'>;
 
 const recheckMs = 5 * minuteMs;
 /** Longer than the start of a service. */
@@ -57,23 +45,25 @@ export function checkImages(ports: ImagePorts): Task<View> {
   const firstCheckAtMs = (view: View): number => startedAtMs + staggeredStartMs('images', view);
   const hasTrouble = troubleWatch(ports, firstCheckAtMs);
   let damage: ReadonlyMap<ServiceName, string> = new Map();
+  let checkedTrials = 0;
   let dueAtMs: number | undefined;
   /** By the services that were kept, because a reload that keeps fewer may succeed. */
   const reloadedAtMs = new Map<string, number>();
   const mayReload = (view: View, keep: readonly string[]): boolean =>
     // During an upgrade, it would remove the former release's images for good.
     (settingsOf(view).release ?? ports.release()) === ports.release() &&
-    ports.disks().every(({ freeBytes }) => freeBytes >= minFreeBytes) &&
+    ports.state.disks.every(({ freeBytes }) => freeBytes >= minFreeBytes) &&
     monotonicMs() - (reloadedAtMs.get(String(keep)) ?? -hourMs) >= hourMs &&
     ports.actions.permits('image-reload');
 
   const check = async (view: View): Promise<void> => {
     const mayRepair = damage.size > 0 && mayReload(view, await servicesToKeep(view, damage, ports));
-    if (ports.isImageSuspect() || mayRepair || (await hasTrouble(view))) dueAtMs = 0;
+    const hasFailedTrial = ports.state.failedImageTrials > checkedTrials;
+    if (hasFailedTrial || mayRepair || (await hasTrouble(view))) dueAtMs = 0;
     if (monotonicMs() < (dueAtMs ?? firstCheckAtMs(view))) return;
-    ports.setImageSuspect(false);
+    checkedTrials = ports.state.failedImageTrials;
     damage = await findDamage(view, ports);
-    ports.setKrillImageDamaged(damage.has('krill'));
+    ports.state.isKrillImageDamaged = damage.has('krill');
     dueAtMs = monotonicMs() + (damage.size === 0 ? dayMs : recheckMs);
     if (damage.size > 0) await requestReload(view);
   };
@@ -83,7 +73,7 @@ export function checkImages(ports: ImagePorts): Task<View> {
     if (!mayReload(view, keep)) return;
     reloadedAtMs.set(String(keep), monotonicMs());
     ports.actions.record('image-reload', describeDamage(damage));
-    ports.setImageReload({ keep });
+    ports.state.requestedImageReload = { keep };
     dueAtMs = 0;
   };
 
@@ -95,7 +85,8 @@ export function checkImages(ports: ImagePorts): Task<View> {
     isNeeded: (view) => hasSettings(view) && view.containers !== null,
     retryMs: backOff(10_000, recheckMs),
     run: async (view) => {
-      if (ports.imageReload() === null && view.missingImages.length === 0) await check(view);
+      if (dueImageReload(ports.state) === null && view.missingImages.length === 0)
+        await check(view);
       return report(damage, view);
     },
     explain: failsAfter(15 * minuteMs, 'images'),
@@ -117,7 +108,7 @@ const runs = (service: string, { containers }: View): boolean =>
 async function servicesToKeep(
   view: View,
   damage: ReadonlyMap<ServiceName, string>,
-  { answers }: ImagePorts,
+  { network: { answers } }: ImagePorts,
 ): Promise<readonly string[]> {
   const serves = (runs('nginx', view) || runs('rsyncd', view)) && !isDrained(view);
   // A Krill that is still starting does not listen. One that fails at each start holds its image.

@@ -19,13 +19,15 @@ async function openServer() {
   const tried = tryTasks(keepPaths, {
     brick: { report: async () => ({ complete: server.isComplete, aheadOf: [] }) },
     actions: { permits: () => server.mayRepair, record: (_name, text) => void events.push(text) },
-    inspectPaths: async () => (server.wrong === 'row' ? [wrongRow] : []),
-    repairPermissions: async (request: RepairRequest) => {
-      walks.push(request);
-      if (server.wrong === 'nothing') return {};
-      if (!request.mayRepair || server.isImmutable) return { unrepaired: tally };
-      server.wrong = 'nothing';
-      return { repaired: tally };
+    server: {
+      inspectPaths: async () => (server.wrong === 'row' ? [wrongRow] : []),
+      repairPermissions: async (request: RepairRequest) => {
+        walks.push(request);
+        if (server.wrong === 'nothing') return {};
+        if (!request.mayRepair || server.isImmutable) return { unrepaired: tally };
+        server.wrong = 'nothing';
+        return { repaired: tally };
+      },
     },
   });
   const pass = async (ms: number) => {
@@ -62,7 +64,7 @@ test('a wrong row is repaired within a minute, checked again, and noted for a da
 test('a failing service brings the walk forward, but only once an hour', async () => {
   const { walks, tried, pass } = await openServer();
   await pass(hourMs);
-  tried.ports.setNodeFaults([fault('krill-ends', 'Krill exits', 'see its log')]);
+  tried.ports.state.nodeFaults = [fault('krill-ends', 'Krill exits', 'see its log')];
   await pass(minuteMs);
   expect(walks).toHaveLength(1);
   await pass(hourMs);

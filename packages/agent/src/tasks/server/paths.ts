@@ -21,17 +21,6 @@ import { hasSettings } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 import { checkFacts } from './server-checks.ts';
 
-type Ports = Pick<
-  TaskPorts,
-  | 'inspectPaths'
-  | 'repairPermissions'
-  | 'actions'
-  | 'brick'
-  | 'nodeFaults'
-  | 'isDegraded'
-  | 'monotonicMs'
->;
-
 /** A single file with a wrong owner may cause these. */
 const symptoms: readonly FaultCode[] = [
   'krill-ends',
@@ -44,7 +33,7 @@ const symptoms: readonly FaultCode[] = [
 const firstWalkMs = 10 * minuteMs;
 const retryWalkMs = 10 * minuteMs;
 
-export function keepPaths(ports: Ports): Task {
+export function keepPaths(ports: TaskPorts): Task {
   const { actions, monotonicMs } = ports;
   const startedAtMs = monotonicMs();
   let lastWalk: { atMs: number; cause: string; report: PermissionReport } | null = null;
@@ -55,9 +44,9 @@ export function keepPaths(ports: Ports): Task {
     role === 'member' && mount.answering && (await ports.brick.report())?.complete === true;
 
   const isWalkDue = (hasWrongRow: boolean, cause: string): boolean => {
-    const hasSymptom = ports
-      .nodeFaults()
-      .some(({ code }) => symptoms.some((each) => each === code));
+    const hasSymptom = ports.state.nodeFaults.some(({ code }) =>
+      symptoms.some((each) => each === code),
+    );
     if (lastWalk === null)
       return hasWrongRow || hasSymptom || monotonicMs() - startedAtMs >= firstWalkMs;
     const ageMs = monotonicMs() - lastWalk.atMs;
@@ -80,12 +69,12 @@ export function keepPaths(ports: Ports): Task {
     isNeeded: (view) => hasSettings(view) && !ports.isDegraded(),
     run: async (view) => {
       const scope = { hasBrick: await hasBrick(view) };
-      const problems = await ports.inspectPaths(scope);
+      const problems = await ports.server.inspectPaths(scope);
       const wrongRows = problems.filter(({ kind }) => kind === 'permissions');
       const mayRepair = actions.permits('permissions-repair', { isDue: false });
       const cause = JSON.stringify([wrongRows, scope, mayRepair]);
       if (isWalkDue(wrongRows.length > 0, cause)) {
-        const report = await ports.repairPermissions({ ...scope, mayRepair });
+        const report = await ports.server.repairPermissions({ ...scope, mayRepair });
         lastWalk = { atMs: monotonicMs(), cause, report };
         if (report.repaired) {
           lastRepair = { atMs: monotonicMs(), tally: report.repaired };

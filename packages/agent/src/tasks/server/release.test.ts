@@ -6,7 +6,7 @@ import { changeFile, changeUnit, changeUnitFile, installationOf } from '@krillma
 import { problemIn } from '@krillmanager/tasks/testing/problem-in';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { tryTasks } from '../testing/try-tasks.ts';
-import { followRelease, readInstallation } from './release.ts';
+import { installOrderedRelease, readInstallation } from './release.ts';
 
 const self = parseIp('10.0.0.1');
 const order: ReleaseOrder = { id: 'o1', from: '1', to: '2', sha256: 'abc' };
@@ -29,15 +29,15 @@ async function poll(ordered: ReleaseOrder | null, before: ReleaseChange | null, 
     enable: async (unit: string) => void started.push(unit),
   };
   const installed = async () => ({ by: 'archive', previous: null }) as const;
-  const keeper = tryTasks(followRelease, {
+  const keeper = tryTasks(installOrderedRelease, {
     local,
     files,
     units,
     release: () => '1',
-    installationOf: installed,
+    server: { installationOf: installed },
   });
   await readInstallation(keeper.ports);
-  expect(keeper.ports.installation()?.change).toEqual(before ?? undefined);
+  expect(keeper.ports.state.installation?.change).toEqual(before ?? undefined);
   await keeper.poll(view);
   expect(problemIn(keeper)).toBeNull();
   const unit = stored.get(changeUnitFile) ?? '';
@@ -95,15 +95,15 @@ test('a release that install removes after the start of the agent is no way back
   const units = { isActive: async () => false, enable: async () => undefined };
   let previous = 'given-up';
   const installed = async () => ({ by: 'archive', previous }) as const;
-  const found = tryTasks(followRelease, {
+  const found = tryTasks(installOrderedRelease, {
     local: files,
     files,
     units,
     release: () => 'new',
-    installationOf: installed,
+    server: { installationOf: installed },
   });
   await found.after(1000);
   previous = 'good';
   await found.after(1000);
-  expect(found.ports.installation()?.previous).toBe('good');
+  expect(found.ports.state.installation?.previous).toBe('good');
 });

@@ -12,21 +12,19 @@ import {
   rootOnly,
 } from '@krillmanager/core';
 import { changeFile, changeUnit, changeUnitFile, changeUnitText } from '@krillmanager/host';
-import type { Task } from '@krillmanager/tasks';
+import type { Task, Writes } from '@krillmanager/tasks';
 import { failsAs, selfOf } from '@krillmanager/tasks';
+import type { AgentState } from '../state.ts';
 import type { TaskPorts } from '../task-ports.ts';
 
-type InstallationPorts = Pick<
-  TaskPorts,
-  'local' | 'release' | 'installationOf' | 'setInstallation'
->;
+type InstallationPorts = TaskPorts & Writes<AgentState, 'installation'>;
 
 /** @returns the last change of the release on this server */
 export async function readInstallation(ports: InstallationPorts): Promise<ReleaseChange | null> {
   const change = await loadRecord(ports.local, changeFile, releaseChangeSchema);
   // Each time, because `install` removes older releases only after it has started this agent.
-  const installation = await ports.installationOf(ports.release());
-  ports.setInstallation({ ...installation, ...(change && { change }) });
+  const installation = await ports.server.installationOf(ports.release());
+  ports.state.installation = { ...installation, ...(change && { change }) };
   return change;
 }
 
@@ -34,7 +32,7 @@ export async function readInstallation(ports: InstallationPorts): Promise<Releas
  * Follows the order on the volume to install another release. The installation replaces this agent,
  * so it runs in a unit of its own. The unit runs the present release, which is known to work here.
  */
-export function followRelease(ports: InstallationPorts & Pick<TaskPorts, 'files' | 'units'>): Task {
+export function installOrderedRelease(ports: InstallationPorts): Task {
   const { local, files, units, release } = ports;
   const begin = async (change: ReleaseChange): Promise<void> => {
     await local.write(changeFile, JSON.stringify(change), rootOnly);

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
+import { dockerUnit } from '@krillmanager/machine/docker/docker-unit';
 import { tryTasks } from '../testing/try-tasks.ts';
-import { dockerUnit } from './docker-unit.ts';
 import { restartDocker } from './restart-docker.ts';
 
 /** A node whose Docker does not answer, and never starts. @param states of its socket and service */
@@ -9,12 +9,14 @@ function withoutDocker(states: string, { hasCrashed = false } = {}) {
   const startedAt: number[] = [];
   let seconds = 0;
   const { after } = tryTasks(restartDocker, {
-    dockerUnit: dockerUnit(async ([, verb]) => {
-      if (verb !== 'start') return { stdout: states.replace(' ', '\n'), stderr: '', exitCode: 0 };
-      startedAt.push(seconds);
-      throw new Error('Job for docker.service failed');
-    }),
-    raftState: { hasCrashed: async () => hasCrashed },
+    docker: {
+      unit: dockerUnit(async ([, verb]) => {
+        if (verb !== 'start') return { stdout: states.replace(' ', '\n'), stderr: '', exitCode: 0 };
+        startedAt.push(seconds);
+        throw new Error('Job for docker.service failed');
+      }),
+      raftState: { hasCrashed: async () => hasCrashed },
+    },
   });
   const pass = async (count: number, view: object = {}) => {
     for (const end = seconds + count; seconds < end; seconds += 1) {

@@ -3,13 +3,14 @@ import type { Task } from '@krillmanager/tasks';
 import { backOff, hasSettings } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 
-type DockerPorts = Pick<TaskPorts, 'dockerUnit' | 'raftState' | 'actions'>;
-
 /**
  * Starts a Docker that has failed. systemd gives up after three starts in a minute, and dockerd exits
  * at once while it has no route to the Swarm's managers. A Docker that was stopped stays stopped.
  */
-export function restartDocker({ dockerUnit, raftState, actions }: DockerPorts): Task {
+export function restartDocker({
+  actions,
+  docker: { unit: dockerUnit, raftState },
+}: TaskPorts): Task {
   const everyMs = backOff(10_000, 10 * minuteMs);
   return {
     name: 'docker-unit',

@@ -14,8 +14,8 @@ test.each([
     skews.map((skewMs, at) => [at, { skewMs, seenMs, volume: true, manager: true }]),
   );
   const { after } = tryTasks(checkMemoryAndClock, {
-    memoryBytes: () => 2 ** 33,
     link: { seen: () => ({ majority: true, nodes }) },
+    server: { memoryBytes: () => 2 ** 33 },
   });
   expect(await after(0)).toMatchObject({
     faults: [],
@@ -25,7 +25,7 @@ test.each([
 
 test('a stopped glusterd is noted until it answers, and a running one is rarely asked', async () => {
   const peers = jest.fn(async () => []);
-  const { after } = tryTasks(checkGluster, { pool: { peers } });
+  const { after } = tryTasks(checkGluster, { pool: { peers }, storage: {} });
   for (const ms of [0, 4 * minuteMs]) await after(ms);
   expect(peers).toHaveBeenCalledTimes(1);
   peers.mockRejectedValueOnce(new Error('Connection failed'));
@@ -41,7 +41,7 @@ test.each([
   const brickState = jest.fn(async () => state);
   const { after, changeStorage, setDegraded } = tryTasks(checkGluster, {
     pool: { peers: async () => [] },
-    brickState,
+    storage: { brickState },
   });
   await after(0);
   changeStorage({ health: 'down' });

@@ -8,15 +8,15 @@ import {
   paths,
   usualSettings,
 } from '@krillmanager/core';
-import type { NodeView, Task } from '@krillmanager/tasks';
-import { hasSettings, heartbeatTimeoutMs } from '@krillmanager/tasks';
-import { dockerSetup, withoutGluster } from '../../machine/node-facts.ts';
+import { dockerSetup, withoutGluster } from '@krillmanager/machine/facts/node-facts';
 import {
   findFormerResolvers,
   findStaleHosts,
   hostsFile,
   resolvConf,
-} from '../../machine/resolvers.ts';
+} from '@krillmanager/machine/facts/resolvers';
+import type { NodeView, Task } from '@krillmanager/tasks';
+import { hasSettings, heartbeatTimeoutMs } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 
 /** The faults and notes that follow from these facts. */
@@ -34,7 +34,7 @@ export const checkFacts = (
   });
 
 /** dockerd starts several programs to report its setup. So it is asked rarely, and after a change. */
-export function checkDocker(ports: Pick<TaskPorts, 'containers' | 'local' | 'routes'>): Task {
+export function checkDocker(ports: TaskPorts): Task {
   let everyMs = 0;
   return {
     name: 'docker',
@@ -58,7 +58,7 @@ export function checkDocker(ports: Pick<TaskPorts, 'containers' | 'local' | 'rou
         ...setup,
         formerResolvers,
         staleHosts: root ? await findStaleHosts(ports, root, view.role) : [],
-        routes: await ports.routes(),
+        routes: await ports.network.routes(),
       });
       if (findings.faults.length > 0) everyMs = 5000;
       else everyMs = findings.notes.length > 0 || !root ? 30_000 : 5 * minuteMs;
@@ -67,7 +67,7 @@ export function checkDocker(ports: Pick<TaskPorts, 'containers' | 'local' | 'rou
   };
 }
 
-export const checkSwarmLock = (ports: Pick<TaskPorts, 'swarm'>): Task => ({
+export const checkSwarmLock = (ports: TaskPorts): Task => ({
   name: 'swarm-lock',
   roles: membersOnly,
   everyMs: 5000,
@@ -84,7 +84,7 @@ export const checkSwarmLock = (ports: Pick<TaskPorts, 'swarm'>): Task => ({
   },
 });
 
-export const checkMemoryAndClock = (ports: Pick<TaskPorts, 'memoryBytes' | 'link'>): Task => ({
+export const checkMemoryAndClock = (ports: TaskPorts): Task => ({
   name: 'memory-and-clock',
   roles: membersOnly,
   everyMs: 5000,
@@ -99,19 +99,23 @@ export const checkMemoryAndClock = (ports: Pick<TaskPorts, 'memoryBytes' | 'link
       .sort((a, b) => a.ms - b.ms);
     // The median, so that only a node that differs from the majority reports it.
     const skew = skews[Math.floor((skews.length - 1) / 2)];
-    return checkFacts(view, { memoryBytes: ports.memoryBytes() }, { krillHost: 'present', skew });
+    return checkFacts(
+      view,
+      { memoryBytes: ports.server.memoryBytes() },
+      { krillHost: 'present', skew },
+    );
   },
 });
 
 /** A question to glusterd starts a process. So it is asked rarely, unless something is wrong. */
 export function checkGluster({
   pool,
-  brickState,
-  storageState,
   isDegraded,
-}: Pick<TaskPorts, 'pool' | 'brickState' | 'storageState' | 'isDegraded'>): Task {
+  state,
+  storage: { brickState },
+}: TaskPorts): Task {
   let isAnswering = true;
-  const isBrickDown = (): boolean => storageState().health === 'down';
+  const isBrickDown = (): boolean => state.storage.health === 'down';
   return {
     name: 'gluster',
     roles: membersOnly,

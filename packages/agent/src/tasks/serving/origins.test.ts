@@ -14,8 +14,8 @@ test("NGINX gets the origins' addresses, and keeps them while the DNS fails", as
         world.written = text;
       },
     },
-    resolve: async (name: string) => (name === 'known.example' ? world.addresses : []),
     clock: { now: () => world.nowMs },
+    network: { resolve: async (name: string) => (name === 'known.example' ? world.addresses : []) },
   });
   const origin = ['https://known.example:8443/rrdp/', 'https://unknown.example/'];
   const publication = { mode: 'mirror', origin, originAuthority: '/a', pollSeconds: 1 } as const;

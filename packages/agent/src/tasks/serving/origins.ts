@@ -17,7 +17,7 @@ import type { TaskPorts } from '../task-ports.ts';
 const everyMs = 5 * minuteMs;
 
 /** Tells a mirror's NGINX the addresses of its origins. They stay while the DNS fails. */
-export function resolveOrigins({ files, resolve }: Pick<TaskPorts, 'files' | 'resolve'>): Task {
+export function resolveOrigins({ files, network: { resolve } }: TaskPorts): Task {
   const addressesByHost = new Map<string, readonly Ip[]>();
   const originsIn = (view: NodeView) => originsOf(settingsOf(view));
   return {

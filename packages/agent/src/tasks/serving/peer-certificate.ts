@@ -1,5 +1,7 @@
 import { membersOnly, minuteMs, type ServerPair } from '@krillmanager/core';
+import type { Writes } from '@krillmanager/tasks';
 import { type NodeView, selfOf, type Task } from '@krillmanager/tasks';
+import type { AgentState } from '../state.ts';
 import type { TaskPorts } from '../task-ports.ts';
 
 /**
@@ -7,11 +9,10 @@ import type { TaskPorts } from '../task-ports.ts';
  * the current HTTPS certificate from a node that has the volume. The loop then installs it.
  */
 export function fetchPeerCertificate({
-  askServerPair,
-  peerCertificate,
-  setPeerCertificate,
   log,
-}: Pick<TaskPorts, 'askServerPair' | 'peerCertificate' | 'setPeerCertificate' | 'log'>): Task {
+  state,
+  peers: { serverPair: askServerPair },
+}: TaskPorts & Writes<AgentState, 'peerCertificate'>): Task {
   const askOthers = async (view: NodeView): Promise<ServerPair | null> => {
     const others = (view.localState.settings?.nodes ?? []).filter((ip) => ip !== selfOf(view));
     for (const ip of others) {
@@ -29,9 +30,9 @@ export function fetchPeerCertificate({
     dependsOn: ({ volume }) => String(volume === null),
     run: async (view) => {
       const pair = view.volume === null ? await askOthers(view) : null;
-      if (pair !== null && pair.certificate !== peerCertificate()?.certificate)
+      if (pair !== null && pair.certificate !== state.peerCertificate?.certificate)
         log('another node has sent the current HTTPS certificate');
-      setPeerCertificate(pair);
+      state.peerCertificate = pair;
     },
   };
 }

@@ -4,7 +4,7 @@ import { hasSettings, settingsOf } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 
 /** An origin may get another rsync module at any time. A mirror's krillsync lists them. */
-export const checkRsyncModules = ({ served }: Pick<TaskPorts, 'served'>): Task => ({
+export const checkRsyncModules = ({ served }: TaskPorts): Task => ({
   name: 'rsync-modules',
   roles: mirrorsOnly,
   everyMs: 0,

@@ -94,7 +94,7 @@ test.each<[string, readonly number[], boolean]>([
   let count = 0;
   const places = tryTasks(checkRsyncConnections, {
     monotonicMs: () => nowMs,
-    countConnections: async () => count,
+    network: { countConnections: async () => count },
   });
   for (count of counts) {
     await places.poll(view);

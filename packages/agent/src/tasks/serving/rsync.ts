@@ -8,10 +8,7 @@ import type { TaskPorts } from '../task-ports.ts';
 const maxLagMs = 120_000;
 
 /** Compares the version that rsync clients get with that of RRDP clients. */
-export function checkRsyncTree({
-  served,
-  monotonicMs,
-}: Pick<TaskPorts, 'served' | 'monotonicMs'>): Task {
+export function checkRsyncTree({ served, monotonicMs }: TaskPorts): Task {
   const trackLag = lagTracker();
   return {
     name: 'rsync-tree',
@@ -47,9 +44,7 @@ function describeLag({ own, other, forMs }: Lag): string {
 }
 
 /** Reports that rsyncd refuses clients because it has too many connections, twice in a row. */
-export function checkRsyncConnections({
-  countConnections,
-}: Pick<TaskPorts, 'countConnections'>): Task {
+export function checkRsyncConnections({ network: { countConnections } }: TaskPorts): Task {
   let isFull = false;
   return {
     name: 'rsync-connections',

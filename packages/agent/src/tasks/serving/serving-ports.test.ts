@@ -15,7 +15,7 @@ test.each([
 ])('an NGINX that %s during the check is no other program', async (_what, ...lists) => {
   const { after, log } = tryTasks(checkServingPorts, {
     containers: { list: async () => lists.shift() ?? [] },
-    listening: async () => [80],
+    network: { listening: async () => [80] },
   });
   expect([(await after(0, { containers: [down] })).faults, log]).toEqual([[], []]);
 });
@@ -25,7 +25,7 @@ test('a port stays taken while NGINX tries to start, and nothing is read once it
   const listening = jest.fn(async () => [80]);
   const { after } = tryTasks(checkServingPorts, {
     containers: { list: async () => containers },
-    listening,
+    network: { listening },
   });
   expect((await after(0, { containers })).faults).toHaveLength(1);
   containers = [starting];

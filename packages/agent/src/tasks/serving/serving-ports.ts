@@ -7,9 +7,9 @@
  */
 import type { ContainerState } from '@krillmanager/core';
 import { allRoles, isFresh, minuteMs } from '@krillmanager/core';
+import { portsOf } from '@krillmanager/machine/facts/node-facts';
 import type { Task } from '@krillmanager/tasks';
 import { hasSettings, settingsOf } from '@krillmanager/tasks';
-import { portsOf } from '../../machine/node-facts.ts';
 import { checkFacts } from '../server/server-checks.ts';
 import type { TaskPorts } from '../task-ports.ts';
 
@@ -17,11 +17,7 @@ import type { TaskPorts } from '../task-ports.ts';
 const startMs = 10_000;
 
 /** Finds another program on a port of NGINX or rsyncd. It reads nothing while both run. */
-export function checkServingPorts({
-  containers,
-  listening,
-  clock,
-}: Pick<TaskPorts, 'containers' | 'listening' | 'clock'>): Task {
+export function checkServingPorts({ containers, clock, network: { listening } }: TaskPorts): Task {
   let takenPorts: readonly number[] = [];
   return {
     name: 'serving-ports',

@@ -9,14 +9,16 @@ function serverWith(bytes: number) {
   const kernel = { bytes };
   const files = new Map<string, string>();
   const task = tryTasks(limitUnsentData, {
-    sysctl: {
-      read: async () => kernel.bytes,
-      write: async (_name, value) => void Object.assign(kernel, { bytes: value }),
-    },
     local: {
       read: async (path) => files.get(path) ?? null,
       write: async (path, content) => void files.set(path, content),
       remove: async (path) => void files.delete(path),
+    },
+    server: {
+      sysctl: {
+        read: async () => kernel.bytes,
+        write: async (_name, value) => void Object.assign(kernel, { bytes: value }),
+      },
     },
   });
   const notesWith = async (serving = {}) => {

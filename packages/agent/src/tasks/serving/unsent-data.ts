@@ -21,7 +21,7 @@ const marker = `${paths.run}/unsent-data-limited`;
  * Bounds the data that waits in the socket of a slow client. NGINX has no directive for that, and
  * the containers share the server's network, so it is a setting of the whole server.
  */
-export const limitUnsentData = ({ local, sysctl }: Pick<TaskPorts, 'local' | 'sysctl'>): Task => ({
+export const limitUnsentData = ({ local, server: { sysctl } }: TaskPorts): Task => ({
   name: 'unsent-data',
   roles: allRoles,
   everyMs: minuteMs,

@@ -8,10 +8,8 @@ import { managerCountFor } from '@krillmanager/plan';
 import { heartbeatTimeoutMs, type NodeView, settingsOf } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 
-type LeavePorts = Pick<TaskPorts, 'link' | 'agents'>;
-
 /** The other nodes that are managers with a leader. One alone may not have noticed a change yet. */
-export const otherManagers = (link: LeavePorts['link']): readonly Ip[] =>
+export const otherManagers = (link: TaskPorts['link']): readonly Ip[] =>
   Object.entries(link.seen().nodes)
     .filter(([, node]) => node?.manager && node.seenMs < heartbeatTimeoutMs)
     .map(([ip]) => ip as Ip);
@@ -21,7 +19,7 @@ export function isQuorum(managers: readonly string[], view: NodeView): boolean {
   return managers.length > managerCountFor(settings, settings.nodes.length) / 2;
 }
 
-export async function mayLeaveSwarm(view: NodeView, ports: LeavePorts): Promise<boolean> {
+export async function mayLeaveSwarm(view: NodeView, ports: TaskPorts): Promise<boolean> {
   const { link, agents } = ports;
   const isOwn = (ip: Ip): boolean => view.addresses.includes(ip);
   if (!isQuorum(otherManagers(link), view)) return false;

@@ -31,7 +31,6 @@ function manager(outcome: Replication, more = {}) {
       },
     },
     containers: { singletons: async () => world.containers as never },
-    stopKrill: async (id: string) => void (await world.stop(id)),
     agents: {
       status: async (ip) =>
         (ip in world.statuses ? { problems: [], ...world.statuses[ip] } : null) as never,
@@ -40,6 +39,7 @@ function manager(outcome: Replication, more = {}) {
       seen: () => ({ majority: true, nodes: world.peers }),
       health: () => ({ faults: () => world.degraded }) as never,
     },
+    krill: { stop: async (id: string) => void (await world.stop(id)) },
   });
   /** @returns the codes of the faults after this many looks, 10 s apart */
   const poll = async (times = 1) => {

@@ -9,9 +9,7 @@ import { managerCountFor } from '@krillmanager/plan';
 import { hasSettings, type NodeView, settingsOf, type Task } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 import { mayLeaveSwarm, otherManagers } from './may-leave-swarm.ts';
-import { type ResetPorts, resetSwarm } from './reset-swarm.ts';
-
-type ReplicationPorts = ResetPorts & Pick<TaskPorts, 'actions'>;
+import { resetSwarm } from './reset-swarm.ts';
 
 const notReplicated = fault(
   'swarm-not-replicated',
@@ -48,7 +46,7 @@ function extendStreak(former: Streak, outcome: Replication): Streak {
 }
 
 /** Each test is a write to Raft's log, so it is rare while nothing happens to a manager. */
-export function checkSwarmReplication(ports: ReplicationPorts): Task {
+export function checkSwarmReplication(ports: TaskPorts): Task {
   const { swarm, link, actions } = ports;
   let streak = healthy;
 

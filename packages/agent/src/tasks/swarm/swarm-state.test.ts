@@ -15,11 +15,13 @@ test.each([
   async (_, hasCrashed, other, expected) => {
     const discarded: boolean[] = [];
     const { after } = tryTasks(repairSwarmState, {
-      raftState: {
-        hasCrashed: async () => hasCrashed,
-        restart: async (is) => void discarded.push(is),
-      },
       link: { seen: () => ({ majority: true, nodes: { manager, other } }) },
+      docker: {
+        raftState: {
+          hasCrashed: async () => hasCrashed,
+          restart: async (is) => void discarded.push(is),
+        },
+      },
     });
     await after(0, { containers: null, localState });
     const { faults } = await after(3000, { containers: null, localState });
@@ -37,11 +39,9 @@ function withoutLeader(
   let hasLeft = false;
   let runsKrill = true;
   const { after } = tryTasks(repairSwarmState, {
+    docker: {},
     agents: { status: async () => (status && { problems: [], ...status }) as never },
     containers: { singletons: async () => [{ name: 'krill', running: runsKrill }] as never },
-    stopKrill: async () => {
-      runsKrill = false;
-    },
     swarm: {
       leave: async () => {
         hasLeft = true;
@@ -50,6 +50,11 @@ function withoutLeader(
     link: {
       seen: () => ({ majority: true, nodes: { b: manager, c: other } }),
       health: () => ({ faults: () => degraded.map((about) => ({ about })) }) as never,
+    },
+    krill: {
+      stop: async () => {
+        runsKrill = false;
+      },
     },
   });
   const swarm = { state: 'active', manager: true, problem: 'no leader' };
@@ -99,7 +104,7 @@ test("dockerd's data root is remembered while dockerd can be asked", async () =>
   const roots: string[] = [];
   const { after } = tryTasks(repairSwarmState, {
     containers: { info: async () => ({ rootDir: '/data/docker' }) as never },
-    raftState: { saveRoot: async (root) => void roots.push(root) },
+    docker: { raftState: { saveRoot: async (root) => void roots.push(root) } },
   });
   await after(0);
   expect(roots).toEqual(['/data/docker']);

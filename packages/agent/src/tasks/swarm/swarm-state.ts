@@ -3,7 +3,7 @@ import type { NodeView, Task } from '@krillmanager/tasks';
 import { backOff, failsAs, hasSettings } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 import { isQuorum, mayLeaveSwarm, otherManagers } from './may-leave-swarm.ts';
-import { type ResetPorts, resetSwarm } from './reset-swarm.ts';
+import { resetSwarm } from './reset-swarm.ts';
 
 const outdatedStateFault = fault(
   'swarm-state-outdated',
@@ -13,14 +13,17 @@ const outdatedStateFault = fault(
 
 const waitingAdvice = 'its repair waits for the end of a pause, or for its budget';
 
-type SwarmPorts = ResetPorts & Pick<TaskPorts, 'raftState' | 'actions'>;
-
 /** Longer than an election. */
 const leaderlessMs = 90_000;
 
 /** After a revert, this node's Swarm state may not fit the others'. Without it, the loop rejoins the Swarm. */
-export function repairSwarmState(ports: SwarmPorts): readonly Task[] {
-  const { raftState, containers, link, actions } = ports;
+export function repairSwarmState(ports: TaskPorts): readonly Task[] {
+  const {
+    containers,
+    link,
+    actions,
+    docker: { raftState },
+  } = ports;
 
   const saveRoot: Task = {
     name: 'docker-root',

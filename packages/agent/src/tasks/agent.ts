@@ -1,0 +1,30 @@
+import type { Fault } from '@krillmanager/core';
+import type { InstalledRelease } from '@krillmanager/host';
+import type { Machine } from '@krillmanager/machine/machine';
+import type { Admission } from '@krillmanager/storage/admission/watch-admission';
+import type { RevertWatch } from '@krillmanager/storage/reverts/revert-watch';
+import type { Subject } from '@krillmanager/tasks';
+import type { ClusterLink } from '../cluster/cluster-link.ts';
+import type { View } from '../reconcile/view.ts';
+import type { WakeUp } from '../reconcile/wake-up.ts';
+import type { ServingWatch } from '../status/serving-watch.ts';
+import type { watchFreshness } from '../status/watch-freshness.ts';
+import type { Tasks } from './open-tasks.ts';
+import type { TaskPorts } from './task-ports.ts';
+
+/** A running agent, as its routes and timers see it: the machine, and the agent's own components. */
+export type Agent = Machine &
+  Pick<TaskPorts, 'state' | 'actions' | 'status' | 'tryImage' | 'warn'> & {
+    readonly installedRelease: InstalledRelease;
+    readonly wakeUp: WakeUp;
+    readonly link: ClusterLink;
+    readonly serving: ServingWatch;
+    readonly freshness: ReturnType<typeof watchFreshness>;
+    readonly admission: Admission;
+    readonly reverts: RevertWatch;
+    readonly tasks: Tasks;
+    /** Why the agent does not listen on port 9655. */
+    readonly portFaults: () => readonly Fault[];
+  };
+
+export type AgentSubject = Subject<TaskPorts, Agent, View>;

@@ -1,0 +1,17 @@
+import type { Subject } from '@krillmanager/tasks';
+import { backupsPath, backupsRoute } from './inventory/node-backups.ts';
+import { backupJob, deleteOwnBackupsJob, ownBackupsJob } from './jobs.ts';
+import { ownBackupRoutes } from './removal/removed-backups.ts';
+import { exportPath, exportRoute } from './source/fetch-export.ts';
+import { backupTasks } from './tasks/backups.ts';
+import type { BackupTaskPorts } from './tasks/ports.ts';
+
+export const backupSubject = {
+  tasks: [backupTasks],
+  jobs: [backupJob, ownBackupsJob, deleteOwnBackupsJob],
+  routes: ({ local, jobs }) => ({
+    [backupsPath]: backupsRoute(local),
+    [exportPath]: exportRoute(),
+    ...ownBackupRoutes(jobs),
+  }),
+} satisfies Subject<BackupTaskPorts, Pick<BackupTaskPorts, 'local' | 'jobs'>>;

@@ -1,0 +1,30 @@
+import { totalmem } from 'node:os';
+import {
+  diskFacts,
+  explainUnit,
+  inspectPaths,
+  installationOf,
+  type RepairRequest,
+  readTimeSync,
+  runCommand,
+  sysctl,
+} from '@krillmanager/host';
+import type { Jobs } from '@krillmanager/tasks';
+import { missingFiles } from '@krillmanager/trial/missing-files';
+import { repairPermissionsJob } from './permissions-job.ts';
+
+/** The operating system, and what is installed on it. */
+export const serverAdapters = (jobs: Jobs) => ({
+  memoryBytes: totalmem,
+  readTimeSync,
+  sysctl,
+  diskFacts,
+  inspectPaths,
+  repairPermissions: (request: RepairRequest) => jobs.run(repairPermissionsJob, request),
+  explainUnit,
+  missingFiles,
+  installationOf,
+  /** Lines as in /etc/passwd, also from a directory service. Exit code 2: there is no such account. */
+  accountsOf: async (ids: readonly string[]): Promise<string> =>
+    (await runCommand(['getent', 'passwd', ...ids], { accept: [2] })).stdout,
+});
