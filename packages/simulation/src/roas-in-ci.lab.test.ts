@@ -191,9 +191,9 @@ test("the manual's pipeline checks a change, applies it, and leaves its record",
 
 test('a long message keeps its beginning and its end, and the client tells its version', async () => {
   const message = `Subject-${'x'.repeat(600)}-CHG-9999`;
-  await apply([...hosts, `${ca},9,10.0.0.99/32,32,`], `--yes --message ${message}`);
+  await apply([...hosts, `${ca},99,10.0.0.99/32,32,`], `--yes --message ${message}`);
   await apply(hosts, '--yes');
-  const { stdout } = await shell('krillmanager roas history AS9; krillmanager --version', ci);
+  const { stdout } = await shell('krillmanager roas history AS99; krillmanager --version', ci);
   expect(stdout).toMatch(/ci: Subject-x+…x+-CHG-9999\n.*without a release/s);
 });
 
