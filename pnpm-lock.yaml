@@ -111,9 +111,6 @@ importers:
       '@krillmanager/storage':
         specifier: workspace:*
         version: link:../storage
-      '@krillmanager/supervisor':
-        specifier: workspace:*
-        version: link:../supervisor
       '@krillmanager/tasks':
         specifier: workspace:*
         version: link:../tasks
@@ -130,6 +127,9 @@ importers:
       '@krillmanager/krill-data':
         specifier: workspace:*
         version: link:../krill-data
+      '@krillmanager/supervisor':
+        specifier: workspace:*
+        version: link:../supervisor
       '@krillmanager/testkit':
         specifier: workspace:*
         version: link:../testkit
@@ -151,16 +151,19 @@ importers:
       '@krillmanager/krill-data':
         specifier: workspace:*
         version: link:../krill-data
-      '@krillmanager/krillsync':
-        specifier: workspace:*
-        version: link:../krillsync
       '@krillmanager/plan':
         specifier: workspace:*
         version: link:../plan
+      '@krillmanager/rrdp':
+        specifier: workspace:*
+        version: link:../rrdp
       '@krillmanager/tasks':
         specifier: workspace:*
         version: link:../tasks
     devDependencies:
+      '@krillmanager/krillsync':
+        specifier: workspace:*
+        version: link:../krillsync
       '@krillmanager/supervisor':
         specifier: workspace:*
         version: link:../supervisor
@@ -182,12 +185,12 @@ importers:
       '@krillmanager/krill-data':
         specifier: workspace:*
         version: link:../krill-data
+      '@krillmanager/krill-locks':
+        specifier: workspace:*
+        version: link:../krill-locks
       '@krillmanager/peers':
         specifier: workspace:*
         version: link:../peers
-      '@krillmanager/supervisor':
-        specifier: workspace:*
-        version: link:../supervisor
       '@krillmanager/tasks':
         specifier: workspace:*
         version: link:../tasks
@@ -225,6 +228,9 @@ importers:
       '@krillmanager/krill-data':
         specifier: workspace:*
         version: link:../krill-data
+      '@krillmanager/krill-locks':
+        specifier: workspace:*
+        version: link:../krill-locks
       '@krillmanager/krillsync':
         specifier: workspace:*
         version: link:../krillsync
@@ -249,6 +255,9 @@ importers:
       '@krillmanager/roas':
         specifier: workspace:*
         version: link:../roas
+      '@krillmanager/rrdp':
+        specifier: workspace:*
+        version: link:../rrdp
       '@krillmanager/storage':
         specifier: workspace:*
         version: link:../storage
@@ -329,6 +338,9 @@ importers:
       '@krillmanager/krill-data':
         specifier: workspace:*
         version: link:../krill-data
+      '@krillmanager/krill-locks':
+        specifier: workspace:*
+        version: link:../krill-locks
       '@krillmanager/krillsync':
         specifier: workspace:*
         version: link:../krillsync
@@ -344,6 +356,9 @@ importers:
       '@krillmanager/roas':
         specifier: workspace:*
         version: link:../roas
+      '@krillmanager/rrdp':
+        specifier: workspace:*
+        version: link:../rrdp
       '@krillmanager/simulation':
         specifier: workspace:*
         version: link:../simulation
@@ -380,6 +395,9 @@ importers:
       '@krillmanager/host':
         specifier: workspace:*
         version: link:../host
+      '@krillmanager/krill-locks':
+        specifier: workspace:*
+        version: link:../krill-locks
       '@krillmanager/peers':
         specifier: workspace:*
         version: link:../peers
@@ -389,9 +407,6 @@ importers:
       '@krillmanager/storage':
         specifier: workspace:*
         version: link:../storage
-      '@krillmanager/supervisor':
-        specifier: workspace:*
-        version: link:../supervisor
       '@krillmanager/tasks':
         specifier: workspace:*
         version: link:../tasks
@@ -445,9 +460,9 @@ importers:
       '@krillmanager/host':
         specifier: workspace:*
         version: link:../host
-      '@krillmanager/krillsync':
+      '@krillmanager/rrdp':
         specifier: workspace:*
-        version: link:../krillsync
+        version: link:../rrdp
       smol-toml:
         specifier: 1.9.1
         version: 1.9.1
@@ -459,11 +474,27 @@ importers:
         specifier: workspace:*
         version: link:../testkit
 
+  packages/krill-locks:
+    dependencies:
+      '@krillmanager/core':
+        specifier: workspace:*
+        version: link:../core
+      '@krillmanager/host':
+        specifier: workspace:*
+        version: link:../host
+    devDependencies:
+      '@krillmanager/testkit':
+        specifier: workspace:*
+        version: link:../testkit
+
   packages/krillsync:
     dependencies:
       '@krillmanager/core':
         specifier: workspace:*
         version: link:../core
+      '@krillmanager/rrdp':
+        specifier: workspace:*
+        version: link:../rrdp
     devDependencies:
       '@krillmanager/testkit':
         specifier: workspace:*
@@ -520,6 +551,9 @@ importers:
       '@krillmanager/krill-data':
         specifier: workspace:*
         version: link:../krill-data
+      '@krillmanager/krill-locks':
+        specifier: workspace:*
+        version: link:../krill-locks
       '@krillmanager/logs':
         specifier: workspace:*
         version: link:../logs
@@ -538,9 +572,6 @@ importers:
       '@krillmanager/storage':
         specifier: workspace:*
         version: link:../storage
-      '@krillmanager/supervisor':
-        specifier: workspace:*
-        version: link:../supervisor
       '@krillmanager/tasks':
         specifier: workspace:*
         version: link:../tasks
@@ -551,6 +582,9 @@ importers:
         specifier: workspace:*
         version: link:../trial
     devDependencies:
+      '@krillmanager/supervisor':
+        specifier: workspace:*
+        version: link:../supervisor
       '@krillmanager/testkit':
         specifier: workspace:*
         version: link:../testkit
@@ -584,13 +618,13 @@ importers:
       '@krillmanager/host':
         specifier: workspace:*
         version: link:../host
+      '@krillmanager/rrdp':
+        specifier: workspace:*
+        version: link:../rrdp
       '@krillmanager/tls':
         specifier: workspace:*
         version: link:../tls
     devDependencies:
-      '@krillmanager/krillsync':
-        specifier: workspace:*
-        version: link:../krillsync
       '@krillmanager/testkit':
         specifier: workspace:*
         version: link:../testkit
@@ -618,13 +652,13 @@ importers:
       '@krillmanager/roas':
         specifier: workspace:*
         version: link:../roas
-      '@krillmanager/supervisor':
-        specifier: workspace:*
-        version: link:../supervisor
       '@krillmanager/trial':
         specifier: workspace:*
         version: link:../trial
     devDependencies:
+      '@krillmanager/supervisor':
+        specifier: workspace:*
+        version: link:../supervisor
       '@krillmanager/testkit':
         specifier: workspace:*
         version: link:../testkit
@@ -658,6 +692,12 @@ importers:
       csv-stringify:
         specifier: 6.9.0
         version: 6.9.0
+
+  packages/rrdp:
+    devDependencies:
+      '@krillmanager/testkit':
+        specifier: workspace:*
+        version: link:../testkit
 
   packages/simulation:
     devDependencies:
@@ -758,6 +798,9 @@ importers:
       '@krillmanager/krill-data':
         specifier: workspace:*
         version: link:../krill-data
+      '@krillmanager/krill-locks':
+        specifier: workspace:*
+        version: link:../krill-locks
       smol-toml:
         specifier: 1.9.1
         version: 1.9.1
@@ -822,12 +865,12 @@ importers:
       '@krillmanager/host':
         specifier: workspace:*
         version: link:../host
+      '@krillmanager/krill-data':
+        specifier: workspace:*
+        version: link:../krill-data
       '@krillmanager/peers':
         specifier: workspace:*
         version: link:../peers
-      '@krillmanager/supervisor':
-        specifier: workspace:*
-        version: link:../supervisor
       smol-toml:
         specifier: 1.9.1
         version: 1.9.1

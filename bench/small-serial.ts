@@ -13,7 +13,7 @@ import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { roa } from '../packages/krillsync/src/testing/payload-objects.ts';
+import { roa } from '../packages/rrdp/src/testing/payload-objects.ts';
 import { RrdpRepository } from '../packages/testkit/src/rrdp-repository.ts';
 
 const publishers = Number(process.argv[2] ?? 3800);

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { hourMs } from '../../packages/core/src/index.ts';
-import { roa } from '../../packages/krillsync/src/testing/payload-objects.ts';
+import { roa } from '../../packages/rrdp/src/testing/payload-objects.ts';
 
 export type Objects = Readonly<Record<string, Buffer>>;
 

@@ -8,36 +8,41 @@ export const allowedImports: Readonly<Record<string, string>> = {
   core: '',
   plan: 'core',
   testkit: 'core',
-  krillsync: 'core/decode-text core/sni-name core/validator-limits',
+  rrdp: '',
+  krillsync: 'core/decode-text core/sni-name core/validator-limits rrdp',
   docker: 'core',
   host: 'core',
   'krill-api': 'core host',
-  'krill-data': 'core krillsync/objects host',
+  'krill-data': 'core rrdp host',
+  'krill-locks': 'core host',
   tasks: 'core host',
-  supervisor: 'core host krill-api krill-data',
+  supervisor: 'core host krill-api krill-data krill-locks',
   tls: 'core plan host tasks',
   peers: 'core host tls',
   storage: 'core plan host krill-data tasks peers',
-  health: 'core plan host tasks supervisor/locks/majority peers storage',
+  health: 'core plan host krill-locks/majority tasks peers storage',
   logs: 'core docker host tasks peers',
-  trial: 'core host supervisor peers',
-  backup: 'core host krill-data tasks supervisor peers',
-  audit: 'core plan krillsync/objects host krill-data tasks backup',
-  probe: 'core host tls audit',
+  trial: 'core host krill-data/krill-secrets peers',
+  backup: 'core host krill-data krill-locks tasks peers',
+  audit: 'core plan rrdp host krill-data tasks backup',
+  probe: 'core rrdp host tls audit',
   roas: 'core plan host krill-api krill-data tasks audit',
-  restore: 'core docker host krill-api krill-data supervisor trial backup roas',
-  machine: `core plan docker host krill-api krill-data tasks supervisor tls peers storage health logs trial
+  restore: 'core docker host krill-api krill-data trial backup roas',
+  machine: `core plan docker host krill-api krill-data krill-locks tasks tls peers storage health logs trial
     backup audit roas restore`,
   agent:
     'core plan docker host tasks tls peers storage health logs trial backup audit roas machine',
-  cli: `core plan docker host krill-api krill-data tasks supervisor tls peers storage logs trial backup
+  cli: `core plan rrdp docker host krill-api krill-data tasks tls peers storage logs trial backup
     audit probe roas restore machine`,
   simulation: '*',
   e2e: '*',
 };
 
-/** The executable's entry point also starts these programs. */
-export const entryPoint = { file: 'packages/cli/src/main.ts', imports: 'agent krillsync' };
+/** The executable's entry point starts these programs. Other product code does not import them. */
+export const entryPoint = {
+  file: 'packages/cli/src/main.ts',
+  imports: 'agent krillsync supervisor',
+};
 
 /** The only libraries of the pure packages. They have none of Node's modules either. */
 export const pureLibraries: Readonly<Record<string, readonly string[]>> = {
@@ -59,7 +64,7 @@ export const programStarters: Readonly<Record<string, string>> = {
   'host/src/programs/child-sessions.ts': "it passes Ctrl-C on to the adapter's children",
   'host/src/files/without-links.ts': 'it abandons its child, which may hang in the volume',
   'krillsync/': 'it is also published alone, without host and execa',
-  'supervisor/src/locks/lock-holder.ts': 'the fence depends on the exact moment of its exit',
+  'krill-locks/src/lock-holder.ts': 'the fence depends on the exact moment of its exit',
   'supervisor/src/krill/krill-process.ts': 'the fence kills Krill without a delay',
   'storage/src/volume/volume-child.ts': 'it may hang in the volume, and is replaced then',
   'testkit/': 'it is no part of the product, and imports only core',

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { allowedImports } from './allowed-imports.ts';
 import { forbiddenImports } from './forbidden-imports.ts';
 
 const check = (file: string, specifier: string) =>
@@ -38,7 +39,7 @@ test.each([
   ['storage/src/tasks/a.ts', '../jobs.ts'],
   ['core/src/ports/a.ts', '../status/b.ts'],
   ['core/src/base/a.test.ts', '../testing/b.ts'],
-  ['supervisor/src/locks/lock-holder.ts', 'node:child_process'],
+  ['krill-locks/src/lock-holder.ts', 'node:child_process'],
   ['simulation/src/a.ts', '@krillmanager/cli'],
 ])('%s may import %s', (file, specifier) => {
   expect(check(file, specifier)).toEqual([]);
@@ -51,6 +52,11 @@ test.each([
   "const fs = await import(\n  'node:fs'\n);",
 ])('finds the import in %j', (source) => {
   expect(forbiddenImports('packages/core/src/a.ts', source)).toHaveLength(1);
+});
+
+test.each(['krillsync', 'supervisor'])('no row allows the program %s', (program) => {
+  const allowed = Object.values(allowedImports).flatMap((row) => row.split(/\s+/));
+  expect(allowed.filter((target) => target.split('/')[0] === program)).toEqual([]);
 });
 
 test('an import of a type counts', () => {

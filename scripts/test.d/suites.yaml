@@ -45,14 +45,14 @@ audit:
   minutes: 1
   proves: "The audit and rpki-client agree about a real Krill's files: behind, damaged, from before a key rollover, with fewer resources"
   paths:
-    - packages/{audit,krillsync/src/objects,core/src/status/audit,core/src/status/ca-audit}
+    - packages/{audit,rrdp,core/src/status/audit,core/src/status/ca-audit}
     - packages/krill-data/src/{cas,read-ca,published-files,repository}
 audit-parent:
   needs: [krill]
   minutes: 3
   proves: The audit and rpki-client agree about the manifests of a parent in another Krill, also with 30,000 entries. A mismatch is fetched again
   paths:
-    - packages/{audit/src/fetch,audit/src/validate,audit/src/read-objects,krillsync/src/objects/der}
+    - packages/{audit/src/fetch,audit/src/validate,audit/src/read-objects,rrdp/src/objects/der}
 audit-remedies:
   needs: [krill]
   minutes: 2
@@ -65,7 +65,7 @@ ca-life:
   minutes: 7
   proves: A Krill below a second one, krillsync's hold and the audit go through 19 random events, among them bursts, suspensions, reverts and a publisher that misbehaves. rpki-client and Routinator follow over RRDP with their caches, and have to agree with the audit. Both Krills then roll keys and change repositories with dead or silent servers, and the patched one is never worse. `KRILLMANAGER_EVENTS=300` gives a longer run
   paths:
-    - packages/{audit,krillsync/src/checks}
+    - packages/{audit,krillsync/src/checks,rrdp/src/changes}
     - docker/{krill,images.lock.json}
     - packages/supervisor/src/{publishers,suspensions,reissue}
 container:
@@ -87,7 +87,7 @@ hundred-backups:
   minutes: 3
   proves: Ten backups of a busy Krill are complete, or a hundred with `--full`. Each is read by another Krill
   paths:
-    - packages/{backup/src/archive,krill-data/src/export,supervisor/src/export}
+    - packages/{backup/src/archive,krill-data/src/export,supervisor/src/export,backup/src/source/export-at-rest}
     - packages/e2e/src/backup/{lone-krill,list-backup}
     - docker/krill
 initialise:
@@ -182,7 +182,7 @@ review-hold:
   minutes: 1
   proves: "With a real Krill and rpki-client: a new origin AS and a transfer are no loss, and a removal is"
   paths:
-    - packages/krillsync/src/checks
+    - packages/{krillsync/src/checks,rrdp/src/changes}
 revoke-old-key:
   needs: [root, krill, unpatched]
   minutes: 1
@@ -195,7 +195,7 @@ roas:
   proves: "`roas` and `aspas` on a node, with a real Krill and krillsync's hold, up to 10,000 rows. The history has authors and messages"
   paths:
     - packages/audit/src/{payload-text,read-objects,resources,roa-text,served-payloads}
-    - packages/{roas,cli/src/roas,cli/src/commands/roas,krill-api,krill-data/src/payload-commands,krillsync/src/checks}
+    - packages/{roas,cli/src/roas,cli/src/commands/roas,krill-api,krill-data/src/payload-commands,krillsync/src/checks,rrdp/src/changes}
     - docker/krill/patches/data/19-authors
 roas-in-ci:
   needs: [krill, optimised]
@@ -290,7 +290,7 @@ locks:
   minutes: 2
   proves: Krill's supervisor runs on two of three hosts, and only one Krill at a time. Bricks restart, the supervisor is killed, its host is partitioned or frozen, and the volume hangs
   paths:
-    - packages/{core/src/config/policy,storage/src/volume/volume-lock,supervisor}
+    - packages/{core/src/config/policy,storage/src/volume/volume-lock,supervisor,krill-locks}
 release:
   needs: [hosts]
   minutes: 2
@@ -326,7 +326,7 @@ backup:
   proves: Backups made under load are restored, validators follow with their caches, and a plain Krill is migrated, on one host
   paths:
     - packages/{backup,tasks/src/job,cli/src/jobs}
-    - packages/{cli/src/commands/backup,krill-data/src/export,supervisor/src/export}
+    - packages/{cli/src/commands/backup,krill-data/src/export,supervisor/src/export,backup/src/source/export-at-rest}
     - packages/{restore,cli/src/restore,cli/src/wizard/read-origin,krill-data/src/restore}
     - packages/host/src/files/{without,remove}-links
     - packages/krill-data/src/{layout,stored-json}
@@ -521,11 +521,11 @@ drill:
   minutes: 12
   proves: Three minutes of the drill. Then an agent whose volume hangs, `drain`, and `recover` without two servers. With `--full` also a restore of damaged data
   paths:
-    - packages/krillsync/src/objects/der
+    - packages/rrdp/src/objects/der
     - packages/agent/src/{cluster,reconcile,run-agent,wiring,tasks/agent,api/all-routes,tasks/open-tasks,tasks/start-tasks,tasks/all-subjects,tasks/state,tasks/task-ports,tasks/krill/docker,tasks/swarm/swarm-state}
     - packages/health/src/{failover,heartbeats,lag,membership,peer-table,pulse,shut-out,watch-peers}
     - packages/storage/src/{brick,compare,routes,glusterd/storage-tls,jobs,reverts,tasks,volume}
-    - packages/{core/src/config/policy,host/src/files/confined-files,supervisor,tasks}
+    - packages/{core/src/config/policy,host/src/files/confined-files,supervisor,krill-locks,tasks}
     - "{docker/krill,scripts/lab.d/power}"
     - packages/cli/src/commands/compare-copies
     - packages/{core/src/degraded,health/src/shut-out/decide,health/src/shut-out/thresholds,host/src/firewall/shut-out-rules}
@@ -552,7 +552,7 @@ hold:
     - packages/audit/src/{here,jobs,hold/review-hold,run-audit,tasks/audit,tasks/hold}
     - packages/cli/src/{commands/accept,commands/audit,roas/apply-file}
     - packages/roas/src/{change-cas,node-target}
-    - packages/{core/src/status/held-,krillsync/src/checks}
+    - packages/{core/src/status/held-,krillsync/src/checks,rrdp/src/changes}
     - packages/{krillsync/src/source/hold-peers,plan/src/plans/plan-serving}
 ipv6:
   needs: [hosts, routinator]
@@ -598,7 +598,7 @@ own-settings:
   proves: Wrong settings and lines are refused, or rolled back. Named users and OpenID Connect in Chromium, SoftHSM and tinyproxy work as the manual says. Users and SoftHSM also work after a failover; with `--full`, all four
   paths:
     - packages/audit/src/{follow,tasks/self-probe}
-    - packages/supervisor/src/{krill/krill-configuration,krill/krill-secrets}
+    - packages/{supervisor/src/krill/krill-configuration,krill-data/src/krill-secrets}
     - packages/trial
     - packages/core/src/config/{parse/krill-,risks/krill-}
     - packages/plan/src/{plans/plan-custom-settings,steps/custom-settings}
@@ -756,7 +756,7 @@ upgrade:
   minutes: 14
   proves: A cluster of the last release with the oldest defaults is upgraded by `upgrade FILE`, gets today's defaults and TLS, is rolled back, and is upgraded by hand. No request fails, no ROA is lost, the session stays
   paths:
-    - packages/krillsync/src/objects/der
+    - packages/rrdp/src/objects/der
     - packages/machine/src/{store,krill/supervisor-reports}
     - packages/host/src/{local-store,release,served-files}
     - packages/{cli/src/upgrade,docker/src/load-images,peers,supervisor/src/records}
@@ -771,7 +771,7 @@ upgrade-all:
   minutes: 14
   proves: The upgrade from the first two builds of 1.0.0, with the same checks. `--full` adds a downgrade, a rollback, and each other release before the last
   paths:
-    - packages/krillsync/src/objects/der
+    - packages/rrdp/src/objects/der
     - packages/{cli/src/upgrade/change-release,core/src/records,core/src/status/cluster-record,core/src/base/record-schema,core/src/status/agent-answers,docker/src/load-images,host/src/release,peers/src/cluster-port}
     - "{scripts/release,scripts/earlier-release,docker/krill}"
 upgrade-command:

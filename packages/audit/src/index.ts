@@ -1,3 +1,3 @@
-export { exceedsShare } from '@krillmanager/krillsync/objects';
+export { exceedsShare } from '@krillmanager/rrdp/changes/hold-rule';
 export { publishedRoa } from './roa-text.ts';
 export { lostObjects, readSnapshot, roaPayloads } from './snapshot-payloads.ts';

@@ -5,7 +5,7 @@
  * - a router key: "ROUTER-0000FBF0-KEYID", with the AS number in hex
  */
 
-import { readPayloads } from '@krillmanager/krillsync/objects';
+import { readPayloads } from '@krillmanager/rrdp/objects/read-payloads';
 import { readCertificate } from './read-objects.ts';
 import { asNumbers, containsRange, type Resources } from './resources.ts';
 import { isRoaCovered, publishedRoa } from './roa-text.ts';

@@ -8,10 +8,10 @@ import {
   childAt,
   children,
   type Element,
-  readExtensions,
   readTime,
   signedContent,
-} from '@krillmanager/krillsync/objects';
+} from '@krillmanager/rrdp/objects/der';
+import { readExtensions } from '@krillmanager/rrdp/objects/read-payloads';
 import { type Resources, readResources, rootElement } from './resources.ts';
 
 /** Times are in milliseconds since the epoch. */

@@ -9,7 +9,7 @@ import {
   type Element,
   readElement,
   tags,
-} from '@krillmanager/krillsync/objects';
+} from '@krillmanager/rrdp/objects/der';
 
 /** The first and the last number. */
 type Range = readonly [bigint, bigint];

@@ -1,5 +1,7 @@
 /** The payloads of an RRDP snapshot as texts. It reads no certificate of a ROA, so it is quick. */
-import { eachObject, readPayloads } from '@krillmanager/krillsync/objects';
+
+import { readPayloads } from '@krillmanager/rrdp/objects/read-payloads';
+import { eachObject } from '@krillmanager/rrdp/scan-file';
 import { publishedAspa } from './payload-text.ts';
 import { publishedRoa } from './roa-text.ts';
 

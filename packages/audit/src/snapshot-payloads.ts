@@ -5,14 +5,10 @@
  */
 
 import { hash } from 'node:crypto';
-import {
-  compareBySnapshot,
-  eachObject,
-  hasPayloads,
-  manifestTimes,
-  type PathOrFd,
-  readPayloads,
-} from '@krillmanager/krillsync/objects';
+import { compareBySnapshot } from '@krillmanager/rrdp/changes/compare-snapshot';
+import { manifestTimes } from '@krillmanager/rrdp/objects/manifest-times';
+import { hasPayloads, readPayloads } from '@krillmanager/rrdp/objects/read-payloads';
+import { eachObject, type PathOrFd } from '@krillmanager/rrdp/scan-file';
 import { type Certificate, embeddedCertificate, readCertificate } from './read-objects.ts';
 import { containsAll } from './resources.ts';
 

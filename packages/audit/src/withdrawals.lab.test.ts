@@ -3,9 +3,9 @@ import { dirname, join } from 'node:path';
 import { afterEach, beforeAll, expect, jest, test } from '@jest/globals';
 import { assessPublishers, type ClusterSettings, minuteMs } from '@krillmanager/core';
 import { readHeldUpdate, readSnapshotPath } from '@krillmanager/host';
-import { element, manifest } from '@krillmanager/krillsync/testing/manifest';
-import { roa } from '@krillmanager/krillsync/testing/payload-objects';
 import { krillsync } from '@krillmanager/krillsync/testing/run-command';
+import { element, manifest } from '@krillmanager/rrdp/testing/manifest';
+import { roa } from '@krillmanager/rrdp/testing/payload-objects';
 import { krillPathsBelow } from '@krillmanager/supervisor/paths';
 import { PublisherGuard } from '@krillmanager/supervisor/publishers/publisher-guard';
 import {

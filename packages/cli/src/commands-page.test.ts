@@ -16,8 +16,7 @@ This page is made from \`krillmanager help COMMAND\`. Its first section explains
 
 async function helpOf(words: readonly string[]): Promise<string> {
   const stdout = new PassThrough();
-  const loadRrdp = () => Promise.reject(new Error('help does not need it'));
-  await runProgram(['help', ...words], { ...openCommandMachine(), stdout }, loadRrdp);
+  await runProgram(['help', ...words], { ...openCommandMachine(), stdout });
   return textOf(stdout.end());
 }
 

@@ -31,7 +31,7 @@ async function krillmanager(argv: readonly string[]): Promise<number> {
   // Node reads this before its first access to a file. With its four threads, the copy mostly waits.
   if (argv.includes('restore')) process.env['UV_THREADPOOL_SIZE'] ??= '32';
   const { runProgram } = await import('./program.ts');
-  return runProgram(argv, await openMachine(), () => import('@krillmanager/krillsync'));
+  return runProgram(argv, await openMachine());
 }
 
 async function krillc(argv: readonly string[]): Promise<number> {

@@ -19,7 +19,7 @@ import { initCommand } from './commands/init.ts';
 import { leaveCommand } from './commands/leave.ts';
 import { logsCommand } from './commands/logs.ts';
 import { pauseCommand, resumeCommand } from './commands/pause.ts';
-import { type LoadRrdp, probeCommand } from './commands/probe.ts';
+import { probeCommand } from './commands/probe.ts';
 import { publishersCommand } from './commands/publishers.ts';
 import { recoverCommand } from './commands/recover.ts';
 import { reissueCommand } from './commands/reissue.ts';
@@ -106,14 +106,10 @@ type Add = (
   run: Run,
 ) => Command;
 
-/**
- * @param loadRrdp without it, there is no command `probe`
- * @returns the exit code. @throws UserError (usage) for unknown arguments
- */
+/** @returns the exit code. @throws UserError (usage) for unknown arguments */
 export async function runProgram(
   argv: readonly string[],
   machine: CommandMachine,
-  loadRrdp?: LoadRrdp,
 ): Promise<number> {
   const program = new Command('krillmanager')
     .description('Runs Krill, NGINX and rsyncd as one RPKI publication service on a cluster')
@@ -144,7 +140,7 @@ export async function runProgram(
   };
   addCommands(program, add);
   addEvents(program, add);
-  if (loadRrdp !== undefined) addProbe(program, add, loadRrdp);
+  addProbe(program, add);
   addConfig(program, add);
   addRoas(program, add);
   addUsers(program, add);
@@ -363,7 +359,7 @@ function addEvents(program: Command, add: Add): void {
   add(program, 'resume', allRoles, [json], resumeCommand).description('end a pause');
 }
 
-function addProbe(program: Command, add: Add, loadRrdp: LoadRrdp): void {
+function addProbe(program: Command, add: Add): void {
   const caFile = new Option(
     '--ca-file <file>',
     'further TLS CAs to trust, in PEM, e.g. with tls.mode: private',
@@ -376,9 +372,7 @@ function addProbe(program: Command, add: Add, loadRrdp: LoadRrdp): void {
     '--textfile <file>',
     "write metrics for node_exporter's textfile collector instead; - is standard output",
   ).conflicts('json');
-  add(program, 'probe', allRoles, [caFile, rsync, textfile, json], (context, url) =>
-    probeCommand(context, url, loadRrdp),
-  )
+  add(program, 'probe', allRoles, [caFile, rsync, textfile, json], probeCommand)
     .description('fetch the repository as relying parties do, from every address of its name')
     .argument('[url]', "the notification's URL (default: that of this cluster)");
 }

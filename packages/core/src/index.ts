@@ -84,6 +84,7 @@ export {
 } from './services/serving-containers.ts';
 export * from './services/serving-spec.ts';
 export * from './services/serving-view.ts';
+export * from './services/trial-containers.ts';
 export * from './status/agent-answers.ts';
 export * from './status/audit.ts';
 export * from './status/audit-faults.ts';

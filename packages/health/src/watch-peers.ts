@@ -1,6 +1,6 @@
 import { type ClusterSettings, type Ip, krillPortOf, paths } from '@krillmanager/core';
 import { krillSockets, monotonicMs, rejectedPeer } from '@krillmanager/host';
-import type { MajorityRecord } from '@krillmanager/supervisor/locks/majority';
+import type { MajorityRecord } from '@krillmanager/krill-locks/majority';
 import type { Logger } from 'pino';
 import { krillCallsEveryMs, krillCallsWatch, readKrillPhase } from './failover/krill-calls.ts';
 import { startHeartbeats } from './heartbeats/heartbeats.ts';

@@ -102,6 +102,7 @@ export {
   readSnapshotPath,
   servedBelow,
 } from './served-files.ts';
+export { abortAfter, repeat, unlessAborted } from './system/abortable.ts';
 export { monotonicMs, readTimeSync, systemClock } from './system/clock.ts';
 export { type ContainerUsage, containerUsage } from './system/container-usage.ts';
 export { isProcessRunning } from './system/is-process-running.ts';

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { buffer as readAll } from 'node:stream/consumers';
 import { mebibyte, snapshotPath } from '@krillmanager/core';
 import { objectMaxBytes } from '@krillmanager/core/validator-limits';
-import { manifestTimes } from '@krillmanager/krillsync/objects';
+import { manifestTimes } from '@krillmanager/rrdp/objects/manifest-times';
 import { layout } from './layout.ts';
 
 export interface SnapshotObject {

@@ -10,8 +10,8 @@ import {
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
+import { withFile } from '@krillmanager/rrdp/with-file';
 import { errorCode, KrillsyncError } from './krillsync-error.ts';
-import { withFile } from './with-file.ts';
 
 const run = promisify(execFile);
 

@@ -1,33 +1,15 @@
+import { SourceError } from '@krillmanager/rrdp/source-error';
+
 /** Where the cause lies: in the command line, at the publication server or on this machine. */
 export type ErrorKind = 'usage' | 'source' | 'local';
 
-/** For programs that give their own advice. `--json` prints it. */
-export type Reason = 'certificate-untrusted' | 'certificate-name' | 'notification-invalid';
-
-interface Details extends ErrorOptions {
-  readonly reason?: Reason | undefined;
-  /** Of the HTTP answer that caused the error. */
-  readonly status?: number;
-}
-
-/** An error for the operator. Its message says what failed and where. */
+/** An error in the command line or on this machine. Its message says what failed and where. */
 export class KrillsyncError extends Error {
-  readonly fault: ErrorKind;
-  readonly reason: Reason | undefined;
-  readonly status: number | undefined;
+  readonly fault: Exclude<ErrorKind, 'source'>;
 
-  constructor(fault: ErrorKind, message: string, options?: Details) {
+  constructor(fault: KrillsyncError['fault'], message: string, options?: ErrorOptions) {
     super(message, options);
-    this.name = 'KrillsyncError';
     this.fault = fault;
-    this.reason = options?.reason;
-    this.status = options?.status;
-  }
-}
-
-export class SourceError extends KrillsyncError {
-  constructor(message: string, options?: Details) {
-    super('source', message, options);
   }
 }
 
@@ -50,17 +32,6 @@ export class NoPeerAnswers extends SourceError {
   }
 }
 
-export const refuse = (message: string, options?: Details): SourceError =>
-  new SourceError(message, options);
-
-/** Adds the file's name to the message of an error in a file from the source. */
-export function namingFile(what: string, error: unknown, reason?: Reason): unknown {
-  const isPlain = error instanceof SourceError && error.constructor === SourceError;
-  if (!isPlain) return error;
-  const message = error.message.includes(what) ? error.message : `${what}: ${error.message}`;
-  return refuse(message, { cause: error, reason: error.reason ?? reason });
-}
-
 export const errorCode = (error: unknown): string | undefined => Object(error).code;
 
 export const hasCode = (error: unknown, codes: readonly string[]): boolean =>
@@ -77,8 +48,10 @@ export function unlessCode<T>(codes: readonly string[], call: () => T): T | unde
 }
 
 /** Other errors come from the local file system, e.g. if it is full, read-only or not permitted. */
-export const kindOf = (error: unknown): ErrorKind =>
-  error instanceof KrillsyncError ? error.fault : 'local';
+export function kindOf(error: unknown): ErrorKind {
+  if (error instanceof SourceError) return 'source';
+  return error instanceof KrillsyncError ? error.fault : 'local';
+}
 
 /** If no address of a host answers, Node's error contains one error per address instead. */
 export const messageOf = (error: unknown): string => {

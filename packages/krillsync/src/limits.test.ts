@@ -2,15 +2,10 @@ import { randomBytes } from 'node:crypto';
 import { statSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { deltasMaxCount, objectMaxBytes } from '@krillmanager/rrdp/limits';
 import { RrdpRepository } from '@krillmanager/testkit';
 import type { Log } from './command/log.ts';
-import {
-  deltasMaxCount,
-  directoriesFreeCount,
-  notificationMaxBytes,
-  objectMaxBytes,
-  type SourceLimits,
-} from './limits.ts';
+import { directoriesFreeCount, notificationMaxBytes, type SourceLimits } from './limits.ts';
 import { directorySource } from './source/directory-source.ts';
 import { good, object } from './testing/bad-elements.ts';
 import { expectServes, uri } from './testing/first-publication.ts';

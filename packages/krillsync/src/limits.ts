@@ -1,14 +1,7 @@
-/*
- * Limits for the source. The largest real repositories (2025) have snapshots of 500 MB, 144 deltas
- * and objects below 4 MB. Relying parties accept objects up to 20 MB.
- */
+import { elementsMaxCount } from '@krillmanager/rrdp/limits';
+
+// The parser has further limits.
 export const notificationMaxBytes = 16 * 1024 * 1024;
-export const objectMaxBytes = 20 * 1024 * 1024;
-export const deltasMaxCount = 20_000;
-export const tagMaxBytes = 8 * 1024;
-export const uriMaxBytes = 2048;
-export const segmentMaxBytes = 255;
-export const segmentsMaxCount = 64;
 
 /** The largest real repositories have more objects than directories. */
 export const directoriesFreeCount = 1000;
@@ -19,7 +12,7 @@ export const timeAheadMaxSeconds = 86_400;
 /** Limits that are too large or take too long for a test. Tests use smaller values. */
 export const sourceLimits = {
   fileMaxBytes: 4 * 1024 * 1024 * 1024,
-  elementsMaxCount: 5_000_000,
+  elementsMaxCount,
   /** All deltas together may be as large as the snapshot (RFC 8182, 3.3.2) or this. */
   deltasFreeBytes: 64 * 1024 * 1024,
   /** From the first check of the notification until all files are here and checked. */
@@ -29,7 +22,6 @@ export const sourceLimits = {
 };
 export type SourceLimits = Readonly<typeof sourceLimits>;
 
-export const chunkBytes = 1024 * 1024;
 /** When work is divided among threads. To start them takes some hundredths of a second. */
 export const threadLimits = {
   count: 2,

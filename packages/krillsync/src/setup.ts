@@ -1,9 +1,9 @@
+import type { RemovalRule } from '@krillmanager/rrdp/changes/hold-rule';
+import type { Version } from '@krillmanager/rrdp/rrdp-root';
+import type { NotificationUri } from '@krillmanager/rrdp/uri';
 import type { Barrier } from './barrier/barrier.ts';
-import type { RemovalRule } from './checks/hold-rule.ts';
 import type { Log, Progress } from './command/log.ts';
 import type { SourceLimits } from './limits.ts';
-import type { Version } from './rrdp/rrdp-root.ts';
-import type { NotificationUri } from './rrdp/uri.ts';
 import type { HoldPeers } from './source/hold-peers.ts';
 import type { Source } from './source/source.ts';
 import type { NextTree } from './tree/prepare-copy.ts';

@@ -15,7 +15,7 @@ import { dryRunHere, tryKrillHere } from '@krillmanager/restore/dry-run-here';
 import { rejoinParents } from '@krillmanager/restore/rejoin-parents';
 import { sharedFiles } from '@krillmanager/storage/restore/shared-files';
 import { clusterBricks } from '@krillmanager/storage/routes/brick-routes';
-import { holdKrill } from '@krillmanager/supervisor/locks/hold-krill';
+import { holdKrill } from '@krillmanager/krill-locks/hold-krill';
 import { askForTrial } from '@krillmanager/trial/trial-route';
 import { askForKrillImage } from '@krillmanager/trial/try-image';
 import { tryServing } from '@krillmanager/trial/try-serving';

@@ -4,12 +4,9 @@ import { join } from 'node:path';
 import { rsyncOptions, rsyncSeconds, sanitiseText } from '@krillmanager/audit/follow/ask-server';
 import { bracketed, messageOf, parseIp } from '@krillmanager/core';
 import { CommandTimeoutError, MissingProgramError, runCommand } from '@krillmanager/host';
+import type { Manifest } from '@krillmanager/rrdp/client-reader';
+import { type ManifestTimes, manifestTimes } from '@krillmanager/rrdp/objects/manifest-times';
 import { type AddressResult, unknownResult } from './address-result.ts';
-import type { Manifest } from './read-content.ts';
-
-export type ManifestTimes = (
-  object: Buffer,
-) => Pick<Manifest, 'thisUpdate' | 'nextUpdate'> | undefined;
 
 interface RsyncServer {
   /** Empty for the usual one. */
@@ -22,7 +19,6 @@ interface RsyncServer {
 export async function askOverRsync(
   address: string,
   { port, sample }: RsyncServer,
-  manifestTimes: ManifestTimes,
   stop: AbortSignal,
 ): Promise<AddressResult> {
   const server = `rsync://${bracketed(parseIp(address))}${port === '' ? '' : `:${port}`}`;
@@ -48,7 +44,7 @@ export async function askOverRsync(
   }
 }
 
-function compare(found: ReturnType<ManifestTimes>, { uri, thisUpdate }: Manifest): string | null {
+function compare(found: ManifestTimes | undefined, { uri, thisUpdate }: Manifest): string | null {
   if (found === undefined) return `${sanitiseText(uri)} is no manifest there`;
   if (found.thisUpdate >= thisUpdate) return null;
   return `it is behind: ${sanitiseText(uri)} is of ${iso(found.thisUpdate)}, and over RRDP of ${iso(thisUpdate)}`;

@@ -17,8 +17,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { type KeyPair, parseIp } from '@krillmanager/core';
-import * as reader from '@krillmanager/krillsync';
-import { manifest } from '@krillmanager/krillsync/testing/manifest';
+import { manifest } from '@krillmanager/rrdp/testing/manifest';
 import { RrdpRepository } from '@krillmanager/testkit/rrdp-repository';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { isRoot } from '@krillmanager/testkit/test-if-root';
@@ -114,7 +113,6 @@ const run = async (target = {}, found = addresses, ofRsync = [first]) =>
       trust: await knownAuthorities(tlsCa.certificate),
       ...target,
     },
-    reader,
     async (asked) => (asked === name ? found : ofRsync),
   );
 

@@ -1,19 +1,13 @@
 import type { SecureContext } from 'node:tls';
 import { familyOf, type Ip, isIp, messageOf, parseIp } from '@krillmanager/core';
 import { resolveName } from '@krillmanager/host';
+import { type Manifest, notificationReader } from '@krillmanager/rrdp/client-reader';
 import type { AddressResult } from './address-result.ts';
 import { askOverRrdp, lastModified, type Notified, type RrdpResult } from './ask-over-rrdp.ts';
-import { askOverRsync, type ManifestTimes } from './ask-over-rsync.ts';
+import { askOverRsync } from './ask-over-rsync.ts';
 import { compareResults, newestOf } from './compare-results.ts';
 import { type Client, fetchFrom } from './fetch-from-address.ts';
-import { type Manifest, type ReadManifests, readContent } from './read-content.ts';
-
-/** krillsync's functions, which only the entry point may import. */
-export interface RrdpReader {
-  readonly notificationReader: (uri: string) => (bytes: Buffer) => Notified;
-  readonly readManifests: ReadManifests;
-  readonly manifestTimes: ManifestTimes;
-}
+import { readContent } from './read-content.ts';
 
 interface Target {
   readonly uri: string;
@@ -33,11 +27,10 @@ const timeoutMs = 30_000;
 /** Fetches as a relying party does, from every address of the names. */
 export async function probe(
   { uri, rsync, nodes = [], serviceAddresses = [], trust }: Target,
-  reader: RrdpReader,
   resolve: typeof resolveName = resolveName,
 ) {
   const client = { trust, stop: AbortSignal.timeout(timeoutMs) };
-  const source = { uri, read: reader.notificationReader(uri) };
+  const source = { uri, read: notificationReader(uri) };
   const withNodes = (addresses: readonly string[]): readonly string[] =>
     serviceAddresses.some((ip) => addresses.includes(ip))
       ? [...new Set([...addresses, ...nodes])]
@@ -47,14 +40,12 @@ export async function probe(
     withNodes(web.addresses).map((address) => askOverRrdp(address, source, client)),
   );
   const overRrdp = await compareResults(asked, (address, url) => publishedAt(address, url, client));
-  const content = await contentOf(overRrdp, client, reader.readManifests);
+  const content = await contentOf(overRrdp, client);
   const place = rsync ?? content.sample?.uri ?? content.anyUri;
   const files = place === undefined ? null : await lookUp(new URL(place).hostname, resolve);
   const server = { port: place === undefined ? '' : new URL(place).port, sample: content.sample };
   const overRsync = await Promise.all(
-    withNodes(files?.addresses ?? []).map((address) =>
-      askOverRsync(address, server, reader.manifestTimes, client.stop),
-    ),
+    withNodes(files?.addresses ?? []).map((address) => askOverRsync(address, server, client.stop)),
   );
   const names = [web, ...(files === null ? [] : [files])];
   const results = [...overRrdp, ...overRsync];
@@ -138,17 +129,13 @@ interface ContentResult {
 }
 
 /** The content of the newest notification. All addresses are compared with that one. */
-async function contentOf(
-  results: readonly RrdpResult[],
-  client: Client,
-  readManifests: ReadManifests,
-): Promise<ContentResult> {
+async function contentOf(results: readonly RrdpResult[], client: Client): Promise<ContentResult> {
   const nothing = { validUntil: null, sample: null, notes: [] };
   const newest = newestOf(results);
   if (newest === null) return { ...nothing, problems: [] };
   const { address, notified } = newest;
   try {
-    const { isExpired, ...content } = await readContent(address, notified, client, readManifests);
+    const { isExpired, ...content } = await readContent(address, notified, client);
     const expired = 'all manifests have expired: relying parties ignore the content';
     const why =
       content.anyUri === undefined ? 'no manifest was found' : 'the snapshot is too large';

@@ -1,20 +1,8 @@
 import type { IncomingMessage } from 'node:http';
 import { mebibyte } from '@krillmanager/core';
+import { type Manifest, readManifests } from '@krillmanager/rrdp/client-reader';
 import type { Notified } from './ask-over-rrdp.ts';
 import { type Client, fetchFrom } from './fetch-from-address.ts';
-
-/** Times are in seconds since 1970. */
-export interface Manifest {
-  readonly uri: string;
-  readonly thisUpdate: number;
-  readonly nextUpdate: number;
-}
-
-export type ReadManifests = (
-  chunks: AsyncIterable<Buffer>,
-  notified: Notified,
-  most: number,
-) => Promise<{ readonly isComplete: boolean; readonly manifests: readonly Manifest[] }>;
 
 interface Content {
   /** When the first manifest ends that is valid now; null if the snapshot is too large to look. */
@@ -40,7 +28,6 @@ export async function readContent(
   address: string,
   notified: Notified,
   client: Client,
-  readManifests: ReadManifests,
 ): Promise<Content> {
   const read = async (response: IncomingMessage) => {
     if (response.statusCode === 200) return readManifests(response, notified, maxSnapshotBytes);

@@ -4,6 +4,8 @@ import type { OpenedBackup } from '@krillmanager/backup/archive/open-backup';
 import {
   type ClusterSettings,
   type Containers,
+  type DryRun,
+  dryRunPaths,
   executable,
   hardwareSigners,
   krillSpec,
@@ -31,7 +33,6 @@ import {
   findOtherParties,
   moveService,
 } from '@krillmanager/krill-data';
-import { type DryRun, dryRunPaths } from '@krillmanager/supervisor/trial/dry-run-krill';
 import { tryKrillOffline } from '@krillmanager/trial/try-krill-offline';
 import { completeKeys } from './complete-keys.ts';
 import type { RestorePorts } from './ports.ts';

@@ -14,7 +14,7 @@ import {
   storedUsersSchema,
 } from '@krillmanager/core';
 import { orWhenMissing, readText } from '@krillmanager/host';
-import { type KrillKeys, parseKrillSecrets } from './krill/krill-secrets.ts';
+import { type KrillKeys, parseKrillSecrets } from '@krillmanager/krill-data/krill-secrets';
 import type { KrillPaths } from './paths.ts';
 import { readGuarded } from './records.ts';
 import { Refusal } from './refusal.ts';

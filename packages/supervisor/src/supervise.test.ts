@@ -7,10 +7,10 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { allNodesWereDown } from '@krillmanager/core';
 import { isProcessRunning, monotonicMs } from '@krillmanager/host';
+import { killHolderOf } from '@krillmanager/krill-locks/testing/holders-of';
+import { renewalOverdueMs } from '@krillmanager/krill-locks/timing';
 import { waitUntil } from '@krillmanager/testkit/until';
-import { renewalOverdueMs } from './policy.ts';
 import { readReissue } from './reissue/reissue-record.ts';
-import { killHolderOf } from './testing/holders-of.ts';
 import { adminToken, KrillStage } from './testing/krill-stage.ts';
 
 let stage: KrillStage;

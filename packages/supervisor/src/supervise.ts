@@ -11,11 +11,18 @@
 import { rm, stat } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type ClusterSettings, krillNumber, localScratch, messageOf } from '@krillmanager/core';
-import { orWhenMissing, ownAddresses, writeDurably } from '@krillmanager/host';
+import {
+  abortAfter,
+  orWhenMissing,
+  ownAddresses,
+  unlessAborted,
+  writeDurably,
+} from '@krillmanager/host';
 import { krillApi, overSocket } from '@krillmanager/krill-api';
 import { adoptRepository, prepareData } from '@krillmanager/krill-data';
+import { keepLocks, majorityReader } from '@krillmanager/krill-locks/lock-keeper';
+import { releaseTimeoutMs } from '@krillmanager/krill-locks/timing';
 import { stringify } from 'smol-toml';
-import { abortAfter, unlessAborted } from './abortable.ts';
 import { actionsOf } from './actions.ts';
 import { checkStartPermission } from './guard.ts';
 import { readSecrets, readSettings, readToken, readUsers } from './guard-settings.ts';
@@ -34,15 +41,8 @@ import { failedWriteCode } from './krill/krill-process.ts';
 import { runKrill } from './krill/run-krill.ts';
 import { acquireLocks } from './locks/acquire-locks.ts';
 import { awaitShutOutKrill } from './locks/await-shut-out.ts';
-import { keepLocks, majorityReader } from './locks/lock-keeper.ts';
 import { krillPathsBelow } from './paths.ts';
-import {
-  pollIntervalMs,
-  preparationMs,
-  refusalEveryMs,
-  releaseTimeoutMs,
-  standstillMs,
-} from './policy.ts';
+import { pollIntervalMs, preparationMs, refusalEveryMs, standstillMs } from './policy.ts';
 import { Refusal } from './refusal.ts';
 import { refuse } from './refuse.ts';
 import { awaitWitnesses } from './reissue/await-witnesses.ts';

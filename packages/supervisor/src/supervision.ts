@@ -1,6 +1,6 @@
 import type { ClusterSettings } from '@krillmanager/core';
 import type { KrillApi } from '@krillmanager/krill-api';
-import type { MajoritySeen } from './locks/lock-keeper.ts';
+import type { MajoritySeen } from '@krillmanager/krill-locks/lock-keeper';
 import type { KrillPaths } from './paths.ts';
 
 /**

@@ -10,7 +10,7 @@ import {
   type KrillKeys,
   parseKrillSecrets,
   withSecrets,
-} from '@krillmanager/supervisor/krill/krill-secrets';
+} from '@krillmanager/krill-data/krill-secrets';
 import { stringify } from 'smol-toml';
 
 /** The keys of krill.conf that the operator sets. @param secrets the text of `krill.secretsFile` */

@@ -9,7 +9,7 @@ import {
   type VolumeFiles,
   withStoredUsers,
 } from '@krillmanager/core';
-import { parseKrillSecrets } from '@krillmanager/supervisor/krill/krill-secrets';
+import { parseKrillSecrets } from '@krillmanager/krill-data/krill-secrets';
 import { operatorKeys, readStoredUsers } from './applied-logins.ts';
 
 /** @param secrets the text of `krill.secretsFile`; null if it is unknown. It may have users and roles */

@@ -7,6 +7,7 @@ import {
   executable,
   type Ip,
   type KrillTrial,
+  keptSigners,
   krillSpec,
   messageOf,
   minuteMs,
@@ -26,7 +27,6 @@ import {
 import type { Route } from '@krillmanager/host';
 import { askAgent } from '@krillmanager/peers/cluster-port/ask-agent';
 import { readIdentity } from '@krillmanager/peers/cluster-port/identity';
-import { keptSigners } from '@krillmanager/supervisor/trial/try-krill';
 import { missingFiles } from './missing-files.ts';
 import { runTrial, type TrialPorts } from './run-trial.ts';
 

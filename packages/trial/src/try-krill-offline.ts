@@ -1,6 +1,11 @@
-import { type ClusterSettings, type KrillTrial, type Release, tmpfs } from '@krillmanager/core';
-import { type KrillKeys, parseKrillSecrets } from '@krillmanager/supervisor/krill/krill-secrets';
-import { keptSigners } from '@krillmanager/supervisor/trial/try-krill';
+import {
+  type ClusterSettings,
+  type KrillTrial,
+  keptSigners,
+  type Release,
+  tmpfs,
+} from '@krillmanager/core';
+import { type KrillKeys, parseKrillSecrets } from '@krillmanager/krill-data/krill-secrets';
 import { stringify } from 'smol-toml';
 import { runTrial, type TrialPorts } from './run-trial.ts';
 import { trialSpec } from './trial-route.ts';

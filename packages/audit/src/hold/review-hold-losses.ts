@@ -8,7 +8,7 @@
  */
 
 import { type HeldLoss, type HoldReview, publisherAt } from '@krillmanager/core';
-import { exceedsShare } from '@krillmanager/krillsync/objects';
+import { exceedsShare } from '@krillmanager/rrdp/changes/hold-rule';
 import { directoryOf } from '../fetch/published-files.ts';
 import { prefixCoverTest, publishedRoa } from '../roa-text.ts';
 import {

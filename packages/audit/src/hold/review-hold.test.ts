@@ -3,7 +3,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { roa } from '@krillmanager/krillsync/testing/payload-objects';
+import { roa } from '@krillmanager/rrdp/testing/payload-objects';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { reviewHold } from './review-hold.ts';
 

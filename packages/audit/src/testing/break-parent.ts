@@ -3,7 +3,7 @@
 import { createPrivateKey, sign } from 'node:crypto';
 import { globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { childAt, children, type Element } from '@krillmanager/krillsync/objects';
+import { childAt, children, type Element } from '@krillmanager/rrdp/objects/der';
 import { readCertificate } from '../read-objects.ts';
 import { rootElement } from '../resources.ts';
 

@@ -6,7 +6,7 @@
 import { execFileSync } from 'node:child_process';
 import { createHash, createPublicKey, generateKeyPairSync, X509Certificate } from 'node:crypto';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { manifestTimes } from '@krillmanager/krillsync/objects';
+import { manifestTimes } from '@krillmanager/rrdp/objects/manifest-times';
 import {
   type Certificate,
   embeddedCertificate,

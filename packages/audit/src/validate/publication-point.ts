@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { manifestTimes } from '@krillmanager/krillsync/objects';
+import { manifestTimes } from '@krillmanager/rrdp/objects/manifest-times';
 import { directoryOf, type PublishedFiles } from '../fetch/published-files.ts';
 import { readFileList } from '../read-objects.ts';
 import { Rejected } from './rejected.ts';

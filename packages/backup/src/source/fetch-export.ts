@@ -13,7 +13,7 @@ import {
 import type { Route } from '@krillmanager/host';
 import { errorCode, keepMemorySmall, withoutLinks } from '@krillmanager/host';
 import { type AskingMachine, askNode } from '@krillmanager/peers/cluster-port/ask-agent';
-import { exportAtRest } from '@krillmanager/supervisor/export/export-at-rest';
+import { exportAtRest } from './export-at-rest.ts';
 
 export const exportPath = '/krill-copy';
 const socket = `${paths.supervisor}/${supervisorReports.exports}`;

@@ -11,14 +11,13 @@ import {
 } from '@krillmanager/core';
 import { readSmallFile } from '@krillmanager/host';
 import { probeText } from '@krillmanager/probe/print-probe';
-import { probe, type RrdpReader } from '@krillmanager/probe/probe';
+import { probe } from '@krillmanager/probe/probe';
 import { probeMetrics, requireTextfile, writeTextfile } from '@krillmanager/probe/textfile';
+import { parseNotificationUri } from '@krillmanager/rrdp/uri';
 import { inspectCertificate } from '@krillmanager/tls/certificates/certificate-names';
 import { knownAuthorities } from '@krillmanager/tls/certificates/judge-as-client';
 import type { Context } from '../run/context.ts';
 import { ownStatus } from '../status/cluster-status.ts';
-
-export type LoadRrdp = () => Promise<RrdpReader>;
 
 const slowMs = 2000;
 
@@ -26,14 +25,12 @@ const slowMs = 2000;
 export async function probeCommand(
   { machine, options, log, print }: Context,
   url: string | undefined,
-  loadRrdp: LoadRrdp,
 ): Promise<number> {
   const { caFile, rsync, textfile } = options;
   if (textfile !== undefined) requireTextfile(textfile);
   const { uri, own, nodes, authority } =
     url === undefined ? await ownRepository(machine.agents) : { ...elsewhere, uri: url };
-  const reader = await loadRrdp();
-  requireUris(uri, rsync, reader);
+  requireUris(uri, rsync);
   const authorities = caFile ?? authority;
   const trust = await knownAuthorities(
     authorities === undefined ? '' : await readAuthority(authorities),
@@ -42,7 +39,7 @@ export async function probeCommand(
   const slow =
     textfile ?? setTimeout(log, slowMs, 'waiting for slow addresses, for 30 s at most …');
   const serviceAddresses = machine.network.serviceAddresses();
-  const result = await probe({ uri, rsync: rsync ?? own, nodes, serviceAddresses, trust }, reader);
+  const result = await probe({ uri, rsync: rsync ?? own, nodes, serviceAddresses, trust });
   clearTimeout(slow);
   if (textfile === undefined) print(result, probeText(result));
   else await writeTextfile(textfile, await probeMetrics(result));
@@ -80,9 +77,9 @@ export async function ownRepository(agents: Pick<Agents, 'status'>): Promise<Rep
   };
 }
 
-function requireUris(uri: string, rsync: string | undefined, reader: RrdpReader): void {
+function requireUris(uri: string, rsync: string | undefined): void {
   try {
-    reader.notificationReader(uri);
+    parseNotificationUri(uri);
   } catch (error) {
     throw usageError(messageOf(error), `name a notification: ${example}`, error);
   }

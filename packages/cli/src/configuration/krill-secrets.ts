@@ -1,6 +1,6 @@
 import { type KrillSettings, onVolume, Secret } from '@krillmanager/core';
 import { errorCode } from '@krillmanager/host';
-import { parseKrillSecrets } from '@krillmanager/supervisor/krill/krill-secrets';
+import { parseKrillSecrets } from '@krillmanager/krill-data/krill-secrets';
 import type { CommandMachine } from '../run/machine.ts';
 
 /**

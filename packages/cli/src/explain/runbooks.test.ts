@@ -13,7 +13,6 @@ const rules = alertRules
   .split('- alert: ')
   .slice(1)
   .map((rule) => ({ alert: rule.split('\n')[0], manual: /manual: "(.*)"/.exec(rule)?.[1] }));
-const loadRrdp = () => Promise.reject(new Error('no command needs it'));
 
 test.each([
   ['faults', Object.entries(faultCodes).map(([code, { manual }]) => `${code} docs/${manual}`)],
@@ -47,7 +46,7 @@ describe('commands', () => {
         throw parsed;
       },
     } as unknown as CommandMachine;
-    const error = await runProgram(command.split(' '), machine, loadRrdp).catch((each) => each);
+    const error = await runProgram(command.split(' '), machine).catch((each) => each);
     return error === parsed ? null : `${command}: ${error}`;
   }
 

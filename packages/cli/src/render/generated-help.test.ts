@@ -13,8 +13,7 @@ import { openCommandMachine } from '../run/machine.ts';
 async function outputOf(...argv: readonly string[]): Promise<string> {
   const stdout = new PassThrough();
   const output = text(stdout);
-  const loadRrdp = () => Promise.reject(new Error('help does not need it'));
-  await runProgram(argv, { ...openCommandMachine(), stdout }, loadRrdp);
+  await runProgram(argv, { ...openCommandMachine(), stdout });
   stdout.end();
   return output;
 }

@@ -4,7 +4,7 @@ import { onVolume, paths } from '@krillmanager/core';
 import { confinedFiles } from '@krillmanager/host';
 import { readTerms } from '@krillmanager/machine/enrolment/enrolment-terms';
 import type { Machine } from '@krillmanager/machine/machine';
-import { parseKrillSecrets, secretValues } from '@krillmanager/supervisor/krill/krill-secrets';
+import { parseKrillSecrets, secretValues } from '@krillmanager/krill-data/krill-secrets';
 
 /** Shorter texts would also match where they are no secret. */
 const shortest = 8;

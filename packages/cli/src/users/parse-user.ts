@@ -1,5 +1,5 @@
 import { allRolesOf, roaRole, type StoredUser, usageError } from '@krillmanager/core';
-import type { KrillKeys } from '@krillmanager/supervisor/krill/krill-secrets';
+import type { KrillKeys } from '@krillmanager/krill-data/krill-secrets';
 import type { Options } from '../given-options.ts';
 
 export type Rights = Pick<StoredUser, 'role' | 'cas'>;

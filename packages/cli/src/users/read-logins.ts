@@ -11,7 +11,7 @@ import {
   withStoredUsers,
 } from '@krillmanager/core';
 import type { InstalledRelease } from '@krillmanager/host';
-import type { KrillKeys } from '@krillmanager/supervisor/krill/krill-secrets';
+import type { KrillKeys } from '@krillmanager/krill-data/krill-secrets';
 import { operatorKeys, readStoredUsers } from '@krillmanager/trial/applied-logins';
 import { appliedSecrets } from '@krillmanager/trial/settings-risks';
 import { settingsToChange } from '../configuration/current-settings.ts';

@@ -16,6 +16,7 @@ import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { beforeEach, expect, test } from '@jest/globals';
 import { backupAdapters } from '@krillmanager/backup/adapters';
+import { exportAtRest } from '@krillmanager/backup/source/export-at-rest';
 import { exportRoute } from '@krillmanager/backup/source/fetch-export';
 import { knownSecrets } from '@krillmanager/cli/report/known-secrets';
 import { onVolume, parseIp } from '@krillmanager/core';
@@ -25,6 +26,7 @@ import { openKrillData } from '@krillmanager/krill-data';
 import { data } from '@krillmanager/krill-data/testing/sample-data';
 import { newKey } from '@krillmanager/krill-data/testing/sample-keys';
 import { put, root } from '@krillmanager/krill-data/testing/test-directory';
+import { holdKrill } from '@krillmanager/krill-locks/hold-krill';
 import { openLogFiles } from '@krillmanager/logs/log-file';
 import { uploadLogs } from '@krillmanager/logs/upload/upload-logs';
 import { listBrick } from '@krillmanager/storage/brick/brick-files';
@@ -38,8 +40,6 @@ import { keyStore } from '@krillmanager/storage/keys/key-store';
 import { linkInBrick } from '@krillmanager/storage/restore/link-in-brick';
 import { brickSeed } from '@krillmanager/storage/seed/brick-seed';
 import { changeBrick } from '@krillmanager/storage/survivors/change-brick';
-import { exportAtRest } from '@krillmanager/supervisor/export/export-at-rest';
-import { holdKrill } from '@krillmanager/supervisor/locks/hold-krill';
 import { FakeHostFiles } from '@krillmanager/testkit/fakes/fake-host-files';
 
 /** It is the brick, too. */

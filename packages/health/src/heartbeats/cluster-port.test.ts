@@ -1,6 +1,7 @@
 import { type RequestOptions, request } from 'node:https';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { type Ip, type KeyPair, parseIp } from '@krillmanager/core';
+import type { MajorityRecord } from '@krillmanager/krill-locks/majority';
 import {
   type ClusterPort,
   dial,
@@ -8,7 +9,6 @@ import {
 } from '@krillmanager/peers/cluster-port/cluster-port';
 import type { Identity } from '@krillmanager/peers/cluster-port/identity';
 import { identityOf } from '@krillmanager/peers/testing/identity-of';
-import type { MajorityRecord } from '@krillmanager/supervisor/locks/majority';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { waitUntil } from '@krillmanager/testkit/until';
 import { opensslCertificates } from '@krillmanager/tls/certificates/openssl-certificates';

@@ -1,5 +1,6 @@
 import type { RequestOptions } from 'node:https';
 import type { Ip } from '@krillmanager/core';
+import type { MajorityRecord } from '@krillmanager/krill-locks/majority';
 import { heartbeatProtocol } from '@krillmanager/peers/cluster-port/cluster-port';
 import {
   type Echo,
@@ -8,7 +9,6 @@ import {
   parseEcho,
   question,
 } from '@krillmanager/peers/cluster-port/heartbeat-frame';
-import type { MajorityRecord } from '@krillmanager/supervisor/locks/majority';
 import { heartbeatTimeoutMs } from '@krillmanager/tasks';
 import type { PeerTable } from '../peer-table.ts';
 import { type Pulse, pulse } from '../pulse.ts';

@@ -2,9 +2,9 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { monotonicMs } from '@krillmanager/host';
-import { majorityReader } from '@krillmanager/supervisor/locks/lock-keeper';
-import type { MajorityRecord } from '@krillmanager/supervisor/locks/majority';
-import { parseMajority } from '@krillmanager/supervisor/locks/majority';
+import { majorityReader } from '@krillmanager/krill-locks/lock-keeper';
+import type { MajorityRecord } from '@krillmanager/krill-locks/majority';
+import { parseMajority } from '@krillmanager/krill-locks/majority';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { extendMajority, writeMajority } from './majority.ts';
 

@@ -1,6 +1,6 @@
 import { renameSync, writeFileSync } from 'node:fs';
 import type { Ip } from '@krillmanager/core';
-import type { MajorityRecord } from '@krillmanager/supervisor/locks/majority';
+import type { MajorityRecord } from '@krillmanager/krill-locks/majority';
 import { heartbeatTimeoutMs } from '@krillmanager/tasks';
 import type { PeerTable } from '../peer-table.ts';
 

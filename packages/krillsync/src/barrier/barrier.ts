@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Version } from '@krillmanager/rrdp/rrdp-root';
 import type { HeldVersion } from '../checks/hold-record.ts';
-import type { Version } from '../rrdp/rrdp-root.ts';
 
 /** A version whose files are all in place, and the time for its notification on this node. */
 export interface Proposal extends Version {

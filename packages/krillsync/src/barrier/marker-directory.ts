@@ -1,10 +1,10 @@
 import { readdirSync, readSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { isSession, type Version } from '@krillmanager/rrdp/rrdp-root';
+import { noLinkNoWait, withFile } from '@krillmanager/rrdp/with-file';
 import { type HeldVersion, parseHoldRecord } from '../checks/hold-record.ts';
 import { unlessCode } from '../krillsync-error.ts';
 import { markerStaleMs } from '../limits.ts';
-import { isSession, type Version } from '../rrdp/rrdp-root.ts';
-import { noLinkNoWait, withFile } from '../with-file.ts';
 
 /** Shows the other nodes which version this node is ready to serve. */
 export interface Marker {

@@ -3,10 +3,10 @@ import type { Socket } from 'node:net';
 import { createInterface } from 'node:readline';
 import { isSea } from 'node:sea';
 import { fileURLToPath } from 'node:url';
+import type { Version } from '@krillmanager/rrdp/rrdp-root';
 import type { HeldVersion } from '../checks/hold-record.ts';
 import type { Log } from '../command/log.ts';
 import { markersHangMs, markersHungMaxCount, markersStartMs } from '../limits.ts';
-import type { Version } from '../rrdp/rrdp-root.ts';
 import type { Order, Report } from './marker-child.ts';
 import type { MarkerExchange } from './peer-barrier.ts';
 

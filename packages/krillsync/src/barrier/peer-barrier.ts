@@ -1,8 +1,8 @@
+import type { Version } from '@krillmanager/rrdp/rrdp-root';
 import type { HeldVersion } from '../checks/hold-record.ts';
 import type { Log } from '../command/log.ts';
 import { Superseded } from '../krillsync-error.ts';
 import { peerEagerPollMs, peerLiveMs, peerPollMs } from '../limits.ts';
-import type { Version } from '../rrdp/rrdp-root.ts';
 import type { Barrier, BarrierReport, Proposal, Wait } from './barrier.ts';
 import type { Marker, Scan } from './marker-directory.ts';
 import { peerBoard } from './peer-board.ts';

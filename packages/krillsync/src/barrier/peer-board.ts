@@ -1,4 +1,4 @@
-import type { Version } from '../rrdp/rrdp-root.ts';
+import type { Version } from '@krillmanager/rrdp/rrdp-root';
 import type { Proposal } from './barrier.ts';
 import type { Marker } from './marker-directory.ts';
 

@@ -1,7 +1,8 @@
 /** The baseline is the served snapshot. What an update removes is measured against it. */
 
-import { hasCode, SourceError } from '../krillsync-error.ts';
-import type { Offer } from '../rrdp/notification.ts';
+import type { Offer } from '@krillmanager/rrdp/notification';
+import { SourceError } from '@krillmanager/rrdp/source-error';
+import { hasCode } from '../krillsync-error.ts';
 import type { Setup } from '../setup.ts';
 import { versionFiles } from '../update/rrdp-directory.ts';
 

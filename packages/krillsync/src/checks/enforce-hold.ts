@@ -11,19 +11,19 @@
  * A rule without a margin holds until the update is accepted. `passesRenewals` requires a margin.
  */
 
-import { refuse } from '../krillsync-error.ts';
-import { firstExpiry } from '../objects/next-update.ts';
+import type { Removal, RemovalRule } from '@krillmanager/rrdp/changes/hold-rule';
+import { refuse } from '@krillmanager/rrdp/source-error';
 import type { Setup } from '../setup.ts';
 import { versionFiles } from '../update/rrdp-directory.ts';
 import { describeHeld, isHoldExpired, mayPublish } from './hold.ts';
 import { readHeld, writeHeld } from './hold-files.ts';
 import { buildHoldRecord, type HeldVersion } from './hold-record.ts';
-import type { Removal, RemovalRule } from './hold-rule.ts';
 import { InterimReady, interimDirectory, writeInterim } from './interim-version.ts';
 import { findLargeRemoval } from './removal.ts';
 import { type Change, tryReadServed } from './removal-change.ts';
 import { planRenewals } from './renewals.ts';
 import { comparePoints } from './renewals-points.ts';
+import { firstExpiry } from './validity.ts';
 
 /**
  * The fields to update in the stored hold record, and whether the hold is over. The hold `endsAt`
@@ -40,7 +40,7 @@ let lastMeasure: { rule: RemovalRule; snapshots: string; removal: Removal } | un
 /**
  * Returns if the update may be published, and throws if it is held.
  * @returns a warning if it is published only because the served content would become invalid.
- * @throws KrillsyncError (source) after it has stored the hold record for `--accept`. The error is
+ * @throws SourceError after it has stored the hold record for `--accept`. The error is
  *   an InterimReady if the caller should serve an interim version.
  */
 export async function enforceHold(

@@ -10,9 +10,9 @@ import { createReadStream, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
+import { filesOf, type Notification } from '@krillmanager/rrdp/notification';
+import { compressedSuffix } from '@krillmanager/rrdp/uri';
 import { errorCode, messageOf } from '../krillsync-error.ts';
-import { filesOf, type Notification } from '../rrdp/notification.ts';
-import { compressedSuffix } from '../rrdp/uri.ts';
 import type { Setup } from '../setup.ts';
 
 /** Faulty files, by their paths below the RRDP directory, each with its fault. */

@@ -7,17 +7,17 @@
 
 import { lstatSync, readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
+import type { Notification } from '@krillmanager/rrdp/notification';
+import type { Version } from '@krillmanager/rrdp/rrdp-root';
+import { scanFile } from '@krillmanager/rrdp/scan-file';
+import { type ObjectSink, objectHandler } from '@krillmanager/rrdp/scan-objects';
 import { messageOf, unlessCode } from '../krillsync-error.ts';
-import type { Notification } from '../rrdp/notification.ts';
 import {
   findRepeated,
   lastEntries,
   noneRepeated,
   type RepeatedUris,
 } from '../rrdp/repeated-uris.ts';
-import type { Version } from '../rrdp/rrdp-root.ts';
-import { scanFile } from '../rrdp/scan-file.ts';
-import { type ObjectSink, objectHandler } from '../rrdp/scan-objects.ts';
 import type { RsyncSetup, Setup } from '../setup.ts';
 import { currentTree, versionOf } from '../tree/rsync-directory.ts';
 import { singleThread } from '../tree/thread-pool.ts';

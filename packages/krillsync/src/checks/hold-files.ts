@@ -7,8 +7,8 @@
 
 import { existsSync, readFileSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Version } from '@krillmanager/rrdp/rrdp-root';
 import { replaceFile } from '../durable.ts';
-import type { Version } from '../rrdp/rrdp-root.ts';
 import { type HeldVersion, parseHoldRecord } from './hold-record.ts';
 
 const heldPath = (stateDir: string): string => join(stateDir, 'held.json');

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { manifest } from '@krillmanager/rrdp/testing/manifest';
 import { RrdpRepository } from '@krillmanager/testkit';
 import { expectServes, publishTen, uri } from '../testing/first-publication.ts';
-import { manifest } from '../testing/manifest.ts';
 import type { NodeOnDisk } from '../testing/node-on-disk.ts';
 import { krillsync, placesOf, stateDirOf } from '../testing/run-command.ts';
 import { Scene } from '../testing/scene.ts';

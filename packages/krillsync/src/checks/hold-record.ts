@@ -7,8 +7,8 @@
  * Invariant: parsing drops an invalid optional field, and keeps the rest of the record.
  */
 
-import type { Version } from '../rrdp/rrdp-root.ts';
-import type { Loss, Removal } from './hold-rule.ts';
+import type { Loss, Removal } from '@krillmanager/rrdp/changes/hold-rule';
+import type { Version } from '@krillmanager/rrdp/rrdp-root';
 
 export interface HeldVersion extends Version, Removal {
   /** When the hold began, also if it was for an earlier serial. ISO 8601. */

@@ -8,17 +8,17 @@
  * describes.
  */
 
-import type { Version } from '../rrdp/rrdp-root.ts';
-import type { Setup } from '../setup.ts';
-import { readAccepted, readHeld } from './hold-files.ts';
-import { type HeldVersion, maxListedPoints } from './hold-record.ts';
 import {
   exceedsShare,
   measureRemoval,
   type Removal,
   type RemovalRule,
   requiresHold,
-} from './hold-rule.ts';
+} from '@krillmanager/rrdp/changes/hold-rule';
+import type { Version } from '@krillmanager/rrdp/rrdp-root';
+import type { Setup } from '../setup.ts';
+import { readAccepted, readHeld } from './hold-files.ts';
+import { type HeldVersion, maxListedPoints } from './hold-record.ts';
 
 type Versions = readonly [served: Version, offered: Version];
 

@@ -15,11 +15,11 @@ import { mkdirSync, readSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { directoryOf } from '@krillmanager/core/validator-limits';
-import { SourceError } from '../krillsync-error.ts';
-import { type Notification, parseNotification } from '../rrdp/notification.ts';
-import { eachObject } from '../rrdp/scan-file.ts';
+import { type Notification, parseNotification } from '@krillmanager/rrdp/notification';
+import { eachObject } from '@krillmanager/rrdp/scan-file';
+import { SourceError } from '@krillmanager/rrdp/source-error';
+import { yieldToEvents } from '@krillmanager/rrdp/yield-to-events';
 import type { Setup } from '../setup.ts';
-import { yieldToEvents } from '../yield-to-events.ts';
 
 /** The update stays held, and an interim version is ready to be served from `interimDirectory`. */
 export class InterimReady extends SourceError {}

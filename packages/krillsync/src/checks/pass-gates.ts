@@ -6,8 +6,9 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { refuse } from '../krillsync-error.ts';
-import type { Offer } from '../rrdp/notification.ts';
+import { exceedsShare, type RemovalRule } from '@krillmanager/rrdp/changes/hold-rule';
+import type { Offer } from '@krillmanager/rrdp/notification';
+import { refuse } from '@krillmanager/rrdp/source-error';
 import type { Setup } from '../setup.ts';
 import type { ReadyTree } from '../tree/build-tree.ts';
 import { removeTree } from '../tree/rsync-directory.ts';
@@ -16,7 +17,6 @@ import type { State } from '../update/state.ts';
 import { hasBaseline } from './baseline.ts';
 import { enforceHold } from './enforce-hold.ts';
 import { describeHeld } from './hold.ts';
-import { exceedsShare, type RemovalRule } from './hold-rule.ts';
 import { findLargeRemoval } from './removal.ts';
 import { type Change, tryReadServed } from './removal-change.ts';
 
@@ -63,7 +63,7 @@ export async function passGates(
 
 /**
  * @returns a warning if the update removes much, but passes without the operator's consent.
- * @throws KrillsyncError (source) if the operator's rule holds it.
+ * @throws SourceError if the operator's rule holds it.
  */
 async function checkRemoval(setup: Setup, change: Change): Promise<string | undefined> {
   const { maxRemoval } = setup;

@@ -4,8 +4,8 @@
  * Invariant: damage to the served version does not block an update, which may repair it.
  */
 
-import { KrillsyncError } from '../krillsync-error.ts';
-import { readPayloads } from '../objects/read-payloads.ts';
+import { hasPayloads, readPayloads } from '@krillmanager/rrdp/objects/read-payloads';
+import { SourceError } from '@krillmanager/rrdp/source-error';
 import type { Setup } from '../setup.ts';
 import type { VersionFiles } from '../update/rrdp-directory.ts';
 import type { State } from '../update/state.ts';
@@ -17,9 +17,6 @@ export interface Change {
   readonly after: VersionFiles;
   readonly state: State;
 }
-
-/** Manifests and CRLs are no loss. They have other names after a CA has changed its key. */
-export const hasPayloads = (uri: string): boolean => !/\.(mft|crl)$/.test(uri);
 
 export const isRoa = (uri: string): boolean => uri.endsWith('.roa');
 
@@ -34,7 +31,7 @@ export async function tryReadServed<T>({ log }: Setup, read: () => Promise<T>) {
   try {
     return await read();
   } catch (error) {
-    if (!(error instanceof KrillsyncError)) throw error;
+    if (!(error instanceof SourceError)) throw error;
     log.warn(`cannot find all that the update removes: ${error.message}`);
     return undefined;
   }

@@ -5,9 +5,9 @@
  */
 
 import { directoryOf } from '@krillmanager/core/validator-limits';
-import { eachObject } from '../rrdp/scan-file.ts';
+import { KeyTable } from '@krillmanager/rrdp/changes/key-table';
+import { eachObject } from '@krillmanager/rrdp/scan-file';
 import type { Setup } from '../setup.ts';
-import { KeyTable } from './key-table.ts';
 import { type Change, isRoa, payloadsOf, tryReadServed } from './removal-change.ts';
 
 /**

@@ -7,15 +7,13 @@
  */
 
 import { directoryOf } from '@krillmanager/core/validator-limits';
-import { eachObject } from '../rrdp/scan-file.ts';
+import type { FateOf } from '@krillmanager/rrdp/changes/compare-snapshot';
+import type { RemovalRule } from '@krillmanager/rrdp/changes/hold-rule';
+import { KeyTable } from '@krillmanager/rrdp/changes/key-table';
+import { eachObject } from '@krillmanager/rrdp/scan-file';
 import type { Setup } from '../setup.ts';
 import type { VersionFiles } from '../update/rrdp-directory.ts';
-import type { RemovalRule } from './hold-rule.ts';
-import { KeyTable } from './key-table.ts';
 import { isRoa, payloadsOf, tryReadServed } from './removal-change.ts';
-
-/** What the update does to a served object. */
-export type FateOf = (uri: string, base64: Buffer) => 'unchanged' | 'replaced' | 'withdrawn';
 
 export async function estimateLoss(
   setup: Setup,

@@ -6,12 +6,12 @@
  */
 
 import { directoryOf } from '@krillmanager/core/validator-limits';
-import { readPayloads } from '../objects/read-payloads.ts';
-import type { ObjectSink } from '../rrdp/scan-objects.ts';
+import type { Loss, Removal } from '@krillmanager/rrdp/changes/hold-rule';
+import { KeyTable } from '@krillmanager/rrdp/changes/key-table';
+import { hasPayloads, readPayloads } from '@krillmanager/rrdp/objects/read-payloads';
+import type { ObjectSink } from '@krillmanager/rrdp/scan-objects';
 import type { Setup } from '../setup.ts';
-import type { Loss, Removal } from './hold-rule.ts';
-import { KeyTable } from './key-table.ts';
-import { type Change, hasPayloads, isRoa, tryReadServed } from './removal-change.ts';
+import { type Change, isRoa, tryReadServed } from './removal-change.ts';
 
 /**
  * Finds the served payloads that no offered object has. A ROA's payloads are compared one

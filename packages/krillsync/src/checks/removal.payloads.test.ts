@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { aspa, caCertificate, roa } from '@krillmanager/rrdp/testing/payload-objects';
 import { RrdpRepository } from '@krillmanager/testkit';
 import { uri } from '../testing/first-publication.ts';
 import type { NodeOnDisk } from '../testing/node-on-disk.ts';
-import { aspa, caCertificate, roa } from '../testing/payload-objects.ts';
 import { Scene } from '../testing/scene.ts';
 import { accept } from './hold-files.ts';
 

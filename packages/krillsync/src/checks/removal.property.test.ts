@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
+import { roa } from '@krillmanager/rrdp/testing/payload-objects';
 import { RrdpRepository } from '@krillmanager/testkit';
 import * as fc from 'fast-check';
 import { uri } from '../testing/first-publication.ts';
-import { roa } from '../testing/payload-objects.ts';
 import { Scene } from '../testing/scene.ts';
 import { update } from '../update/update.ts';
 

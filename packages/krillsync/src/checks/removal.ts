@@ -7,22 +7,22 @@
  */
 
 import { statSync } from 'node:fs';
-import { crc32 } from 'node:zlib';
+import { compareBySnapshot, type FateOf } from '@krillmanager/rrdp/changes/compare-snapshot';
+import { type Removal, type RemovalRule, requiresHold } from '@krillmanager/rrdp/changes/hold-rule';
+import { hasPayloads } from '@krillmanager/rrdp/objects/read-payloads';
+import { countPublishes } from '@krillmanager/rrdp/scan-file';
 import { sourceLimits } from '../limits.ts';
 import { chainFrom, planUpdate } from '../rrdp/plan-update.ts';
-import { countPublishes, eachObject, type PathOrFd } from '../rrdp/scan-file.ts';
 import type { Setup } from '../setup.ts';
 import type { VersionFiles } from '../update/rrdp-directory.ts';
-import { type Removal, type RemovalRule, requiresHold } from './hold-rule.ts';
-import { KeyTable } from './key-table.ts';
-import { type Change, hasPayloads } from './removal-change.ts';
+import type { Change } from './removal-change.ts';
 import { findEmptiedPoints } from './removal-emptied.ts';
-import { estimateLoss, type FateOf } from './removal-estimate.ts';
+import { estimateLoss } from './removal-estimate.ts';
 import { comparePayloads } from './removal-payloads.ts';
 
 /**
  * @returns undefined if the rule does not hold the update.
- * @throws KrillsyncError if the offered snapshot is invalid.
+ * @throws SourceError if the offered snapshot is invalid.
  */
 export async function findLargeRemoval(
   setup: Setup,
@@ -95,21 +95,4 @@ async function countObjects({ stop }: Setup, { after, state }: Change, files: Ve
     (file) => file?.hash === snapshot.hash,
   );
   return fileRecord?.publishes ?? (await countPublishes(files.pathOf(snapshot), stop));
-}
-
-/** A checksum suffices, because a hold guards against accidents. */
-export async function compareBySnapshot(
-  offered: PathOrFd,
-  what: string,
-  stop: AbortSignal,
-): Promise<FateOf> {
-  const checksumByUri = new KeyTable();
-  await eachObject(offered, what, stop, (uri, body) => {
-    checksumByUri.set(uri, crc32(body));
-  });
-  return (uri, body) => {
-    const checksum = checksumByUri.get(uri);
-    if (checksum === undefined) return 'withdrawn';
-    return checksum === crc32(body) ? 'unchanged' : 'replaced';
-  };
 }

@@ -6,8 +6,8 @@
 
 import { hash } from 'node:crypto';
 import { clashTest, directoryOf, whyRefused } from '@krillmanager/core/validator-limits';
-import { manifestNextUpdate } from '../objects/next-update.ts';
-import { eachObject } from '../rrdp/scan-file.ts';
+import { manifestNextUpdate } from '@krillmanager/rrdp/objects/manifest-times';
+import { eachObject } from '@krillmanager/rrdp/scan-file';
 
 /** What the update does to one served point. */
 export interface PointChange {

@@ -1,11 +1,11 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { element, manifest } from '@krillmanager/rrdp/testing/manifest';
 import { RrdpRepository } from '@krillmanager/testkit';
 import { fixedDelay } from '../barrier/barrier.ts';
 import type { Setup } from '../setup.ts';
 import { expectServes, uri } from '../testing/first-publication.ts';
-import { element, manifest } from '../testing/manifest.ts';
 import type { NodeOnDisk } from '../testing/node-on-disk.ts';
 import { krillsync, placesOf, stateDirOf } from '../testing/run-command.ts';
 import { Scene } from '../testing/scene.ts';

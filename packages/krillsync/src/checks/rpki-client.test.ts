@@ -1,10 +1,10 @@
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { type SignedObjects, signedObjects } from '@krillmanager/rrdp/testing/signed-objects';
 import { RrdpRepository } from '@krillmanager/testkit';
 import { krillsync, placesOf } from '../testing/run-command.ts';
 import { Scene } from '../testing/scene.ts';
-import { type SignedObjects, signedObjects } from '../testing/signed-objects.ts';
 
 const scene = new Scene();
 const path = process.env.PATH;

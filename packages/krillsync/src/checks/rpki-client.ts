@@ -9,11 +9,11 @@
 
 import { rmSync } from 'node:fs';
 import { join, posix } from 'node:path';
+import { refuse } from '@krillmanager/rrdp/source-error';
+import type { RsyncUri } from '@krillmanager/rrdp/uri';
 import type { Options } from '../command/options.ts';
 import { makeDirectories } from '../durable.ts';
-import { refuse } from '../krillsync-error.ts';
 import { findRepeated, lastEntries } from '../rrdp/repeated-uris.ts';
-import type { RsyncUri } from '../rrdp/uri.ts';
 import type { Setup } from '../setup.ts';
 import { treePath, treeWriter } from '../tree/tree-writer.ts';
 import type { Candidate, Gate } from '../update/gate.ts';

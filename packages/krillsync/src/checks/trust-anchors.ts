@@ -8,10 +8,11 @@
 import { X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { objectMaxBytes } from '@krillmanager/rrdp/limits';
+import { refuse } from '@krillmanager/rrdp/source-error';
 import type { Options } from '../command/options.ts';
 import { makeDirectories } from '../durable.ts';
-import { messageOf, refuse } from '../krillsync-error.ts';
-import { objectMaxBytes } from '../limits.ts';
+import { messageOf } from '../krillsync-error.ts';
 import { httpsFetcher, wholeBody } from '../source/https-fetch.ts';
 import type { ValidatorRun } from './run-rpki-client.ts';
 import { formatTal, readTal, type Tal } from './tal.ts';

@@ -4,8 +4,8 @@
 
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { compressedSuffix } from '@krillmanager/rrdp/uri';
 import { textLog } from '../command/log.ts';
-import { compressedSuffix } from '../rrdp/uri.ts';
 import type { Setup } from '../setup.ts';
 import { currentTree } from '../tree/rsync-directory.ts';
 import type { UpdateResult } from '../update/apply-update.ts';

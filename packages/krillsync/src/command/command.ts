@@ -1,5 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { setImmediate as settled } from 'node:timers/promises';
+import { SourceError } from '@krillmanager/rrdp/source-error';
 import { accept } from '../checks/hold-files.ts';
 import { repair, type VerifyResult, verify } from '../checks/verify.ts';
 import { whyUnhealthy } from '../daemon/health.ts';
@@ -52,7 +53,7 @@ const failure = (error: unknown) => ({
   result: 'failed',
   fault: kindOf(error),
   error: messageOf(error),
-  reason: error instanceof KrillsyncError ? error.reason : undefined,
+  reason: error instanceof SourceError ? error.reason : undefined,
 });
 
 /** @returns a function that gives the last error of this output. */

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
+import { parseNotification } from '@krillmanager/rrdp/notification';
 import { fixedDelay } from '../barrier/barrier.ts';
 import { barrierPollMs, httpsPollMs, pollMs } from '../limits.ts';
 import { hintNames } from '../poll-hints.ts';
-import { parseNotification } from '../rrdp/notification.ts';
 import type { Setup } from '../setup.ts';
 import { directorySource } from '../source/directory-source.ts';
 import { hintedSource } from '../source/hinted-source.ts';

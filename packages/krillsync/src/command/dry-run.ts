@@ -1,7 +1,7 @@
+import { filesOf, trimDeltas, withoutRefused } from '@krillmanager/rrdp/notification';
 import { whyHeld } from '../checks/hold.ts';
 import { SourceMoved } from '../krillsync-error.ts';
 import { rereadsMaxCount } from '../limits.ts';
-import { filesOf, trimDeltas, withoutRefused } from '../rrdp/notification.ts';
 import type { Setup } from '../setup.ts';
 import { listModules } from '../source/list-modules.ts';
 import { readOffer } from '../source/source.ts';

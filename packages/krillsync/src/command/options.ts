@@ -1,13 +1,17 @@
 import { isIP } from 'node:net';
 import { join, resolve } from 'node:path';
 import { typedWord } from '@krillmanager/core/decode-text';
+import type { RemovalRule } from '@krillmanager/rrdp/changes/hold-rule';
+import {
+  type NotificationUri,
+  parseNotificationUri,
+  withoutCredentials,
+} from '@krillmanager/rrdp/uri';
 import { CommanderError } from 'commander';
 import { isMarkerName } from '../barrier/marker-directory.ts';
-import type { RemovalRule } from '../checks/hold-rule.ts';
 import { KrillsyncError, messageOf } from '../krillsync-error.ts';
 import { barrierTimeoutSeconds } from '../limits.ts';
 import { hintNames } from '../poll-hints.ts';
-import { type NotificationUri, parseNotificationUri, withoutCredentials } from '../rrdp/uri.ts';
 import { defineOptions, type Flags, type Screen } from './define-options.ts';
 import { overlapOf } from './separate-directories.ts';
 

@@ -1,10 +1,10 @@
 import { mkdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
+import { filesOf } from '@krillmanager/rrdp/notification';
+import { compressedSuffix } from '@krillmanager/rrdp/uri';
 import { syncDirectory } from '../durable.ts';
 import { errorCode, KrillsyncError, messageOf } from '../krillsync-error.ts';
-import { filesOf } from '../rrdp/notification.ts';
-import { compressedSuffix } from '../rrdp/uri.ts';
 import type { Setup } from '../setup.ts';
 import { readServed } from '../update/rrdp-directory.ts';
 import { gzipWorkName } from '../update/staging.ts';

@@ -1,7 +1,7 @@
+import type { Version } from '@krillmanager/rrdp/rrdp-root';
+import type { Validity } from '../checks/validity.ts';
 import { makeDirectories } from '../durable.ts';
 import { type ErrorKind, messageOf } from '../krillsync-error.ts';
-import type { Validity } from '../objects/next-update.ts';
-import type { Version } from '../rrdp/rrdp-root.ts';
 import type { Setup } from '../setup.ts';
 import { currentTree } from '../tree/rsync-directory.ts';
 import type { UpdateResult } from '../update/apply-update.ts';

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { isHeld } from '../checks/hold-files.ts';
+import type { Validity } from '../checks/validity.ts';
 import { type ErrorKind, KrillsyncError, messageOf } from '../krillsync-error.ts';
-import type { Validity } from '../objects/next-update.ts';
 import type { Setup } from '../setup.ts';
 import { treesIn } from '../tree/rsync-directory.ts';
 import type { UpdateResult } from '../update/apply-update.ts';

@@ -5,7 +5,7 @@
  * Invariant: a range may be forgotten, but never contains a serial that was skipped.
  */
 
-import type { Version } from '../rrdp/rrdp-root.ts';
+import type { Version } from '@krillmanager/rrdp/rrdp-root';
 
 export interface ServedRange {
   readonly session: string;

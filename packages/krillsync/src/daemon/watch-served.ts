@@ -1,6 +1,6 @@
 import { join } from 'node:path';
+import { type Validity, validityOf } from '../checks/validity.ts';
 import { validityEveryMs, verifyEveryMs } from '../limits.ts';
-import { type Validity, validityOf } from '../objects/next-update.ts';
 import type { Setup } from '../setup.ts';
 import { directorySource } from '../source/directory-source.ts';
 import { listModules } from '../source/list-modules.ts';

@@ -2,11 +2,11 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { refuse } from '@krillmanager/rrdp/source-error';
+import { manifest } from '@krillmanager/rrdp/testing/manifest';
 import { RrdpRepository } from '@krillmanager/testkit';
 import type { Log } from '../command/log.ts';
-import { refuse } from '../krillsync-error.ts';
 import type { Setup } from '../setup.ts';
-import { manifest } from '../testing/manifest.ts';
 import { Scene } from '../testing/scene.ts';
 import { watch } from './watch.ts';
 

@@ -1,11 +1,11 @@
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Version } from '@krillmanager/rrdp/rrdp-root';
 import { parkHold, resumeHold } from '../checks/hold-files.ts';
+import type { Validity } from '../checks/validity.ts';
 import { makeDirectories } from '../durable.ts';
 import { type ErrorKind, kindOf, messageOf } from '../krillsync-error.ts';
 import { healthEveryMs, pollJitter, timerMaxSeconds } from '../limits.ts';
-import type { Validity } from '../objects/next-update.ts';
-import type { Version } from '../rrdp/rrdp-root.ts';
 import type { Setup } from '../setup.ts';
 import type { UpdateResult } from '../update/apply-update.ts';
 import { healthKeeper } from './health-keeper.ts';

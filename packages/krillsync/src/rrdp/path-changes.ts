@@ -6,10 +6,10 @@
  * a usual directory has none. So they are read only while one of them has an unusual path.
  */
 import { clashTest, directoryOf } from '@krillmanager/core/validator-limits';
-import { refuse, SourceError } from '../krillsync-error.ts';
-import type { DeltaReference } from './notification.ts';
-import type { ObjectSink } from './scan-objects.ts';
-import { type RsyncUri, showUri } from './uri.ts';
+import type { DeltaReference } from '@krillmanager/rrdp/notification';
+import type { ObjectSink } from '@krillmanager/rrdp/scan-objects';
+import { refuse, SourceError } from '@krillmanager/rrdp/source-error';
+import { type RsyncUri, showUri } from '@krillmanager/rrdp/uri';
 
 const extension = /\.(?:asa|cer|crl|gbr|mft|roa|spl|tak)(\/|$)/;
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Notification } from './notification.ts';
+import type { Notification } from '@krillmanager/rrdp/notification';
 import { chainFrom, planUpdate } from './plan-update.ts';
 
 /**

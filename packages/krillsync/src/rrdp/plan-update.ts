@@ -3,8 +3,8 @@ import {
   type FileReference,
   filesOf,
   type Notification,
-} from './notification.ts';
-import type { Version } from './rrdp-root.ts';
+} from '@krillmanager/rrdp/notification';
+import type { Version } from '@krillmanager/rrdp/rrdp-root';
 
 export interface UpdatePlan {
   readonly do: 'nothing' | 'update' | 'refuse';

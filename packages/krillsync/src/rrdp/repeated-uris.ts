@@ -1,8 +1,8 @@
-import { KeyTable } from '../checks/key-table.ts';
-import { refuse } from '../krillsync-error.ts';
-import { eachObject } from './scan-file.ts';
-import type { ObjectSink } from './scan-objects.ts';
-import { showUri } from './uri.ts';
+import { KeyTable } from '@krillmanager/rrdp/changes/key-table';
+import { eachObject } from '@krillmanager/rrdp/scan-file';
+import type { ObjectSink } from '@krillmanager/rrdp/scan-objects';
+import { refuse } from '@krillmanager/rrdp/source-error';
+import { showUri } from '@krillmanager/rrdp/uri';
 
 /** URIs that a snapshot lists repeatedly, with the number of entries before the last one. */
 export type RepeatedUris = ReadonlyMap<string, number>;
@@ -10,7 +10,7 @@ export type RepeatedUris = ReadonlyMap<string, number>;
 export const noneRepeated: RepeatedUris = new Map();
 const repeatedMaxCount = 1000;
 
-/** @throws KrillsyncError if there are too many for a mere mistake. */
+/** @throws SourceError if there are too many for a mere mistake. */
 export async function findRepeated(
   path: string,
   what: string,

@@ -1,9 +1,10 @@
+import { parseNotification } from '@krillmanager/rrdp/notification';
+import { refuse } from '@krillmanager/rrdp/source-error';
+import type { NotificationUri } from '@krillmanager/rrdp/uri';
 import { parseHoldRecord } from '../checks/hold-record.ts';
 import type { Health } from '../daemon/health.ts';
-import { refuse, SourceMoved } from '../krillsync-error.ts';
+import { SourceMoved } from '../krillsync-error.ts';
 import { followLimits } from '../limits.ts';
-import { parseNotification } from '../rrdp/notification.ts';
-import type { NotificationUri } from '../rrdp/uri.ts';
 import type { PeerState } from './choose-peer.ts';
 import { type HttpsOptions, httpsFetcher, wholeBody } from './https-fetch.ts';
 import { httpsSource, sourceMemory } from './https-source.ts';

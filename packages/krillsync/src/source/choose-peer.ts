@@ -8,10 +8,11 @@
  *
  * A node that has the volume but no content makes the same choice once, among all peers (hold-peers.ts).
  */
+
+import type { Version } from '@krillmanager/rrdp/rrdp-root';
+import { refuse } from '@krillmanager/rrdp/source-error';
 import type { HeldVersion } from '../checks/hold-record.ts';
-import { refuse } from '../krillsync-error.ts';
 import { followLimits } from '../limits.ts';
-import type { Version } from '../rrdp/rrdp-root.ts';
 
 /** What a node serves. */
 export interface Served extends Version {

@@ -2,8 +2,9 @@ import { constants } from 'node:fs';
 import { type FileHandle, open, readdir, readlink, realpath, stat } from 'node:fs/promises';
 import { constants as osConstants } from 'node:os';
 import { join } from 'node:path';
-import { hasCode, messageOf, refuse, SourceMoved } from '../krillsync-error.ts';
-import { chunkBytes } from '../limits.ts';
+import { chunkBytes } from '@krillmanager/rrdp/limits';
+import { refuse } from '@krillmanager/rrdp/source-error';
+import { hasCode, messageOf, SourceMoved } from '../krillsync-error.ts';
 import type { Source, SourceFile } from './source.ts';
 
 // The publication server has deleted the file, or another node of a network file system has

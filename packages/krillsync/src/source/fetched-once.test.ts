@@ -1,10 +1,10 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { beforeEach, describe, expect, test } from '@jest/globals';
+import { refuse } from '@krillmanager/rrdp/source-error';
 import { RrdpRepository } from '@krillmanager/testkit';
 import { accept } from '../checks/hold-files.ts';
 import type { Log } from '../command/log.ts';
-import { refuse } from '../krillsync-error.ts';
 import type { Setup } from '../setup.ts';
 import { object } from '../testing/bad-elements.ts';
 import { expectServes, publishTen, uri } from '../testing/first-publication.ts';

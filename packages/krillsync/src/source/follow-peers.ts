@@ -1,9 +1,10 @@
 import { isIP } from 'node:net';
 import os from 'node:os';
+import type { Version } from '@krillmanager/rrdp/rrdp-root';
+import { SourceError } from '@krillmanager/rrdp/source-error';
 import type { Barrier, Proposal } from '../barrier/barrier.ts';
 import { readParkedHold, writeParkedHold } from '../checks/hold-files.ts';
-import { messageOf, NoPeerAnswers, SourceError } from '../krillsync-error.ts';
-import type { Version } from '../rrdp/rrdp-root.ts';
+import { messageOf, NoPeerAnswers } from '../krillsync-error.ts';
 import type { Setup } from '../setup.ts';
 import { readServed } from '../update/rrdp-directory.ts';
 import { shownTime } from '../update/switch-over.ts';

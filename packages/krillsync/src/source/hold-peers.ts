@@ -9,10 +9,11 @@
 import { rmSync } from 'node:fs';
 import os from 'node:os';
 import { join } from 'node:path';
+import type { Version } from '@krillmanager/rrdp/rrdp-root';
+import { SourceError } from '@krillmanager/rrdp/source-error';
 import { resumeHold } from '../checks/hold-files.ts';
-import { NoPeerAnswers, SourceError } from '../krillsync-error.ts';
+import { NoPeerAnswers } from '../krillsync-error.ts';
 import { followLimits } from '../limits.ts';
-import type { Version } from '../rrdp/rrdp-root.ts';
 import type { Setup } from '../setup.ts';
 import { readServed } from '../update/rrdp-directory.ts';
 import { type FollowOptions, followPeers } from './follow-peers.ts';

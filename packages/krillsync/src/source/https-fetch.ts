@@ -14,16 +14,8 @@ import {
 import { createGunzip } from 'node:zlib';
 import { decodeText } from '@krillmanager/core/decode-text';
 import { sniName } from '@krillmanager/core/sni-name';
-import {
-  errorCode,
-  hasCode,
-  KrillsyncError,
-  messageOf,
-  type Reason,
-  refuse,
-  SourceError,
-  SourceMoved,
-} from '../krillsync-error.ts';
+import { type Reason, refuse, SourceError } from '@krillmanager/rrdp/source-error';
+import { errorCode, hasCode, KrillsyncError, messageOf, SourceMoved } from '../krillsync-error.ts';
 import { gzipFreeBytes, gzipMaxRatio, type HttpsLimits, httpsLimits } from '../limits.ts';
 
 export interface HttpsOptions {
@@ -139,7 +131,7 @@ export function httpsFetcher(httpsOptions: HttpsOptions) {
   };
 
   return {
-    /** Follows redirects within the origin. @throws KrillsyncError for all but 200 and 304. */
+    /** Follows redirects within the origin. @throws SourceError for all but 200 and 304. */
     get: async (url: URL, headers: Headers): Promise<IncomingMessage> => {
       let at = url;
       for (let hop = 0; hop <= retryLimits.redirectsMaxCount; hop += 1) {
@@ -223,7 +215,7 @@ export class RequestRefused extends SourceError {}
 /** A gzip bomb, or a publisher's object that is very repetitive. */
 export class GrowsTooMuch extends SourceMoved {}
 
-function statusError(url: URL, status: number): KrillsyncError {
+function statusError(url: URL, status: number): SourceError {
   const message = `${url.href} answers ${status}`;
   if (status === 404 || status === 410) return new SourceMoved(message, { status });
   const isOfRequest = status === 400 || status === 412 || status === 431;
@@ -266,7 +258,7 @@ export async function* bodyOf(
     }
   } catch (cause) {
     response.destroy();
-    if (cause instanceof KrillsyncError) throw cause;
+    if (cause instanceof SourceError) throw cause;
     const message = `${url.href} broke off after ${size} bytes: ${messageOf(cause)}`;
     throw new SourceMoved(message, { cause });
   }

@@ -1,8 +1,8 @@
 import { readFileSync, rmSync } from 'node:fs';
 import type { IncomingMessage } from 'node:http';
 import { join } from 'node:path';
+import { refuse } from '@krillmanager/rrdp/source-error';
 import { makeDirectories, replaceFile } from '../durable.ts';
-import { refuse } from '../krillsync-error.ts';
 import { notificationMaxBytes, sourceLimits, validatorMaxBytes } from '../limits.ts';
 import {
   bodyOf,

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
+import type { FileReference } from '@krillmanager/rrdp/notification';
+import { RrdpScanner } from '@krillmanager/rrdp/rrdp-scanner';
 import { SourceMoved } from '../krillsync-error.ts';
-import type { FileReference } from '../rrdp/notification.ts';
-import { RrdpScanner } from '../rrdp/rrdp-scanner.ts';
 import { fromAnyOrigin, nameWithPlace, type Source } from './source.ts';
 
 /** Keeps messages and health.json small. */

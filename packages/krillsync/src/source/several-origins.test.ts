@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { refuse } from '../krillsync-error.ts';
+import { refuse } from '@krillmanager/rrdp/source-error';
 import { severalOrigins } from './several-origins.ts';
 import type { Source } from './source.ts';
 

@@ -2,7 +2,7 @@ import { lookup } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { networkInterfaces } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { refuse, SourceError } from '../krillsync-error.ts';
+import { refuse, SourceError } from '@krillmanager/rrdp/source-error';
 import { originsLimits } from '../limits.ts';
 import { headBytes, type Source } from './source.ts';
 

@@ -1,7 +1,7 @@
-import { namingFile, refuse } from '../krillsync-error.ts';
+import { type Offer, parseNotification } from '@krillmanager/rrdp/notification';
+import { namingFile, refuse } from '@krillmanager/rrdp/source-error';
+import { type NotificationUri, showUri } from '@krillmanager/rrdp/uri';
 import { notificationMaxBytes } from '../limits.ts';
-import { type Offer, parseNotification } from '../rrdp/notification.ts';
-import { type NotificationUri, showUri } from '../rrdp/uri.ts';
 
 /** A file of the source. It is read once, from the beginning to the end. */
 export interface SourceFile extends AsyncDisposable {
@@ -14,7 +14,7 @@ export interface SourceFile extends AsyncDisposable {
 }
 
 /**
- * The origin of the repository. Its errors are KrillsyncErrors (source). A SourceMoved means that
+ * The origin of the repository. Its errors are SourceErrors. A SourceMoved means that
  * reading the notification again may help.
  */
 export interface Source {

@@ -1,12 +1,12 @@
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import { filesOf, type Notification, parseNotification } from '@krillmanager/rrdp/notification';
+import { RrdpScanner } from '@krillmanager/rrdp/rrdp-scanner';
+import { type ObjectSink, objectHandler } from '@krillmanager/rrdp/scan-objects';
+import { parseNotificationUri } from '@krillmanager/rrdp/uri';
 import { fixedDelay } from '../barrier/barrier.ts';
 import type { Log } from '../command/log.ts';
-import { filesOf, type Notification, parseNotification } from '../rrdp/notification.ts';
-import { RrdpScanner } from '../rrdp/rrdp-scanner.ts';
-import { type ObjectSink, objectHandler } from '../rrdp/scan-objects.ts';
-import { parseNotificationUri } from '../rrdp/uri.ts';
 import type { Setup } from '../setup.ts';
 import { directorySource } from '../source/directory-source.ts';
 import type { UpdateResult } from '../update/apply-update.ts';

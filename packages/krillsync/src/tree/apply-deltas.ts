@@ -1,10 +1,11 @@
 import { hash } from 'node:crypto';
 import { fstatSync, lstatSync, readFileSync, unlinkSync } from 'node:fs';
-import { SourceError, unlessCode } from '../krillsync-error.ts';
-import type { Piece, PieceReader } from '../rrdp/piece.ts';
-import type { ObjectSink } from '../rrdp/scan-objects.ts';
-import { type RsyncUri, showUri } from '../rrdp/uri.ts';
-import { noLinkNoWait, withFile } from '../with-file.ts';
+import type { Piece, PieceReader } from '@krillmanager/rrdp/piece';
+import type { ObjectSink } from '@krillmanager/rrdp/scan-objects';
+import { SourceError } from '@krillmanager/rrdp/source-error';
+import { type RsyncUri, showUri } from '@krillmanager/rrdp/uri';
+import { noLinkNoWait, withFile } from '@krillmanager/rrdp/with-file';
+import { unlessCode } from '../krillsync-error.ts';
 import {
   PlaceTaken,
   parentMaker,

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
+import { objectMaxBytes } from '@krillmanager/rrdp/limits';
 import { RrdpRepository } from '@krillmanager/testkit';
 import { watch } from '../daemon/watch.ts';
-import { objectMaxBytes } from '../limits.ts';
 import { badUris, good, object } from '../testing/bad-elements.ts';
 import { expectServes, uri } from '../testing/first-publication.ts';
 import { type NodeOnDisk, namesBelow } from '../testing/node-on-disk.ts';

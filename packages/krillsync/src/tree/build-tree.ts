@@ -1,9 +1,10 @@
 import { lstatSync, mkdirSync, renameSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Notification } from '@krillmanager/rrdp/notification';
+import type { SourceError } from '@krillmanager/rrdp/source-error';
 import { makeDirectories, syncDirectory, syncFileSystem } from '../durable.ts';
-import { messageOf, type SourceError } from '../krillsync-error.ts';
-import type { Notification } from '../rrdp/notification.ts';
+import { messageOf } from '../krillsync-error.ts';
 import { chainFrom } from '../rrdp/plan-update.ts';
 import {
   describeRepeated,

@@ -1,11 +1,11 @@
 import { lstatSync, renameSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Notification } from '@krillmanager/rrdp/notification';
+import type { Piece } from '@krillmanager/rrdp/piece';
+import type { Version } from '@krillmanager/rrdp/rrdp-root';
 import { messageOf } from '../krillsync-error.ts';
-import type { Notification } from '../rrdp/notification.ts';
-import type { Piece } from '../rrdp/piece.ts';
 import { chainFrom } from '../rrdp/plan-update.ts';
-import type { Version } from '../rrdp/rrdp-root.ts';
 import type { RsyncSetup, Setup } from '../setup.ts';
 import { isPlaced } from '../update/rrdp-directory.ts';
 import type { State } from '../update/state.ts';

@@ -9,9 +9,9 @@ import {
 } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { Version } from '@krillmanager/rrdp/rrdp-root';
 import { syncDirectory } from '../durable.ts';
 import { KrillsyncError } from '../krillsync-error.ts';
-import type { Version } from '../rrdp/rrdp-root.ts';
 import type { RsyncSetup, Setup } from '../setup.ts';
 
 /** The prefix of our incomplete or unwanted entries in the rsync directory. */

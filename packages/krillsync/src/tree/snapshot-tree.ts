@@ -1,9 +1,9 @@
 import { mkdirSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
-import { Cutter, type Piece } from '../rrdp/piece.ts';
-import { PublishFinder } from '../rrdp/publish-finder.ts';
-import type { Version } from '../rrdp/rrdp-root.ts';
-import { chunksOf } from '../rrdp/scan-file.ts';
+import { Cutter, type Piece } from '@krillmanager/rrdp/piece';
+import { PublishFinder } from '@krillmanager/rrdp/publish-finder';
+import type { Version } from '@krillmanager/rrdp/rrdp-root';
+import { chunksOf } from '@krillmanager/rrdp/scan-file';
 import type { Observer } from '../update/stage-files.ts';
 import type { ThreadPool } from './thread-pool.ts';
 import type { NewTree, TaskResult } from './tree-task.ts';

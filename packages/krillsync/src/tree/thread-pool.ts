@@ -1,9 +1,9 @@
 import { availableParallelism } from 'node:os';
 import { getAsset, isSea } from 'node:sea';
 import { Worker, type WorkerOptions } from 'node:worker_threads';
+import { yieldToEvents } from '@krillmanager/rrdp/yield-to-events';
 import { type ThreadLimits, threadLimits } from '../limits.ts';
 import type { Setup } from '../setup.ts';
-import { yieldToEvents } from '../yield-to-events.ts';
 import { type TaskResult, TaskRunner, type TreeTask } from './tree-task.ts';
 
 export interface WorkerPool {

@@ -1,4 +1,4 @@
-import { type Piece, PieceReader } from '../rrdp/piece.ts';
+import { type Piece, PieceReader } from '@krillmanager/rrdp/piece';
 import { type Following, followDeltas } from './apply-deltas.ts';
 import { type TreeWriter, treeWriter } from './tree-writer.ts';
 import { type Share, walkShare } from './walk-tree.ts';

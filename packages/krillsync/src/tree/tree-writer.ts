@@ -1,9 +1,10 @@
 import { futimesSync, mkdirSync, rmdirSync, rmSync, utimesSync, writeSync } from 'node:fs';
-import { hasCode, messageOf, refuse, SourceError, unlessCode } from '../krillsync-error.ts';
+import { objectTime } from '@krillmanager/rrdp/objects/object-time';
+import { refuse, SourceError } from '@krillmanager/rrdp/source-error';
+import { type RsyncUri, showUri } from '@krillmanager/rrdp/uri';
+import { withFile } from '@krillmanager/rrdp/with-file';
+import { hasCode, messageOf, unlessCode } from '../krillsync-error.ts';
 import { directoriesFreeCount, directoriesMaxRatio } from '../limits.ts';
-import { objectTime } from '../objects/object-time.ts';
-import { type RsyncUri, showUri } from '../rrdp/uri.ts';
-import { withFile } from '../with-file.ts';
 
 const clashCodes = ['EEXIST', 'ENOTDIR', 'EISDIR'];
 
@@ -56,7 +57,7 @@ const parentOf = (path: string): string => path.slice(0, Math.max(0, path.lastIn
  * Creates the parent directories of a tree's files, each only once.
  *
  * @returns a function for each file. It throws ENOTDIR or EEXIST if a file has the path of a
- * directory. It throws a KrillsyncError if there are too many directories: each takes a disk block
+ * directory. It throws a SourceError if there are too many directories: each takes a disk block
  * and an inode here, but only a few bytes at the source.
  */
 export function parentMaker(root: string): (path: string) => void {

@@ -8,8 +8,8 @@ import {
   utimesSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { yieldToEvents } from '@krillmanager/rrdp/yield-to-events';
 import { hasCode } from '../krillsync-error.ts';
-import { yieldToEvents } from '../yield-to-events.ts';
 import type { WorkerPool } from './thread-pool.ts';
 import type { TaskResult } from './tree-task.ts';
 import { directoryTime } from './tree-writer.ts';

@@ -1,10 +1,11 @@
+import { type Offer, trimDeltas } from '@krillmanager/rrdp/notification';
+import { ignoreObjects } from '@krillmanager/rrdp/scan-objects';
+import { refuse } from '@krillmanager/rrdp/source-error';
 import { clearHeld } from '../checks/hold-files.ts';
 import { passGates } from '../checks/pass-gates.ts';
-import { refuse, SourceMoved } from '../krillsync-error.ts';
-import { type Offer, trimDeltas } from '../rrdp/notification.ts';
+import { SourceMoved } from '../krillsync-error.ts';
 import { findPathChange } from '../rrdp/path-changes.ts';
 import { chainFrom, type UpdatePlan } from '../rrdp/plan-update.ts';
-import { ignoreObjects } from '../rrdp/scan-objects.ts';
 import type { Setup } from '../setup.ts';
 import { findOrBegin, type ReadyTree, TreeBuilder } from '../tree/build-tree.ts';
 import { prepareCopy } from '../tree/prepare-copy.ts';
@@ -86,7 +87,7 @@ export async function applyUpdate(setup: Setup, context: UpdateContext): Promise
   return done;
 }
 
-/** The duration depends on the source. @throws KrillsyncError (source) after the deadline. */
+/** The duration depends on the source. @throws SourceError after the deadline. */
 async function stageInTime(setup: Setup, context: UpdateContext) {
   const late = new AbortController();
   const end = () => {

@@ -1,13 +1,13 @@
 import { existsSync, readdirSync, rmdirSync, rmSync, statfsSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
+import { filesOf, type Notification } from '@krillmanager/rrdp/notification';
+import { isSession } from '@krillmanager/rrdp/rrdp-root';
+import { compressedSuffix } from '@krillmanager/rrdp/uri';
+import { yieldToEvents } from '@krillmanager/rrdp/yield-to-events';
 import { minOldAgeMs } from '../limits.ts';
-import { filesOf, type Notification } from '../rrdp/notification.ts';
-import { isSession } from '../rrdp/rrdp-root.ts';
-import { compressedSuffix } from '../rrdp/uri.ts';
 import type { Setup } from '../setup.ts';
 import { currentTree, removeTree, treesIn } from '../tree/rsync-directory.ts';
 import { walkTree } from '../tree/walk-tree.ts';
-import { yieldToEvents } from '../yield-to-events.ts';
 import type { State } from './state.ts';
 
 /** The state after the removal, and whether there is still too little space. */

@@ -1,8 +1,8 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { filesOf, type Notification } from '../rrdp/notification.ts';
+import { filesOf, type Notification } from '@krillmanager/rrdp/notification';
+import type { Version } from '@krillmanager/rrdp/rrdp-root';
 import { planUpdate, type UpdatePlan } from '../rrdp/plan-update.ts';
-import type { Version } from '../rrdp/rrdp-root.ts';
 import type { RsyncSetup, Setup } from '../setup.ts';
 import { currentTree, currentVersion, switchDueAt } from '../tree/rsync-directory.ts';
 import { singleThread } from '../tree/thread-pool.ts';

@@ -4,8 +4,9 @@ import { copyFile, link } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { refuse } from '@krillmanager/rrdp/source-error';
 import type { Options } from '../command/options.ts';
-import { errorCode, KrillsyncError, messageOf, refuse } from '../krillsync-error.ts';
+import { errorCode, KrillsyncError, messageOf } from '../krillsync-error.ts';
 import type { Setup } from '../setup.ts';
 import type { VersionFiles } from './rrdp-directory.ts';
 
@@ -17,7 +18,7 @@ export interface Candidate {
   readonly treePath: string | undefined;
 }
 
-/** Checks a candidate before clients get it. Throws a KrillsyncError to refuse it. */
+/** Checks a candidate before clients get it. Throws a SourceError to refuse it. */
 export type Gate = (setup: Setup, candidate: Candidate) => Promise<void>;
 
 /** Cron's PATH lacks the sbin directories, where some systems have rpki-client. */

@@ -1,18 +1,18 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Log } from '../command/log.ts';
-import { errorCode, messageOf } from '../krillsync-error.ts';
 import {
   type DeltaReference,
   type FileReference,
   type Notification,
   type Offer,
   parseNotification,
-} from '../rrdp/notification.ts';
-import type { RrdpHandler } from '../rrdp/rrdp-scanner.ts';
-import { countPublishes, requireEnds, scanFile } from '../rrdp/scan-file.ts';
-import { ignoreObjects, type ObjectSink, objectHandler } from '../rrdp/scan-objects.ts';
-import type { NotificationUri } from '../rrdp/uri.ts';
+} from '@krillmanager/rrdp/notification';
+import type { RrdpHandler } from '@krillmanager/rrdp/rrdp-scanner';
+import { countPublishes, requireEnds, scanFile } from '@krillmanager/rrdp/scan-file';
+import { ignoreObjects, type ObjectSink, objectHandler } from '@krillmanager/rrdp/scan-objects';
+import type { NotificationUri } from '@krillmanager/rrdp/uri';
+import type { Log } from '../command/log.ts';
+import { errorCode, messageOf } from '../krillsync-error.ts';
 import type { Setup } from '../setup.ts';
 import type { State } from './state.ts';
 
@@ -58,7 +58,7 @@ export function versionFiles(
   const usualSkip: RrdpHandler['skip'] = rsync?.skipsBad ? () => {} : undefined;
   const snapshotHandler = (sink: ObjectSink, skip = usualSkip): RrdpHandler =>
     objectHandler('snapshot', snapshot.uri, notification, sink, skip);
-  /** @throws KrillsyncError if the snapshot's first tag or end is wrong. */
+  /** @throws SourceError if the snapshot's first tag or end is wrong. */
   const requireSnapshotEnds = (): void =>
     requireEnds(pathOf(snapshot), snapshotHandler(ignoreObjects), snapshot.uri);
   return {
@@ -72,7 +72,7 @@ export function versionFiles(
     },
     scanSnapshot: (sink: ObjectSink, skip = usualSkip): Promise<void> =>
       scanFile(pathOf(snapshot), snapshot.uri, snapshotHandler(sink, skip), stop),
-    /** Does not read them. @throws KrillsyncError if the snapshot's first tag or end is wrong. */
+    /** Does not read them. @throws SourceError if the snapshot's first tag or end is wrong. */
     countObjects: async (): Promise<number> => {
       requireSnapshotEnds();
       const counted = staged.find(({ path }) => path === snapshot.path)?.publishes;

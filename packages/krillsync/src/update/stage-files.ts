@@ -1,14 +1,15 @@
 import { createHash } from 'node:crypto';
 import { statSync, utimesSync } from 'node:fs';
 import { type FileHandle, open, rm } from 'node:fs/promises';
-import { refuse, SourceError, SourceMoved } from '../krillsync-error.ts';
+import { type DeltaReference, type FileReference, filesOf } from '@krillmanager/rrdp/notification';
+import { objectTime } from '@krillmanager/rrdp/objects/object-time';
+import { PublishFinder } from '@krillmanager/rrdp/publish-finder';
+import type { ObjectSink } from '@krillmanager/rrdp/scan-objects';
+import { refuse, SourceError } from '@krillmanager/rrdp/source-error';
+import { type RsyncUri, showUri } from '@krillmanager/rrdp/uri';
+import { SourceMoved } from '../krillsync-error.ts';
 import { type SourceLimits, sourceLimits, timeAheadMaxSeconds } from '../limits.ts';
-import { objectTime } from '../objects/object-time.ts';
-import { type DeltaReference, type FileReference, filesOf } from '../rrdp/notification.ts';
 import { isUnusualPath } from '../rrdp/path-changes.ts';
-import { PublishFinder } from '../rrdp/publish-finder.ts';
-import type { ObjectSink } from '../rrdp/scan-objects.ts';
-import { type RsyncUri, showUri } from '../rrdp/uri.ts';
 import type { Setup } from '../setup.ts';
 import {
   foreignContent,

@@ -1,7 +1,7 @@
 import { linkSync, lstatSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import type { FileReference } from '@krillmanager/rrdp/notification';
 import { makeDirectories } from '../durable.ts';
-import type { FileReference } from '../rrdp/notification.ts';
 import type { Copied } from './stage-files.ts';
 
 /** Cannot clash with the source's files, because their names never begin with a dot. */

@@ -1,10 +1,11 @@
 import { renameSync, rmSync, statSync, utimesSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { filesOf, type Offer } from '@krillmanager/rrdp/notification';
+import type { Version } from '@krillmanager/rrdp/rrdp-root';
+import { refuse } from '@krillmanager/rrdp/source-error';
+import { compressedSuffix, showUri } from '@krillmanager/rrdp/uri';
 import { makeDirectories, replaceFile, syncDirectory } from '../durable.ts';
-import { hasCode, messageOf, refuse } from '../krillsync-error.ts';
-import { filesOf, type Offer } from '../rrdp/notification.ts';
-import type { Version } from '../rrdp/rrdp-root.ts';
-import { compressedSuffix, showUri } from '../rrdp/uri.ts';
+import { hasCode, messageOf } from '../krillsync-error.ts';
 import type { Setup } from '../setup.ts';
 import { readOffer } from '../source/source.ts';
 import type { ReadyTree } from '../tree/build-tree.ts';

@@ -1,19 +1,13 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { filesOf, type Offer, trimDeltas, withoutRefused } from '@krillmanager/rrdp/notification';
+import { refuse } from '@krillmanager/rrdp/source-error';
 import { hasBaseline } from '../checks/baseline.ts';
 import { InterimReady, interimDirectory, removeInterim } from '../checks/interim-version.ts';
 import { makeDirectories } from '../durable.ts';
-import {
-  type ErrorKind,
-  kindOf,
-  messageOf,
-  refuse,
-  SourceMoved,
-  Superseded,
-} from '../krillsync-error.ts';
+import { type ErrorKind, kindOf, messageOf, SourceMoved, Superseded } from '../krillsync-error.ts';
 import { rereadsMaxCount, sourceLimits } from '../limits.ts';
-import { filesOf, type Offer, trimDeltas, withoutRefused } from '../rrdp/notification.ts';
 import type { Setup } from '../setup.ts';
 import { directorySource } from '../source/directory-source.ts';
 import { readOffer } from '../source/source.ts';
@@ -30,7 +24,7 @@ const rereadPauseMs = 200;
  * Updates the served files to the source's offer. If it fails or is killed at any point, the served
  * files stay complete and consistent. The next call continues.
  *
- * @throws KrillsyncError (source) if the source is unavailable or invalid; any error of the local
+ * @throws SourceError if the source is unavailable or invalid; any error of the local
  * file system; an AbortError once `setup.stop` is aborted.
  */
 export async function update(setup: Setup): Promise<UpdateResult> {

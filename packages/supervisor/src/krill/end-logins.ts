@@ -13,7 +13,7 @@ import { mkdir, readdir, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { configuredUsers, contentHash, onVolume } from '@krillmanager/core';
 import { orWhenMissing, readText, writeDurably } from '@krillmanager/host';
-import type { KrillKeys } from './krill-secrets.ts';
+import type { KrillKeys } from '@krillmanager/krill-data/krill-secrets';
 
 const listName = 'krillmanager-users';
 

@@ -18,9 +18,9 @@ import {
   withStoredUsers,
 } from '@krillmanager/core';
 import { snapshotBytes } from '@krillmanager/krill-data';
+import { type KrillKeys, withSecrets } from '@krillmanager/krill-data/krill-secrets';
 import type { KrillPaths } from '../paths.ts';
 import type { Permission } from '../supervision.ts';
-import { type KrillKeys, withSecrets } from './krill-secrets.ts';
 
 interface Start {
   readonly paths: Pick<KrillPaths, 'data' | 'socket' | 'pid'>;

@@ -6,14 +6,13 @@ import {
   manifestRenewalMs,
   messageOf,
 } from '@krillmanager/core';
-import { orWhenMissing } from '@krillmanager/host';
+import { orWhenMissing, repeat, unlessAborted } from '@krillmanager/host';
 import { ifAnswered } from '@krillmanager/krill-api';
 import { findEmptyFiles } from '@krillmanager/krill-data';
-import { repeat, unlessAborted } from '../abortable.ts';
+import type { LockKeeper } from '@krillmanager/krill-locks/lock-keeper';
 import { actionsOf } from '../actions.ts';
 import { openExportPort } from '../export/export-socket.ts';
 import { awaitAnswer, completeInitialisation } from '../initialise.ts';
-import type { LockKeeper } from '../locks/lock-keeper.ts';
 import { PublisherGuard } from '../publishers/publisher-guard.ts';
 import { countEnd, repeatedEnds, reportKilled, reportTroubles } from '../records.ts';
 import { type Refusal, RefusalAfterStart } from '../refusal.ts';

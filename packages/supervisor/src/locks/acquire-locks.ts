@@ -1,12 +1,13 @@
 import { writeFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { FaultCode } from '@krillmanager/core';
-import { abortAfter, unlessAborted } from '../abortable.ts';
-import { acquireEveryMs, longWaitMs, unreachableMs } from '../policy.ts';
+import { abortAfter, unlessAborted } from '@krillmanager/host';
+import type { NotHeld } from '@krillmanager/krill-locks/lock-holder';
+import { acquireEveryMs, unreachableMs } from '@krillmanager/krill-locks/timing';
+import { TwoLocks } from '@krillmanager/krill-locks/two-locks';
+import { longWaitMs } from '../policy.ts';
 import { report } from '../records.ts';
 import type { Supervision } from '../supervision.ts';
-import type { NotHeld } from './lock-holder.ts';
-import { TwoLocks } from './two-locks.ts';
 
 /** `paths` has the paths of the supervisor's files, and `log` writes to its log. */
 type Contender = Pick<Supervision, 'paths' | 'log' | 'signal'>;

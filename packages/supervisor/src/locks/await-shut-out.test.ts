@@ -2,9 +2,9 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { monotonicMs } from '@krillmanager/host';
+import { maxRenewalAgeMs } from '@krillmanager/krill-locks/timing';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { krillPathsBelow } from '../paths.ts';
-import { maxRenewalAgeMs } from '../policy.ts';
 import { awaitShutOutKrill } from './await-shut-out.ts';
 
 test.each([

@@ -10,9 +10,9 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { monotonicMs } from '@krillmanager/host';
-import { maxShutOutKillMs } from '../policy.ts';
+import { type MajorityRecord, parseMajority } from '@krillmanager/krill-locks/majority';
+import { maxShutOutKillMs } from '@krillmanager/krill-locks/timing';
 import type { Supervision } from '../supervision.ts';
-import { type MajorityRecord, parseMajority } from './majority.ts';
 
 /** The others shut a node out without an agent whose last report is 8 s old. */
 const agentSilentMs = 5000;

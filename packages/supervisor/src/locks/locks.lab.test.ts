@@ -2,10 +2,10 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { minuteMs, volumeOptions } from '@krillmanager/core';
+import { renewEveryMs } from '@krillmanager/krill-locks/timing';
 import { counts } from '@krillmanager/testkit/counts';
 import { inLabHost, Lab, type LabHost } from '@krillmanager/testkit/lab';
 import { waitUntil } from '@krillmanager/testkit/until';
-import { renewEveryMs } from '../policy.ts';
 
 const lab = new Lab({ dir: '/var/tmp/krillmanager-lab-locks', net: '10.61.0', net6: 'fd61::' });
 const hosts = ['h1', 'h2', 'h3'] as const;

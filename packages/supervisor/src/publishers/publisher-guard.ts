@@ -7,13 +7,13 @@ import {
   outgrownIntervalNotes,
   sessionAndSerial,
 } from '@krillmanager/core';
+import { unlessAborted } from '@krillmanager/host';
 import {
   hasTrustAnchor,
   openSnapshot,
   readNotification,
   type SnapshotObject,
 } from '@krillmanager/krill-data';
-import { unlessAborted } from '../abortable.ts';
 import { GrowthWatch } from './growth-watch.ts';
 import type { GuardContext, Repository } from './guard-context.ts';
 import { ObjectRemover } from './object-remover.ts';

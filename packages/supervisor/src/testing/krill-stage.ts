@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { KrillRefusal } from '@krillmanager/core';
 import { isProcessRunning, ownAddresses } from '@krillmanager/host';
+import { TwoLocks } from '@krillmanager/krill-locks/two-locks';
 import { waitUntil } from '@krillmanager/testkit/until';
-import { TwoLocks } from '../locks/two-locks.ts';
 import { type KrillPaths, krillPathsBelow } from '../paths.ts';
 import { StagedSupervisor } from './staged-supervisor.ts';
 

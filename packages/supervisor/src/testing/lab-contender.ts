@@ -1,4 +1,4 @@
-import { TwoLocks } from '../locks/two-locks.ts';
+import { TwoLocks } from '@krillmanager/krill-locks/two-locks';
 
 /** Tries to get the locks without a pause for this many milliseconds: A B MS. Prints the result. */
 const [a = '', b = '', ms = '0'] = process.argv.slice(2);

@@ -3,8 +3,8 @@ import { appendFile, readFile } from 'node:fs/promises';
 import { flushCompileCache } from 'node:module';
 import { join } from 'node:path';
 import { krillApi } from '@krillmanager/krill-api';
+import { majorityReader } from '@krillmanager/krill-locks/lock-keeper';
 import { isOnFuse } from '../guard-volume.ts';
-import { majorityReader } from '../locks/lock-keeper.ts';
 import { krillPathsBelow } from '../paths.ts';
 import { supervise, volumeTroubleCode } from '../supervise.ts';
 

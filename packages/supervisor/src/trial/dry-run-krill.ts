@@ -1,29 +1,14 @@
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type ClusterSettings, hourMs, withErrorContext } from '@krillmanager/core';
+import type { DryRun } from '@krillmanager/core';
+import { type ClusterSettings, dryRunPaths, hourMs, withErrorContext } from '@krillmanager/core';
 import type { KrillApi } from '@krillmanager/krill-api';
 import { adoptRepository, listCas } from '@krillmanager/krill-data';
+import type { KrillKeys } from '@krillmanager/krill-data/krill-secrets';
 import { keepTrustAnchor } from '../initialise.ts';
-import type { KrillKeys } from '../krill/krill-secrets.ts';
 import { exerciseKrill } from './exercise-krill.ts';
 import { scratchKeys, withScratchKrill } from './scratch-krill.ts';
-
-export interface DryRun {
-  /** Why this data cannot work; null if it does. */
-  readonly refusal: string | null;
-  /** CAs that do not publish. That can be fixed in a running Krill, and there may be no other backup. */
-  readonly warnings: readonly string[];
-  /** After an exercise: the CA that has got a ROA. */
-  readonly withRoa?: string | null;
-}
-
-/** As the container of a rehearsal sees them. */
-export const dryRunPaths = {
-  data: '/var/krill/data',
-  trustAnchor: '/var/krill/ta',
-  work: '/tmp',
-};
 
 /**
  * Starts Krill on a copy of data. Each CA must load, and those that publish in this Krill publish.

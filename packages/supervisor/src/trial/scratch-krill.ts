@@ -2,13 +2,13 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type ClusterSettings, mebibyte, messageOf } from '@krillmanager/core';
+import { unlessAborted } from '@krillmanager/host';
 import { type KrillApi, krillApi, overSocket } from '@krillmanager/krill-api';
+import type { KrillKeys } from '@krillmanager/krill-data/krill-secrets';
 import { stringify } from 'smol-toml';
-import { unlessAborted } from '../abortable.ts';
 import { awaitAnswer } from '../initialise.ts';
 import { krillKeys } from '../krill/krill-configuration.ts';
 import { startKrill } from '../krill/krill-process.ts';
-import type { KrillKeys } from '../krill/krill-secrets.ts';
 
 /** The configuration of a Krill that no client can reach, and that logs no messages. */
 export function scratchKeys(

@@ -2,16 +2,15 @@ import { cp, mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import type { KrillTrial } from '@krillmanager/core';
+import { keptSigners } from '@krillmanager/core';
 import { orWhenMissing } from '@krillmanager/host';
+import {
+  type KrillKeys,
+  parseKrillSecrets,
+  secretValues,
+} from '@krillmanager/krill-data/krill-secrets';
 import { krillEnvironment } from '../krill/krill-configuration.ts';
-import { type KrillKeys, parseKrillSecrets, secretValues } from '../krill/krill-secrets.ts';
 import { scratchKeys, withScratchKrill } from './scratch-krill.ts';
-
-/**
- * `onVolume.trialSigners` as the container of a trial sees it. The image must not have this
- * directory, because a tmpfs over it would take its mode.
- */
-export const keptSigners = '/kept-signers';
 
 const noLogins =
   'this Krill was built without logins (its feature "multi-user"), as that of the quickstart is. Install a release from "scripts/build"';

@@ -5,8 +5,7 @@
  */
 import { readFile } from 'node:fs/promises';
 import { krillMemoryMounts } from '@krillmanager/core';
-import { mountAt } from '@krillmanager/host';
-import { repeat } from '../abortable.ts';
+import { mountAt, repeat } from '@krillmanager/host';
 
 /** The reason to stop Krill. */
 export class MountsDetached extends Error {

@@ -1,9 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { type CaProgress, dayMs, type KrillSettings } from '@krillmanager/core';
-import { readText, writeDurably } from '@krillmanager/host';
+import { readText, unlessAborted, writeDurably } from '@krillmanager/host';
 import type { CaInfo, KrillApi } from '@krillmanager/krill-api';
 import { ifAnswered } from '@krillmanager/krill-api';
-import { unlessAborted } from '../abortable.ts';
 import { replaceRecord } from '../records.ts';
 import type { Supervision } from '../supervision.ts';
 

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf, type RepositoryVersion, sessionAndSerial } from '@krillmanager/core';
 import { askHttp } from '@krillmanager/host';
-import { childAt, readElement, signedContent } from '@krillmanager/krillsync/objects/der';
+import { childAt, readElement, signedContent } from '@krillmanager/rrdp/objects/der';
 import type { LabHost } from '@krillmanager/testkit/lab';
 import { runProgram } from '@krillmanager/testkit/run-program';
 import { listModules } from '../../clients/client.ts';

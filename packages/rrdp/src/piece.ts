@@ -1,9 +1,9 @@
 import { readSync } from 'node:fs';
-import { chunkBytes } from '../limits.ts';
-import { withFile } from '../with-file.ts';
+import { chunkBytes } from './limits.ts';
 import type { Version } from './rrdp-root.ts';
 import { RrdpScanner } from './rrdp-scanner.ts';
 import { type ObjectSink, objectHandler } from './scan-objects.ts';
+import { withFile } from './with-file.ts';
 
 /** A snapshot or delta, or a part of one that begins and ends between two elements. */
 export interface Piece {
@@ -51,7 +51,7 @@ export class Cutter {
 export class PieceReader {
   #buffer = Buffer.alloc(0);
 
-  /** Passes the piece's objects to `sink`. @throws KrillsyncError if the piece is invalid. */
+  /** Passes the piece's objects to `sink`. @throws SourceError if the piece is invalid. */
   scan({ file, kind, what, promised, from, to, isLast }: Piece, sink: ObjectSink): void {
     const handler = objectHandler(kind, what, promised, sink);
     const within = from === 0 ? undefined : { root: kind, before: from };

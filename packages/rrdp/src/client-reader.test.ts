@@ -1,7 +1,7 @@
 import { createHash, randomUUID } from 'node:crypto';
 import { expect, test } from '@jest/globals';
-import { manifest } from '../testing/manifest.ts';
 import { readManifests } from './client-reader.ts';
+import { manifest } from './testing/manifest.ts';
 
 const session = randomUUID();
 const uri = 'rsync://rsync.example.net/repo/a.mft';

@@ -1,28 +1,28 @@
 import { createHash } from 'node:crypto';
-import { refuse } from '../krillsync-error.ts';
-import { type ManifestTimes, manifestTimes } from '../objects/next-update.ts';
 import { type Notification, parseNotification } from './notification.ts';
+import { type ManifestTimes, manifestTimes } from './objects/manifest-times.ts';
 import type { Version } from './rrdp-root.ts';
 import { RrdpScanner } from './rrdp-scanner.ts';
 import { ignoreObjects, objectHandler } from './scan-objects.ts';
+import { refuse } from './source-error.ts';
 import { parseNotificationUri } from './uri.ts';
 
 /**
  * Reads the notifications at one URI, as strictly as an update does.
- * @throws KrillsyncError if no notification can have this URI.
+ * @throws SourceError if no notification can have this URI.
  */
 export function notificationReader(uri: string): (bytes: Buffer) => Notification {
   const parsed = parseNotificationUri(uri);
   return (bytes) => parseNotification('the answer', bytes, parsed);
 }
 
-interface Manifest extends ManifestTimes {
+export interface Manifest extends ManifestTimes {
   readonly uri: string;
 }
 
 /**
  * Reads the manifests in a snapshot, but no more than its first `most` bytes.
- * @throws KrillsyncError if relying parties would refuse the snapshot.
+ * @throws SourceError if relying parties would refuse the snapshot.
  */
 export async function readManifests(
   chunks: AsyncIterable<Buffer>,

@@ -1,5 +1,5 @@
-import { refuse } from '../krillsync-error.ts';
 import type { Attributes } from './rrdp-scanner.ts';
+import { refuse } from './source-error.ts';
 
 export interface Version {
   /** UUID in lower case. */

@@ -158,3 +158,6 @@ function inherits(der: Buffer | undefined): boolean {
   if (!outer) return false;
   return children(der, outer).some((choice) => children(der, choice, 2).at(-1)?.tag === tags.null);
 }
+
+/** Manifests and CRLs are no loss. They have other names after a CA has changed its key. */
+export const hasPayloads = (uri: string): boolean => !/\.(mft|crl)$/.test(uri);

@@ -3,9 +3,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
 import { counts } from '@krillmanager/testkit/counts';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
-import { acquireEveryMs } from '../policy.ts';
-import { holdersOf } from '../testing/holders-of.ts';
 import { tryLock } from './lock-holder.ts';
+import { holdersOf } from './testing/holders-of.ts';
+import { acquireEveryMs } from './timing.ts';
 import { TwoLocks } from './two-locks.ts';
 
 const wanted = new AbortController().signal;

@@ -1,7 +1,7 @@
-import { refuse } from '../krillsync-error.ts';
-import { deltasMaxCount } from '../limits.ts';
+import { deltasMaxCount } from './limits.ts';
 import { exactAttributes, parseHash, parseRoot, parseSerial, type Version } from './rrdp-root.ts';
 import { isBlank, RrdpScanner } from './rrdp-scanner.ts';
+import { refuse } from './source-error.ts';
 import { type NotificationUri, relativePath, showUri } from './uri.ts';
 
 export interface FileReference {
@@ -27,7 +27,7 @@ export const filesOf = ({ snapshot, deltas }: Notification): readonly FileRefere
   ...deltas,
 ];
 
-/** `what` names the file in messages. @throws KrillsyncError if it violates RFC 8182 or 9674. */
+/** `what` names the file in messages. @throws SourceError if it violates RFC 8182 or 9674. */
 export function parseNotification(what: string, bytes: Buffer, uri: NotificationUri): Notification {
   const found: { version?: Version; snapshot?: FileReference } = {};
   const deltas: DeltaReference[] = [];

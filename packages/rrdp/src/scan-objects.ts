@@ -1,7 +1,7 @@
-import { refuse, SourceError } from '../krillsync-error.ts';
-import { objectMaxBytes } from '../limits.ts';
+import { objectMaxBytes } from './limits.ts';
 import { exactAttributes, parseHash, parseRoot, type Version } from './rrdp-root.ts';
 import { isBlank, type RrdpHandler } from './rrdp-scanner.ts';
+import { refuse, SourceError } from './source-error.ts';
 import { parseRsyncUri, type RsyncUri, RsyncUris, showUri } from './uri.ts';
 
 export interface ObjectSink {

@@ -17,6 +17,7 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { monotonicMs } from '@krillmanager/host';
+import { parseMajority } from './majority.ts';
 import {
   checkEveryMs,
   majorityOverdueMs,
@@ -24,8 +25,7 @@ import {
   maxRenewalAgeMs,
   renewalOverdueMs,
   renewEveryMs,
-} from '../policy.ts';
-import { parseMajority } from './majority.ts';
+} from './timing.ts';
 import type { TwoLocks } from './two-locks.ts';
 
 /** The majority that the agents' heartbeats show now; unknown without heartbeats. */

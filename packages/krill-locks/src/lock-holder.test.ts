@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { waitUntil } from '@krillmanager/testkit/until';
-import { holdersOf, killHolderOf } from '../testing/holders-of.ts';
 import { type HeldLock, tryLock } from './lock-holder.ts';
+import { holdersOf, killHolderOf } from './testing/holders-of.ts';
 
 const wanted = new AbortController().signal;
 let directory: string;

@@ -14,8 +14,8 @@
  */
 
 import { setTimeout as pause } from 'node:timers/promises';
-import { renewalOverdueMs, retryEveryMs } from '../policy.ts';
 import { type HeldLock, type NotHeld, tryLock } from './lock-holder.ts';
+import { renewalOverdueMs, retryEveryMs } from './timing.ts';
 
 type Pair<T> = readonly [T, T];
 

@@ -1,5 +1,5 @@
-import { refuse } from '../krillsync-error.ts';
-import { segmentMaxBytes, segmentsMaxCount, uriMaxBytes } from '../limits.ts';
+import { segmentMaxBytes, segmentsMaxCount, uriMaxBytes } from './limits.ts';
+import { refuse } from './source-error.ts';
 
 /** An rsync URI that can safely become a path: `rsync://authority/module/path`. */
 export interface RsyncUri {
@@ -59,7 +59,7 @@ function parseUri(text: string, scheme: 'rsync' | 'https'): [string, readonly st
   return [authority, segments];
 }
 
-/** @throws KrillsyncError with the URI and the reason if it does not have this form. */
+/** @throws SourceError with the URI and the reason if it does not have this form. */
 export function parseRsyncUri(text: string): RsyncUri {
   const [authority, [module = '', ...path]] = parseUri(text, 'rsync');
   if (path.length === 0) throw bad(text, 'does not name a file in a module');
@@ -109,7 +109,7 @@ export interface NotificationUri {
   readonly fileName: string;
 }
 
-/** @throws KrillsyncError if it is not an https URI that ends in a file name. */
+/** @throws SourceError if it is not an https URI that ends in a file name. */
 export function parseNotificationUri(text: string): NotificationUri {
   const [origin, segments] = parseHttpsUri(text);
   return { text, origin, base: segments.slice(0, -1), fileName: segments.at(-1) ?? '' };

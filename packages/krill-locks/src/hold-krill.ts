@@ -5,10 +5,9 @@
  */
 
 import { krillLockFiles, onVolume, paths, UserError, waitAWhile } from '@krillmanager/core';
-import { systemClock, viewWithoutLinks } from '@krillmanager/host';
-import { abortAfter } from '../abortable.ts';
-import { acquireEveryMs, unreachableMs } from '../policy.ts';
+import { abortAfter, systemClock, viewWithoutLinks } from '@krillmanager/host';
 import { keepLocks, type LockKeeper } from './lock-keeper.ts';
+import { acquireEveryMs, unreachableMs } from './timing.ts';
 import { TwoLocks } from './two-locks.ts';
 
 /**

@@ -2,7 +2,7 @@ import { PassThrough, type Readable } from 'node:stream';
 import { onVolume, paths } from '@krillmanager/core';
 import { withoutLinks } from '@krillmanager/host';
 import { writeExport } from '@krillmanager/krill-data';
-import { holdKrill } from '../locks/hold-krill.ts';
+import { holdKrill } from '@krillmanager/krill-locks/hold-krill';
 
 /** Exports the data of a Krill that does not run, and keeps it from starting meanwhile. */
 export async function exportAtRest(volume: string = paths.volume): Promise<Readable> {

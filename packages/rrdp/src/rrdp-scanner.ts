@@ -1,6 +1,6 @@
 import { isAscii } from 'node:buffer';
-import { refuse, type SourceError } from '../krillsync-error.ts';
-import { objectMaxBytes, sourceLimits, tagMaxBytes } from '../limits.ts';
+import { elementsMaxCount, objectMaxBytes, tagMaxBytes } from './limits.ts';
+import { refuse, type SourceError } from './source-error.ts';
 import { showUri } from './uri.ts';
 
 export type Attributes = ReadonlyMap<string, string>;
@@ -17,7 +17,6 @@ export interface RrdpHandler {
 
 /** Base64 turns three bytes into four, and some servers add line breaks. */
 const bodyMaxBytes = Math.ceil(objectMaxBytes * 1.4);
-const { elementsMaxCount } = sourceLimits;
 const lessThan = 0x3c;
 const empty = Buffer.alloc(0);
 
@@ -37,7 +36,7 @@ type Where = 'prolog' | 'root' | 'element' | 'skipped' | 'epilog';
  * processing instructions and bytes outside US-ASCII are refused. All sizes are limited, and memory
  * holds at most one element.
  *
- * Every fault throws a KrillsyncError with the position in bytes.
+ * Every fault throws a SourceError with the position in bytes.
  */
 export class RrdpScanner {
   readonly #what: string;
@@ -84,7 +83,7 @@ export class RrdpScanner {
 
   /**
    * @param isPiece whether the document goes on in another scanner, between two elements.
-   * @throws KrillsyncError if the data does not end there.
+   * @throws SourceError if the data does not end there.
    */
   end(isPiece = false): void {
     if (this.#where === (isPiece ? 'root' : 'epilog') && isBlank(this.#pending)) return;

@@ -4,12 +4,12 @@ import { describe, expect, test } from '@jest/globals';
 import { counts, isFull } from '@krillmanager/testkit';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import * as fc from 'fast-check';
-import { KrillsyncError } from '../krillsync-error.ts';
-import { anything, type Kind, promised, sound } from '../testing/random-rrdp.ts';
 import { Cutter, PieceReader } from './piece.ts';
 import { PublishFinder } from './publish-finder.ts';
 import { RrdpScanner } from './rrdp-scanner.ts';
 import { type ObjectSink, objectHandler } from './scan-objects.ts';
+import { SourceError } from './source-error.ts';
+import { anything, type Kind, promised, sound } from './testing/random-rrdp.ts';
 
 const kinds: readonly Kind[] = ['snapshot', 'delta'];
 const countDocuments: fc.UniversalPlugin = () => ({
@@ -40,7 +40,7 @@ function outcomeOf(scan: (sink: ObjectSink) => void): Outcome {
     });
     return { seen, fault: undefined };
   } catch (error) {
-    if (!(error instanceof KrillsyncError)) throw error;
+    if (!(error instanceof SourceError)) throw error;
     return { seen, fault: error.message };
   }
 }

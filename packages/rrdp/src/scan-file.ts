@@ -1,10 +1,10 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
-import { namingFile, refuse } from '../krillsync-error.ts';
-import { chunkBytes, tagMaxBytes } from '../limits.ts';
-import { withFile } from '../with-file.ts';
-import { yieldToEvents } from '../yield-to-events.ts';
+import { chunkBytes, tagMaxBytes } from './limits.ts';
 import { PublishFinder } from './publish-finder.ts';
 import { type Attributes, type RrdpHandler, RrdpScanner } from './rrdp-scanner.ts';
+import { namingFile, refuse } from './source-error.ts';
+import { withFile } from './with-file.ts';
+import { yieldToEvents } from './yield-to-events.ts';
 
 /** A path, or the descriptor of an open file. That one is read from its start, and stays open. */
 export type PathOrFd = string | number;
