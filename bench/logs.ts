@@ -95,7 +95,7 @@ async function measureAll(lines: number): Promise<void> {
   const agents: ChildProcess[] = [];
   try {
     await writeLog(join(place, 'nginx.log'), lines);
-    const tlsCa = await opensslCertificates().authority('Bench', 10);
+    const tlsCa = await opensslCertificates().issueCa('Bench', 10);
     for (const ip of [self, ...peers]) {
       const { key, ...others } = await identityOf(ip, tlsCa, place);
       writeFileSync(join(place, `${ip}.json`), JSON.stringify({ ...others, key: key.reveal() }));

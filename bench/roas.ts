@@ -17,7 +17,7 @@ const shell = (lines: string, stdin = '') =>
   lab.sh('h1', `cd /root; ${lines}`, { timeoutMs: 10 * minuteMs, stdin });
 
 const client = [process.execPath, `${import.meta.dirname}/../bin/krillmanager.js`].map(inLabHost);
-const server = `--server https://krill.lab --ca-file ${paths.volume}/${onVolume.authority} --token-file ${paths.volume}/${onVolume.krillToken}`;
+const server = `--server https://krill.lab --ca-file ${paths.volume}/${onVolume.tlsCa} --token-file ${paths.volume}/${onVolume.krillToken}`;
 const onNode = (words: string): string => `krillmanager roas ${words}`;
 const withServer = (words: string): string => `${client.join(' ')} roas ${words} ${server}`;
 

@@ -14,7 +14,7 @@ export type KrillSource = Pick<BackupSource, 'krill' | 'history' | 'volume'>;
 /** What a backup reads and writes on a real server. */
 export const backupAdapters = (
   machine: AskingMachine,
-  places: Record<'brick' | 'local', string> = paths,
+  directories: Record<'brick' | 'local', string> = paths,
 ) => ({
   /** What a backup is made of. @param krill the node on which Krill runs; null if on none */
   backupSource: async (krill: Ip | null): Promise<KrillSource> => ({
@@ -23,9 +23,9 @@ export const backupAdapters = (
   }),
   /** The same, from this server's brick. */
   localBackupSource: async (): Promise<KrillSource> => {
-    const brick = await viewWithoutLinks(places.brick);
+    const brick = await viewWithoutLinks(directories.brick);
     const data = join(brick, onVolume.krillData);
-    const history = await openPackedHistory(join(places.local, 'backup-history'), data);
+    const history = await openPackedHistory(join(directories.local, 'backup-history'), data);
     return { krill: exportAtQuietMoment(data, history.packed), history, volume: brick };
   },
   checkData,

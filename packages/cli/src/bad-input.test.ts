@@ -35,7 +35,7 @@ const yearMs = 366 * 86_400_000;
 async function writePairs(): Promise<void> {
   const made = (ago: number) =>
     opensslCertificates({ scratch: dir, now: () => Date.now() - ago * yearMs });
-  const tlsCa = await made(2).authority('a test', 3650);
+  const tlsCa = await made(2).issueCa('a test', 3650);
   const pairs = {
     good: await made(0).server(tlsCa, ['rpki.lab'], 90),
     expired: await made(1).server(tlsCa, ['rpki.lab'], 90),

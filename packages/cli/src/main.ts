@@ -82,7 +82,7 @@ async function krillTrial(): Promise<number> {
 
 /** `restore` and `upgrade` start this process in a container. */
 async function krillDryRun(argv: readonly string[]): Promise<number> {
-  return (await import('@krillmanager/supervisor/trial/dry-run-krill')).runKrillDryRun(argv);
+  return (await import('@krillmanager/supervisor/trial/dry-run-krill')).dryRunCommand(argv);
 }
 
 /** `upgrade` starts this process of the new release. Earlier releases rely on its output. */

@@ -54,7 +54,7 @@ export { type FaultCode, faultCodes } from './faults/fault-codes.ts';
 export { type ClusterFault, foldFaults } from './faults/fold-faults.ts';
 export * from './ports/agents.ts';
 export * from './ports/certificates.ts';
-export * from './ports/compare-copies.ts';
+export * from './ports/compare-bricks.ts';
 export type * from './ports/containers.ts';
 export * from './ports/files.ts';
 export type * from './ports/krill-data.ts';

@@ -9,7 +9,7 @@ export {
   unacknowledgedPeers,
 } from './facts/net-tables.ts';
 export { countRetransmissions, type TcpCounters } from './facts/retransmissions.ts';
-export { confinedFiles, partsOf } from './files/confined-files.ts';
+export { confinedFiles, segmentsOf } from './files/confined-files.ts';
 export { filesBelow } from './files/files-below.ts';
 export { explainFullDisk, isFullDisk } from './files/full-disk.ts';
 export {

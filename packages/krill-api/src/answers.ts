@@ -177,7 +177,7 @@ export interface ObjectLimits {
   readonly max_name_length: number;
 }
 
-export interface ObjectRefusal {
+export interface RejectedObject {
   /** Its first 300 characters. */
   readonly uri: string;
   /** The end of a sentence. */

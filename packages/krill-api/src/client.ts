@@ -9,10 +9,10 @@ import type {
   ExportedChild,
   HistoryRecord,
   ObjectLimits,
-  ObjectRefusal,
   ParentContact,
   ParentStatus,
   PayloadOrder,
+  RejectedObject,
   RepositoryDetails,
   RepositoryStats,
   RepositoryStatus,
@@ -20,7 +20,7 @@ import type {
   RoaConfiguration,
   RoaUpdate,
 } from './answers.ts';
-import { KrillRefusal, type KrillTransport } from './transports.ts';
+import { KrillApiError, type KrillTransport } from './transports.ts';
 
 /** Krill's API. Each call throws if Krill refuses it, or does not answer. */
 export function krillApi(send: KrillTransport) {
@@ -55,7 +55,9 @@ export function krillApi(send: KrillTransport) {
     deleteObjects: (uri: string) => post('pubd/delete', { base_uri: uri }),
     /** Only with the capability `limitsObjects`. @returns by publisher, why its last message was refused */
     limitObjects: async (limits: ObjectLimits) =>
-      new Map(Object.entries<ObjectRefusal>(JSON.parse(String(await post('pubd/limits', limits))))),
+      new Map(
+        Object.entries<RejectedObject>(JSON.parse(String(await post('pubd/limits', limits)))),
+      ),
 
     cas: async () =>
       (await get<{ cas: readonly { handle: string }[] }>('cas')).cas.map(({ handle }) => handle),
@@ -135,7 +137,7 @@ export function krillApi(send: KrillTransport) {
 }
 
 function nullIfUnknown(error: unknown): null {
-  if (error instanceof KrillRefusal && error.status === 404) return null;
+  if (error instanceof KrillApiError && error.status === 404) return null;
   throw error;
 }
 

@@ -12,7 +12,7 @@ export type KrillTransport = (
 ) => Promise<Buffer>;
 
 /** Krill, or a proxy before it, has answered with another status than 200. */
-export class KrillRefusal extends Error {
+export class KrillApiError extends Error {
   readonly status: number;
 
   constructor(status: number, message: string) {
@@ -38,7 +38,7 @@ export const overHttp =
     });
     if (answer.status === 200) return answer.body;
     const reason = answer.body.toString('utf8', 0, 300) || `status ${answer.status}`;
-    throw new KrillRefusal(answer.status, `Krill refuses ${method} ${path}: ${reason}`);
+    throw new KrillApiError(answer.status, `Krill refuses ${method} ${path}: ${reason}`);
   };
 
 /** Longer than the loss of another node stalls the volume, which delays some of Krill's answers. */
@@ -66,7 +66,7 @@ export function throughNginx(
     timeoutMs,
     agent,
     servername: krillTlsName,
-    ca: (await files.read(onVolume.authority)) ?? '',
+    ca: (await files.read(onVolume.tlsCa)) ?? '',
     headers: { authorization: `Bearer ${(await files.read(onVolume.krillToken))?.trim()}` },
   });
   let options: Awaited<ReturnType<typeof readOptions>> | undefined;

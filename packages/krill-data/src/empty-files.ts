@@ -13,29 +13,29 @@ const newestCommands = 100;
  * Finds the files of Krill's state that are empty. Krill as its makers release it leaves such files
  * after a power cut or on a full disk (docs/adr/0031). It skips the older history, because on the
  * volume each file costs a round trip.
- * @returns paths below `data`, sorted; only those found so far if `wanted` is aborted
+ * @returns paths below `data`, sorted; only those found so far if `signal` is aborted
  */
 export async function findEmptyFiles(
   data: string,
-  wanted?: AbortSignal,
+  stopSignal?: AbortSignal,
 ): Promise<readonly string[]> {
   const numberOf = (file: string) => Number(/\/command-(\d+)\.json$/.exec(file)?.[1] ?? 0);
-  const files = [...Map.groupBy(await listState(data, [], wanted), dirname).values()].flatMap(
+  const files = [...Map.groupBy(await listState(data, [], stopSignal), dirname).values()].flatMap(
     (all) => {
       const newest = all.reduce((most, file) => Math.max(most, numberOf(file)), 0);
       return all.filter((file) => numberOf(file) === 0 || numberOf(file) > newest - newestCommands);
     },
   );
   const argv = ['-files0-from', '-', '-maxdepth', '0', '-empty', '-print0'];
-  const empty = await find(argv, wanted, files.map((file) => `${data}/${file}\0`).join(''));
+  const empty = await find(argv, stopSignal, files.map((file) => `${data}/${file}\0`).join(''));
   return empty.map((path) => path.slice(data.length + 1));
 }
 
-async function listState(data: string, tests: readonly string[], wanted?: AbortSignal) {
+async function listState(data: string, tests: readonly string[], stopSignal?: AbortSignal) {
   const skipped = notState.flatMap((name) => ['-path', `${data}/${name}`, '-prune', '-o']);
   const state = ['(', '-name', '*.json', '-o', '-path', `${data}/keys/*`, ')'];
   const argv = [data, ...skipped, '-type', 'f', ...state, ...tests, '-printf', '%P\\0'];
-  return (await find(argv, wanted)).filter((path) => path.includes('/')).toSorted();
+  return (await find(argv, stopSignal)).filter((path) => path.includes('/')).toSorted();
 }
 
 /** In a process of its own, because the volume may hang. */

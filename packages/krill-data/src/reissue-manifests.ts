@@ -28,12 +28,12 @@ async function changeManifests(
   data: string,
   file: string,
   change: (revisions: readonly Revision[]) => void,
-  wanted: AbortSignal,
+  signal: AbortSignal,
 ): Promise<boolean> {
   const manifests = await readManifests(data, file);
   if (manifests === null || manifests.revisions.length === 0) return false;
   change(manifests.revisions);
-  await writeDurably(join(data, file), manifests.content(), { mode: 0o600, wanted });
+  await writeDurably(join(data, file), manifests.content(), { mode: 0o600, signal });
   return true;
 }
 
@@ -46,7 +46,7 @@ export async function outdateManifests(
   data: string,
   ca: string,
   { least, renewalMs }: { readonly least: number; readonly renewalMs: number },
-  wanted: AbortSignal,
+  signal: AbortSignal,
 ): Promise<void> {
   const outdate = (revisions: readonly Revision[]): void => {
     raiseTo(revisions, least);
@@ -55,8 +55,8 @@ export async function outdateManifests(
       Date.now() + renewalMs,
     );
   };
-  await withStoreLock(data, layout.caObjects, wanted, () =>
-    changeManifests(data, fileOf(ca), outdate, wanted),
+  await withStoreLock(data, layout.caObjects, signal, () =>
+    changeManifests(data, fileOf(ca), outdate, signal),
   );
 }
 
@@ -68,10 +68,10 @@ const isDue = ({ next_update }: Revision, renewalMs: number): boolean =>
   Date.parse(next_update) <= Date.now() + renewalMs;
 
 /** Krill keeps the trust anchor of a test bed in memory. So call this before it starts. */
-export async function raiseAnchor(data: string, least: number, wanted: AbortSignal): Promise<void> {
+export async function raiseAnchor(data: string, least: number, signal: AbortSignal): Promise<void> {
   const names = await orWhenMissing([], readdir(join(data, layout.anchorSigner)));
   const raise = (name: string) =>
-    changeManifests(data, join(layout.anchorSigner, name), (all) => raiseTo(all, least), wanted);
+    changeManifests(data, join(layout.anchorSigner, name), (all) => raiseTo(all, least), signal);
   const newestFirst = names
     .filter((name) => /^command-\d+\.json$/.test(name))
     .toSorted((a, b) => b.localeCompare(a, 'en', { numeric: true }));
@@ -81,9 +81,9 @@ export async function raiseAnchor(data: string, least: number, wanted: AbortSign
 
 /**
  * Lets a running Krill do these regular tasks now, and waits until it has.
- * @throws the reason of `wanted`
+ * @throws the reason of `signal`
  */
-export async function runTasksNow(data: string, kinds: readonly string[], wanted: AbortSignal) {
+export async function runTasksNow(data: string, kinds: readonly string[], signal: AbortSignal) {
   const isWanted = ({ kind }: Task): boolean => kinds.includes(kind);
   const path = (name: string): string => join(data, layout.pendingTasks, name);
   const dueMs = Date.now();
@@ -93,8 +93,8 @@ export async function runTasksNow(data: string, kinds: readonly string[], wanted
       const running = await readRunningTasks(data);
       return !running.some(isWanted) && poll((await readPending(data)).filter(isWanted));
     };
-    while (!(await withStoreLock(data, layout.tasks, wanted, attempt)))
-      await pause(500, undefined, { signal: wanted });
+    while (!(await withStoreLock(data, layout.tasks, signal, attempt)))
+      await pause(500, undefined, { signal });
   };
   // One that runs may have passed a CA already. A starting Krill has not made its tasks yet.
   await until(async (pending) => {

@@ -14,7 +14,7 @@ const stillHeld = 1;
 export async function withStoreLock<T>(
   data: string,
   store: string,
-  wanted: AbortSignal,
+  signal: AbortSignal,
   use: () => Promise<T>,
 ): Promise<T> {
   const directory = join(process.env['KRILL_LOCK_DIR'] ?? join(data, layout.locks), store);
@@ -23,7 +23,7 @@ export async function withStoreLock<T>(
   // The lock belongs to the open file, so it stays after the program has ended.
   const lock = () =>
     runCommand(['flock', '--timeout=1', '0'], { stdin: file.fd, accept: [stillHeld] });
-  do wanted.throwIfAborted();
+  do signal.throwIfAborted();
   while ((await lock()).exitCode === stillHeld);
   return await use();
 }

@@ -6,7 +6,7 @@ import { waitUntil } from '@krillmanager/testkit/until';
 import { type HeldLock, tryLock } from './lock-holder.ts';
 import { holdersOf, killHolderOf } from './testing/holders-of.ts';
 
-const wanted = new AbortController().signal;
+const signal = new AbortController().signal;
 let directory: string;
 let file: string;
 
@@ -16,14 +16,14 @@ beforeEach(() => {
 });
 
 async function take(): Promise<HeldLock> {
-  const attempt = await tryLock(file, wanted);
+  const attempt = await tryLock(file, signal);
   if (!attempt.held) throw new Error(attempt.detail);
   return attempt;
 }
 
 test('a lock can be taken once, and again after its release', async () => {
   const lock = await take();
-  expect(await tryLock(file, wanted)).toEqual({ held: false, why: 'taken', detail: '' });
+  expect(await tryLock(file, signal)).toEqual({ held: false, why: 'taken', detail: '' });
   await lock.release();
   await (await take()).release();
   expect(await holdersOf(file)).toEqual([]);
@@ -37,7 +37,7 @@ test('the loss is reported if the process that holds it dies', async () => {
 });
 
 test('an unreachable file is distinguished from a taken lock', async () => {
-  expect(await tryLock(join(directory, 'none', 'a'), wanted)).toEqual({
+  expect(await tryLock(join(directory, 'none', 'a'), signal)).toEqual({
     held: false,
     why: 'unreachable',
     detail: expect.stringContaining('No such file or directory'),
@@ -55,7 +55,7 @@ test('an attempt that is given up holds nothing', async () => {
 });
 
 test('no other process keeps its input open after the supervisor ends', async () => {
-  const [one, other] = [await take(), await tryLock(join(directory, 'b'), wanted)];
+  const [one, other] = [await take(), await tryLock(join(directory, 'b'), signal)];
   const inputs = await Promise.all(
     [file, join(directory, 'b')].map(async (name) => {
       const [pid] = await holdersOf(name);

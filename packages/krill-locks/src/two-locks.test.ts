@@ -8,7 +8,7 @@ import { holdersOf } from './testing/holders-of.ts';
 import { acquireEveryMs } from './timing.ts';
 import { TwoLocks } from './two-locks.ts';
 
-const wanted = new AbortController().signal;
+const stopSignal = new AbortController().signal;
 const renewals = counts.lockRenewals;
 let directory: string;
 let files: readonly [string, string];
@@ -21,7 +21,7 @@ beforeEach(() => {
 });
 
 async function hold(): Promise<TwoLocks> {
-  const outcome = await TwoLocks.tryAcquire(files, wanted);
+  const outcome = await TwoLocks.tryAcquire(files, stopSignal);
   if (!outcome.held) throw new Error(outcome.detail);
   return outcome;
 }
@@ -29,7 +29,7 @@ async function hold(): Promise<TwoLocks> {
 describe('the owner of both locks', () => {
   test('is one process, until the locks are released', async () => {
     const locks = await hold();
-    expect(await TwoLocks.tryAcquire(files, wanted)).toMatchObject({ why: 'taken' });
+    expect(await TwoLocks.tryAcquire(files, stopSignal)).toMatchObject({ why: 'taken' });
     await locks.release();
     await (await hold()).release();
   });
@@ -43,7 +43,7 @@ describe('the owner of both locks', () => {
 
   test('is not told about locks that it released itself', async () => {
     const locks = await hold();
-    for (let count = 0; count < 4; count++) await locks.renew(wanted);
+    for (let count = 0; count < 4; count++) await locks.renew(stopSignal);
     await locks.release();
     expect(await Promise.race([locks.lost.then(() => 'lost'), pause(100, 'kept')])).toBe('kept');
   });
@@ -52,14 +52,14 @@ describe('the owner of both locks', () => {
     const locks = await hold();
     const before = performance.now();
     expect(locks.renewedAt).toBeLessThan(before);
-    await locks.renew(wanted);
+    await locks.renew(stopSignal);
     expect(locks.renewedAt).toBeGreaterThanOrEqual(before);
     await locks.release();
   });
 
   test('releases a lock whose renewal completes after the release', async () => {
     const locks = await hold();
-    const renewing = locks.renew(wanted);
+    const renewing = locks.renew(stopSignal);
     await locks.release();
     await renewing;
     await (await hold()).release();
@@ -68,8 +68,11 @@ describe('the owner of both locks', () => {
 
 describe('a contender for the locks', () => {
   test('releases the first lock if the second is taken', async () => {
-    const second = await tryLock(files[1], wanted);
-    expect(await TwoLocks.tryAcquire(files, wanted)).toMatchObject({ held: false, why: 'taken' });
+    const second = await tryLock(files[1], stopSignal);
+    expect(await TwoLocks.tryAcquire(files, stopSignal)).toMatchObject({
+      held: false,
+      why: 'taken',
+    });
     expect(await holdersOf(files[0])).toEqual([]);
     if (second.held) await second.release();
   });
@@ -82,7 +85,7 @@ describe('a contender for the locks', () => {
     const contenders = [0, acquireEveryMs].map(async (pauseMs) => {
       for (; !signal.signal.aborted; attempts++) {
         await pause(pauseMs);
-        const outcome = await TwoLocks.tryAcquire(files, wanted);
+        const outcome = await TwoLocks.tryAcquire(files, stopSignal);
         if (!outcome.held) continue;
         stolen += 1;
         await outcome.release();
@@ -90,7 +93,7 @@ describe('a contender for the locks', () => {
     });
     for (let count = 0; count < renewals; count++) {
       const before = performance.now();
-      await locks.renew(wanted);
+      await locks.renew(stopSignal);
       if (locks.refusedAt > before) refusals += 1;
       slowestMs = Math.max(slowestMs, performance.now() - before);
       await pause(10);

@@ -9,13 +9,13 @@ import { minuteMs, onVolume, paths, rootOnly } from '@krillmanager/core';
 import { copyDurably, localStore, viewWithoutLinks, withoutLinks } from '@krillmanager/host';
 import { krillApi, throughNginx } from '@krillmanager/krill-api';
 import { findOtherParties, openKrillData } from '@krillmanager/krill-data';
+import { holdKrill } from '@krillmanager/krill-locks/hold-krill';
 import { hasGoodBrick } from '@krillmanager/plan';
 import { readManifests } from '@krillmanager/restore/count-reissued';
-import { dryRunHere, tryKrillHere } from '@krillmanager/restore/dry-run-here';
+import { localDryRun, tryKrillHere } from '@krillmanager/restore/local-dry-run';
 import { rejoinParents } from '@krillmanager/restore/rejoin-parents';
 import { sharedFiles } from '@krillmanager/storage/restore/shared-files';
 import { clusterBricks } from '@krillmanager/storage/routes/brick-routes';
-import { holdKrill } from '@krillmanager/krill-locks/hold-krill';
 import { askForTrial } from '@krillmanager/trial/trial-route';
 import { askForKrillImage } from '@krillmanager/trial/try-image';
 import { tryServing } from '@krillmanager/trial/try-serving';
@@ -64,7 +64,7 @@ export function commandAdapters(machine: Machine) {
       shared: sharedFiles({ ...machine, bricks }),
       readable: currentData,
     }),
-    dryRunData: dryRunHere({ ...machine, currentData }),
+    dryRunData: localDryRun({ ...machine, currentData }),
     rejoinParents: (cas: readonly string[], log: (line: string) => void) =>
       rejoinParents(cas, krillApi(throughNginx(machine.files, 5 * minuteMs)), log),
 

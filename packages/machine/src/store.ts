@@ -22,7 +22,7 @@ export const mirrorMount = (exists: () => boolean): VolumeMount => ({
   mount: async () => undefined,
   unmount: async () => undefined,
   endSilent: async () => false,
-  copies: async () => [],
+  connectedBricks: async () => [],
 });
 
 /** Where a server has its settings and certificates. */

@@ -13,14 +13,15 @@ export function sharedAnswer<T>(
   { now }: Pick<Clock, 'now'>,
   forMs: number,
 ): () => Promise<T> {
-  let last: { readonly answer: Promise<T>; readonly atMs: number; over: boolean } | null = null;
+  let last: { readonly answer: Promise<T>; readonly atMs: number; isSettled: boolean } | null =
+    null;
   return () => {
-    if (last !== null && (!last.over || isFresh(now() - last.atMs, forMs))) return last.answer;
-    const current = { answer: ask(), atMs: now(), over: false };
+    if (last !== null && (!last.isSettled || isFresh(now() - last.atMs, forMs))) return last.answer;
+    const current = { answer: ask(), atMs: now(), isSettled: false };
     last = current;
     current.answer.then(
       () => {
-        current.over = true;
+        current.isSettled = true;
       },
       () => {
         if (last === current) last = null;

@@ -21,7 +21,7 @@ import { manifest } from '@krillmanager/rrdp/testing/manifest';
 import { RrdpRepository } from '@krillmanager/testkit/rrdp-repository';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { isRoot } from '@krillmanager/testkit/test-if-root';
-import { knownAuthorities } from '@krillmanager/tls/certificates/judge-as-client';
+import { trustedCas } from '@krillmanager/tls/certificates/judge-as-client';
 import { opensslCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
 import { fetchFrom } from './fetch-from-address.ts';
 import { probeText } from './print-probe.ts';
@@ -39,7 +39,7 @@ let certificates: Record<'good' | 'expired' | 'ofOther', KeyPair>;
 beforeAll(async () => {
   const made = (agoDays = 0) =>
     opensslCertificates({ scratch: root, now: () => Date.now() - agoDays * 86_400_000 });
-  tlsCa = await made(200).authority('Try', 3650);
+  tlsCa = await made(200).issueCa('Try', 3650);
   const [good, expired, ofOther] = await Promise.all([
     made().server(tlsCa, [name], 90),
     made(100).server(tlsCa, [name], 90),
@@ -110,7 +110,7 @@ const run = async (target = {}, found = addresses, ofRsync = [first]) =>
   probe(
     {
       uri: repository.notificationUri,
-      trust: await knownAuthorities(tlsCa.certificate),
+      trust: await trustedCas(tlsCa.certificate),
       ...target,
     },
     async (asked) => (asked === name ? found : ofRsync),
@@ -202,7 +202,7 @@ test.each([
 
 test('certificates of an unknown authority are a problem', async () => {
   const problem = expect.stringMatching(/^its certificate ends at "Try", which .* not know/);
-  const result = await run({ trust: await knownAuthorities() });
+  const result = await run({ trust: await trustedCas() });
   expect(problemsOf(result)).toEqual([[problem], [problem], [problem]]);
 });
 
@@ -255,7 +255,7 @@ test('an old compressed copy in a cache is found', async () => {
 
 test('an address that stays silent ends with the probe', async () => {
   await replaceThird(() => undefined);
-  const client = { trust: await knownAuthorities(), stop: AbortSignal.timeout(200) };
+  const client = { trust: await trustedCas(), stop: AbortSignal.timeout(200) };
   const asked = { url: repository.notificationUri, method: 'GET' } as const;
   await expect(fetchFrom(third, asked, client, async () => null)).rejects.toThrow(
     /^no complete answer after \d+ ms$/,

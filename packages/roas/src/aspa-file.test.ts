@@ -53,7 +53,7 @@ test.each([
   [null, '2', [/first ASPA/]],
 ])('from %j to %s, the plan warns %s', (before, after, warnings) => {
   const current = before ? [{ ca: 'a', customer: 1, providers: before }] : [];
-  const observed = new Map([['a', { present: current, holds: () => true }]]);
+  const observed = new Map([['a', { current, holds: () => true }]]);
   const steps = planAspas(parse(`${header}a,1,${after}`), observed, '');
   expect(steps).toHaveLength(1);
   expect(steps.flatMap(warnOfProviders)).toEqual(

@@ -57,15 +57,12 @@ export async function observeCas<Payload>(
   const cas = named.intersection(new Set(await api.cas().catch(silent)));
   const found = await mapCas(cas, async (ca) => {
     const [info, current] = await Promise.all([api.ca(ca).catch(silent), read(ca)]);
-    return { ca, info, present: current };
+    return { ca, info, current };
   });
   return {
     infos: new Map(found.map(({ ca, info }) => [ca, info])),
     observed: new Map(
-      found.map(({ ca, info, present: current }) => [
-        ca,
-        { present: current, holds: holdsOf(info) },
-      ]),
+      found.map(({ ca, info, current }) => [ca, { current, holds: holdsOf(info) }]),
     ),
   };
 }
@@ -91,7 +88,7 @@ export function roaChange(target: ApplyTarget, file: RoaFile): FileChange<Roa, R
         text: roaText(roa),
         isHeld: () => observed.get(roa.ca)?.holds(roa.prefix) === true,
       })),
-      present: (ca) => observed.get(ca)?.present.map(roaText) ?? [],
+      current: (ca) => observed.get(ca)?.current.map(roaText) ?? [],
       replacedBy: (added) => {
         const covering = coveringPrefixes(added.map(parseRoaText));
         return (removed) => covering(parseRoaText(removed).prefix).length > 0;
@@ -130,7 +127,7 @@ export function aspaChange(target: ApplyTarget, file: AspaFile): FileChange<CaAs
         text: textOf(aspa),
         isHeld: () => observed.get(aspa.ca)?.holds(`AS${aspa.customer}`) === true,
       })),
-      present: (ca) => observed.get(ca)?.present.map(textOf) ?? [],
+      current: (ca) => observed.get(ca)?.current.map(textOf) ?? [],
       replacedBy: (added) => {
         const customers = new Set(added.map(customerOf));
         return (removed) => customers.has(customerOf(removed));

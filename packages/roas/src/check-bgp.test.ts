@@ -17,11 +17,7 @@ const route = (asn: number, state: string) => ({
 });
 const krill = () => jest.fn<KrillApi['analyseRoas']>().mockResolvedValue([]);
 const remove = (removed: Roa[], current: Roa[], analyseRoas: KrillApi['analyseRoas']) =>
-  checkBgp(
-    { ca: 'a', added: [], removed },
-    { present: current, holds: () => true },
-    { analyseRoas },
-  );
+  checkBgp({ ca: 'a', added: [], removed }, { current, holds: () => true }, { analyseRoas });
 const gone = roa('10.0.1.0/24');
 
 test('only routes that become invalid are listed', async () => {

@@ -24,7 +24,7 @@ type Api = Pick<KrillApi, 'analyseRoas'>;
 /** The routes that are not invalid with the present ROAs, and would be with the planned ones. */
 export async function checkBgp(
   { ca, added, removed }: Pick<RoaStep, 'ca' | 'added' | 'removed'>,
-  { present: current, holds }: ObservedCa,
+  { current, holds }: ObservedCa,
   api: Api,
 ): Promise<BgpCheck> {
   if (current.length + added.length > maxRoas) return tooLarge;
@@ -42,7 +42,7 @@ export async function checkBgp(
 /** The routes that are invalid with the present ROAs, whatever their origin. */
 export async function checkCurrentRoutes(
   ca: string,
-  { present: current, holds }: ObservedCa,
+  { current, holds }: ObservedCa,
   api: Api,
 ): Promise<BgpCheck> {
   if (current.length > maxRoas) return tooLarge;

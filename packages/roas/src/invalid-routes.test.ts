@@ -6,7 +6,7 @@ import { invalidRoutesOf } from './invalid-routes.ts';
 const prefix = '192.0.2.0/24';
 /** Its only ROA has a typo: the route comes from AS64496. AS64511 hijacks it. */
 const observed = {
-  present: [{ ca: 'example', asn: 64_469, prefix, max_length: 24, comment: '' }],
+  current: [{ ca: 'example', asn: 64_469, prefix, max_length: 24, comment: '' }],
   holds: withinResources(prefix),
 };
 

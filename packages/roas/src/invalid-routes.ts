@@ -20,7 +20,7 @@ export async function findInvalidRoutes(api: KrillApi, data: string): Promise<Ro
     void notChecked.push({ ca, why: messageOf(error) });
   const observe = async (ca: string): Promise<ObservedCa> => ({
     holds: holdsOf(await api.ca(ca)),
-    present: await readRoas({ data }, ca),
+    current: await readRoas({ data }, ca),
   });
   const observed = new Map<string, ObservedCa>();
   for (const ca of (await api.cas()).toSorted()) {
@@ -41,7 +41,7 @@ export async function invalidRoutesOf(ca: string, own: ObservedCa, api: KrillApi
   if (notChecked !== null) throw new Error(notChecked);
   if (invalid.length === 0) return invalid;
   const { children, resources: certified } = await api.ca(ca);
-  const origins = new Set(own.present.map(({ asn }) => asn));
+  const origins = new Set(own.current.map(({ asn }) => asn));
   // After a typo in the CA's only origin, no ROA has the right one. A test bed has all AS numbers.
   const isCertified = withinResources(certified.asn === 'AS0-AS4294967295' ? '' : certified.asn);
   let routes = invalid.filter(
@@ -60,7 +60,7 @@ export async function invalidRoutesOf(ca: string, own: ObservedCa, api: KrillApi
 
 /** The ROAs of all CAs are indexed once, because each invalid route is looked up in them. */
 function authorisedBy(cas: readonly ObservedCa[]): (route: Route) => boolean {
-  const roas = cas.flatMap(({ present, holds }) => present.map((roa) => ({ ...roa, holds })));
+  const roas = cas.flatMap(({ current, holds }) => current.map((roa) => ({ ...roa, holds })));
   const coveringOf = coveringPrefixes(roas);
   const byBits = Map.groupBy(roas, ({ prefix }) => prefixBits(prefix));
   return ({ asn, prefix }) =>

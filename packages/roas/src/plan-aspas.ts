@@ -33,7 +33,7 @@ export function planAspas(
       wrong.push({ line: firstLine, why: `Krill has no CA ${printable(ca)}: ${unknownCaHint}` });
       continue;
     }
-    const current = new Map(found.present.map((aspa) => [aspa.customer, sortAsns(aspa.providers)]));
+    const current = new Map(found.current.map((aspa) => [aspa.customer, sortAsns(aspa.providers)]));
     const wanted = new Map(wantedByCa.get(ca)?.map((aspa) => [aspa.customer, aspa]));
     const changes = sortAsns(new Set([...current.keys(), ...wanted.keys()])).flatMap((customer) => {
       const row = wanted.get(customer);

@@ -12,7 +12,7 @@ import { describeRoa, payloadOf, type Roa, roaText, sortRoas } from './roa.ts';
 import type { RoaFile } from './roa-rows.ts';
 
 export interface ObservedCa<Payload = Roa> {
-  readonly present: readonly Payload[];
+  readonly current: readonly Payload[];
   /** Whether its certificates have this prefix, or "AS64496". */
   readonly holds: (resource: string) => boolean;
 }
@@ -50,7 +50,7 @@ export function planRoas(
       for (const { line } of rows) wrong.push({ line, why });
       continue;
     }
-    const left = new Map(found.present.map((roa) => [roaText(roa), roa]));
+    const left = new Map(found.current.map((roa) => [roaText(roa), roa]));
     const [added, commented]: [Roa[], Roa[]] = [[], []];
     for (const { line, ...roa } of rows) {
       const current = left.get(roaText(roa));

@@ -28,7 +28,7 @@ export interface WantedPayloads {
     readonly isHeld: () => boolean;
   }[];
   /** What Krill has configured. */
-  readonly present: (ca: string) => readonly string[];
+  readonly current: (ca: string) => readonly string[];
   /** @returns a test for whether one of the new payloads takes the place of a removed one */
   readonly replacedBy: (added: readonly string[]) => (removed: string) => boolean;
 }
@@ -55,7 +55,7 @@ export function compareServed(wanted: WantedPayloads, { caAt, payloads }: Served
       text,
     })),
     // Another repository has no hold, so a truncated file would do even more harm there.
-    ...elsewhere.flatMap((ca) => wanted.present(ca).map((text) => ({ ca, text }))),
+    ...elsewhere.flatMap((ca) => wanted.current(ca).map((text) => ({ ca, text }))),
   ];
   const all = new Set(published.map(({ text }) => text));
   const kept = new Set([

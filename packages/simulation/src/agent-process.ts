@@ -189,7 +189,7 @@ export class AgentProcess {
       view: { ...last.view, containers },
       ...tasks.sources(),
       brick: await this.#node.brick.report(),
-      copies: mounted && answering ? await this.#node.mount.copies() : undefined,
+      copies: mounted && answering ? await this.#node.mount.connectedBricks() : undefined,
       content: this.#node.serving.content(containers ?? [], this.#tick?.view.localState ?? {}),
       krillAnswers: (containers ?? []).some(({ name }) => name === 'krill'),
       krillRefusal: null,

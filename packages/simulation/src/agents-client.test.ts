@@ -14,7 +14,7 @@ import { formedWorld } from './crash-scenarios.ts';
 
 const [self, peer] = [parseIp('127.0.0.3'), parseIp('127.0.0.4')];
 const scratch = temporaryDirectory();
-const newCa = () => opensslCertificates({ scratch }).authority('Krill Manager', 3650);
+const newCa = () => opensslCertificates({ scratch }).issueCa('Krill Manager', 3650);
 const [ca, otherCa] = [await newCa(), await newCa()];
 const [own, peers] = [await identityOf(self, ca, scratch), await identityOf(peer, ca, scratch)];
 const status = await (await formedWorld(1)).nodes[0]?.status();

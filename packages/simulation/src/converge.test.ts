@@ -64,7 +64,7 @@ const serialOf = (world: FakeWorld, path: string) => read(world, path)?.content 
 
 /** Files that must match must come from the same run. */
 function requireWhole(world: FakeWorld): void {
-  const tlsCa = serialOf(world, onVolume.authority);
+  const tlsCa = serialOf(world, onVolume.tlsCa);
   const pairs = [
     [onVolume.certificate, onVolume.certificateKey],
     [onVolume.krillCertificate, onVolume.krillKey],

@@ -19,7 +19,7 @@ export function fakeCertificates(clock: Clock): Certificates {
     return { certificate: JSON.stringify(content), key: new Secret(`key ${serial}`) };
   };
   return {
-    authority: async (commonName, days) => issue([commonName], days, null),
+    issueCa: async (commonName, days) => issue([commonName], days, null),
     server: async (tlsCa, names, days) => {
       const { serial: issuer } = parse(tlsCa.certificate);
       if (tlsCa.key.reveal() !== `key ${issuer}`) throw new Error('key values mismatch');

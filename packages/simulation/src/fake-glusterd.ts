@@ -20,7 +20,7 @@ export function fakeGlusterd(machine: FakeMachine, pools: PoolWorld): Glusterd {
     opVersion: async () => 100_000,
     isPooled: async () => (await machine.pool.peers()).length > 0,
     volumes: async () => [...pools.poolOf(ip).volumes.keys()],
-    takePlace: async (self, pool) => pools.takePlace(self, pool),
+    assumeIdentity: async (self, pool) => pools.assumeIdentity(self, pool),
     forgetPool: async () => pools.forget(ip),
     hasFailed: async () => false,
     restart: async () => undefined,

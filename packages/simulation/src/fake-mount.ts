@@ -63,7 +63,7 @@ export class FakeMount implements VolumeMount {
     return false;
   }
 
-  async copies(): Promise<readonly string[]> {
+  async connectedBricks(): Promise<readonly string[]> {
     const volume = this.#current?.volume;
     return volume === undefined ? [] : this.#serving(volume).map(formatBrick);
   }

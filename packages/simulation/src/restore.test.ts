@@ -206,9 +206,9 @@ function restoreAndCrash(
 
 test('Krill cannot choose the TLS CA that a rollback brings back', async () => {
   const world = await changedWorld();
-  const key = () => treeOf(world)?.files.get(onVolume.authorityKey)?.content;
+  const key = () => treeOf(world)?.files.get(onVolume.tlsCaKey)?.content;
   const ownKey = key();
-  const forged = JSON.stringify({ [onVolume.authorityKey]: 'a key of Krill' });
+  const forged = JSON.stringify({ [onVolume.tlsCaKey]: 'a key of Krill' });
   const restore = restoreAndCrash(world, ({ before }) =>
     treeOf(world)?.put(`${before}/former-secrets.json`, forged, rootOnly),
   );
@@ -325,12 +325,7 @@ test("a new cluster gets the backup's token, authority and certificate", async (
   const world = await formedWorld(1);
   const unpacked = await mkdtemp(join(directory, 'secrets-'));
   await runTar(['--extract', `--file=${file}`, `--directory=${unpacked}`]);
-  const secrets = [
-    onVolume.krillToken,
-    onVolume.authority,
-    onVolume.authorityKey,
-    onVolume.certificate,
-  ];
+  const secrets = [onVolume.krillToken, onVolume.tlsCa, onVolume.tlsCaKey, onVolume.certificate];
   treeOf(world)?.put(onVolume.krillToken, 'another', rootOnly);
   const { stdout, stderr } = await krillmanager(world, h1, `restore --yes --json ${file}`);
   for (const path of secrets) {
@@ -370,7 +365,7 @@ test('new servers take over the ACME account, and the certificate with its time 
   const [former, world] = [await formedWorld(1), await formedWorld(1)];
   const ports = former.portsAt(h1);
   const { certificate, key } = await ports.certificates.server(
-    await ports.certificates.authority('A public one', 365),
+    await ports.certificates.issueCa('A public one', 365),
     Object.values(domains),
     90,
   );

@@ -82,7 +82,7 @@ function userOf(name: string, role: string) {
 /** Stands for NGINX: it serves what krillsync has published, and forwards the rest to Krill. */
 async function startFront(port: number, krillPort: number): Promise<Server> {
   const certificates = opensslCertificates();
-  const issuer = await certificates.authority('front', 1);
+  const issuer = await certificates.issueCa('front', 1);
   const { certificate, key } = await certificates.server(issuer, ['localhost'], 1);
   writeFileSync(`${home}/tls-ca.pem`, issuer.certificate);
   const inTurn = oneAtATime();

@@ -265,7 +265,7 @@ export class SimulatedNode {
     // The agent creates these directories when it starts.
     if (path.startsWith(`${paths.run}/`)) return true;
     return (
-      path.startsWith('/opt/krillmanager/') || path === paths.authorities || this.local.exists(path)
+      path.startsWith('/opt/krillmanager/') || path === paths.systemCas || this.local.exists(path)
     );
   }
 }

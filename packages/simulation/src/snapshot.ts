@@ -7,7 +7,7 @@ const random: readonly string[] = [
   onVolume.krillToken,
   onVolume.storage,
   onVolume.storageTrust,
-  ...[onVolume.authority, onVolume.authorityKey, onVolume.certificate, onVolume.certificateKey],
+  ...[onVolume.tlsCa, onVolume.tlsCaKey, onVolume.certificate, onVolume.certificateKey],
   ...[onVolume.krillCertificate, onVolume.krillKey],
 ];
 

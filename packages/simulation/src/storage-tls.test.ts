@@ -178,7 +178,7 @@ test('replace-keys leaves no old key in use, wherever it dies', async () => {
   const secretsOf = async (world: FakeWorld) => [
     ...(await certificatesOf(world)),
     ...[
-      onVolume.authorityKey,
+      onVolume.tlsCaKey,
       onVolume.certificateKey,
       onVolume.krillKey,
       onVolume.krillToken,

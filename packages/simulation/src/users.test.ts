@@ -171,7 +171,7 @@ test('replace-token replaces no other secret', async () => {
   const world = await cluster();
   const secrets = () =>
     Promise.all(
-      [onVolume.krillToken, onVolume.authorityKey, onVolume.krillKey].map((path) =>
+      [onVolume.krillToken, onVolume.tlsCaKey, onVolume.krillKey].map((path) =>
         onTheVolume(world, path),
       ),
     );

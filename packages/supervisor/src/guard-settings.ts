@@ -1,7 +1,7 @@
 /**
  * Reads the settings and secrets that Krill needs to start.
  *
- * Invariant: a missing required file causes a `Refusal`, which keeps Krill stopped and tells the
+ * Invariant: a missing required file causes a `StartRefusal`, which keeps Krill stopped and tells the
  * operator what to do.
  */
 
@@ -16,8 +16,8 @@ import {
 import { orWhenMissing, readText } from '@krillmanager/host';
 import { type KrillKeys, parseKrillSecrets } from '@krillmanager/krill-data/krill-secrets';
 import type { KrillPaths } from './paths.ts';
-import { readGuarded } from './records.ts';
-import { Refusal } from './refusal.ts';
+import { readVolumeRecord } from './records.ts';
+import { StartRefusal } from './refusal.ts';
 
 /** Has only the fields that the supervisor needs, so that no other field blocks a start. */
 export const settingsSchema = recordOf(() => ({
@@ -28,9 +28,9 @@ export const settingsSchema = recordOf(() => ({
 
 /** The stored settings, with defaults added. */
 export async function readSettings(paths: KrillPaths): Promise<ClusterSettings> {
-  const settings = await readGuarded(paths.settings, settingsSchema);
+  const settings = await readVolumeRecord(paths.settings, settingsSchema);
   if (settings === null) {
-    throw new Refusal('krill-unprepared', 'the volume has no settings for it', {
+    throw new StartRefusal('krill-unprepared', 'the volume has no settings for it', {
       todo: 'run "krillmanager init"',
     });
   }
@@ -41,14 +41,14 @@ export async function readSettings(paths: KrillPaths): Promise<ClusterSettings> 
 export async function readToken(paths: KrillPaths): Promise<string> {
   const token = (await orWhenMissing('', readText(paths.token))).trim();
   if (token !== '') return token;
-  throw new Refusal('krill-no-token', "the token of Krill's administrator is missing", {
+  throw new StartRefusal('krill-no-token', "the token of Krill's administrator is missing", {
     todo: 'run "krillmanager init": it makes another one',
   });
 }
 
 /** What `users add` and `users remove` have decided. */
 export const readUsers = async (paths: KrillPaths): Promise<StoredUsers> =>
-  (await readGuarded(paths.users, storedUsersSchema))?.users ?? {};
+  (await readVolumeRecord(paths.users, storedUsersSchema))?.users ?? {};
 
 /** The keys of `krill.secretsFile`. */
 export async function readSecrets(
@@ -58,7 +58,7 @@ export async function readSecrets(
   if (krill.secretsFile === undefined) return {};
   const text = await orWhenMissing(null, readText(paths.secrets));
   if (text !== null) return parseKrillSecrets(text);
-  throw new Refusal('krill-settings-fail', 'the volume lacks the copy of krill.secretsFile', {
+  throw new StartRefusal('krill-settings-fail', 'the volume lacks the copy of krill.secretsFile', {
     todo: `run "krillmanager init" on the server that has ${krill.secretsFile}`,
   });
 }

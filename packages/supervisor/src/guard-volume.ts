@@ -1,5 +1,5 @@
 /**
- * Checks the shared volume before Krill starts. A `Refusal` keeps Krill stopped, and tells the
+ * Checks the shared volume before Krill starts. A `StartRefusal` keeps Krill stopped, and tells the
  * operator why.
  *
  * Invariant: Krill starts only on this cluster's volume, and never on data that has been replaced.
@@ -11,8 +11,8 @@ import { dirname, join } from 'node:path';
 import { field, onVolume, paths, recordOf } from '@krillmanager/core';
 import { errorCode, orWhenMissing } from '@krillmanager/host';
 import type { KrillPaths } from './paths.ts';
-import { readGuarded } from './records.ts';
-import { Refusal } from './refusal.ts';
+import { readVolumeRecord } from './records.ts';
+import { StartRefusal } from './refusal.ts';
 import type { Supervision } from './supervision.ts';
 
 /** Krill's directory as the operator sees it. */
@@ -35,13 +35,13 @@ export async function assertOwnVolume({
   isVolume,
 }: Pick<Supervision, 'paths' | 'clusterId' | 'isVolume'>): Promise<void> {
   if (!(await isVolume(krillPaths.krill))) {
-    throw new Refusal('krill-off-volume', 'its directory is not on the replicated volume', {
+    throw new StartRefusal('krill-off-volume', 'its directory is not on the replicated volume', {
       todo: 'see why the volume is not mounted on this node: "krillmanager logs agent"; the files in its place are kept',
     });
   }
-  const sentinel = await readGuarded(krillPaths.sentinel, sentinelSchema);
+  const sentinel = await readVolumeRecord(krillPaths.sentinel, sentinelSchema);
   if (sentinel === null) {
-    throw new Refusal(
+    throw new StartRefusal(
       'krill-unprepared',
       'the volume has no sentinel: nothing was prepared for Krill here',
       {
@@ -50,7 +50,7 @@ export async function assertOwnVolume({
     );
   }
   if (sentinel.id !== clusterId) {
-    throw new Refusal(
+    throw new StartRefusal(
       'krill-foreign-volume',
       `the volume belongs to cluster ${sentinel.id}, not ${clusterId}`,
       {

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { decideStart } from './guard.ts';
-import type { Refusal } from './refusal.ts';
+import type { StartRefusal } from './refusal.ts';
 
 type Row = [unknown, boolean, boolean, string];
 const rows: readonly Row[] = [
@@ -57,6 +57,6 @@ function judgedOrRefused(evidence: {
   try {
     return decideStart({ state: 'initialising', hasPermit: false, ...evidence });
   } catch (error) {
-    return error as Refusal;
+    return error as StartRefusal;
   }
 }

@@ -1,6 +1,6 @@
 /**
  * Decides whether Krill may run, initialise, or resume an initialisation. A Krill that starts on an
- * empty directory creates a new repository, which would replace the real one. A `Refusal` keeps
+ * empty directory creates a new repository, which would replace the real one. A `StartRefusal` keeps
  * Krill stopped, and tells the operator why.
  *
  * Invariant: Krill starts without data only for an initialisation that `krillmanager init` has
@@ -14,8 +14,8 @@ import { hasDeletedAllCas, hasRepository, listCas } from '@krillmanager/krill-da
 import { settingsSchema } from './guard-settings.ts';
 import { hostPath } from './guard-volume.ts';
 import type { KrillPaths } from './paths.ts';
-import { readGuarded } from './records.ts';
-import { Refusal } from './refusal.ts';
+import { readVolumeRecord } from './records.ts';
+import { StartRefusal } from './refusal.ts';
 import type { Permission } from './supervision.ts';
 
 const permitSchema = recordOf(() => ({}));
@@ -24,14 +24,14 @@ const permitSchema = recordOf(() => ({}));
 export async function checkStartPermission(paths: KrillPaths): Promise<Permission> {
   // The agent creates this file while it suspects that the cluster has removed this node.
   if ((await orWhenMissing(null, stat(paths.blocked))) !== null) {
-    throw new Refusal('node-doubted', 'the cluster may have gone on without this server', {
+    throw new StartRefusal('node-doubted', 'the cluster may have gone on without this server', {
       todo: 'see "krillmanager status" here, and on the other servers',
     });
   }
   // Each read returns null for a missing file, and throws a Refusal for a damaged one.
-  const record = await readGuarded(paths.state, krillStateSchema);
-  const settings = await readGuarded(paths.settings, settingsSchema);
-  const hasPermit = (await readGuarded(paths.permit, permitSchema)) !== null;
+  const record = await readVolumeRecord(paths.state, krillStateSchema);
+  const settings = await readVolumeRecord(paths.settings, settingsSchema);
+  const hasPermit = (await readVolumeRecord(paths.permit, permitSchema)) !== null;
   const state = record === null ? 'absent' : record.state;
   const configuredMode = (settings && openSettings(settings))?.krill.mode;
   const hasContent = await hasData(paths.data, { state, configuredMode });
@@ -72,13 +72,13 @@ export function decideStart(evidence: Evidence): Permission {
   switch (state) {
     case 'initialised':
       if (hasContent) return 'run';
-      throw new Refusal('data-empty', 'it was initialised, but its data directory is empty', {
+      throw new StartRefusal('data-empty', 'it was initialised, but its data directory is empty', {
         // Krill starts as soon as the directory has content, so a direct copy would be incomplete.
         todo: `run "krillmanager restore FILE" with a backup; copy nothing into ${hostPath}/data yourself, and do not start over`,
       });
     case 'initialising':
       if (recordedMode === configuredMode && resumableModes.includes(recordedMode)) return 'resume';
-      throw new Refusal(
+      throw new StartRefusal(
         'krill-init-interrupted',
         'an initialisation was interrupted and cannot be resumed',
         {
@@ -88,7 +88,7 @@ export function decideStart(evidence: Evidence): Permission {
       );
     case 'absent':
       if (hasContent) {
-        throw new Refusal(
+        throw new StartRefusal(
           'krill-no-record',
           'there is a repository, but no record that it was initialised here',
           {
@@ -97,11 +97,11 @@ export function decideStart(evidence: Evidence): Permission {
         );
       }
       if (hasPermit) return 'initialise';
-      throw new Refusal('krill-no-permit', 'no initialisation was permitted', {
+      throw new StartRefusal('krill-no-permit', 'no initialisation was permitted', {
         todo: 'run "krillmanager init"',
       });
     default:
-      throw new Refusal(
+      throw new StartRefusal(
         'krill-state-unknown',
         `its recorded state, ${JSON.stringify(state)}, is not known`,
         {

@@ -13,10 +13,10 @@ const askEveryMs = 100;
 export async function beginInitialisation(
   paths: KrillPaths,
   { krill: { mode } }: ClusterSettings,
-  wanted: AbortSignal,
+  signal: AbortSignal,
 ): Promise<void> {
   const state = JSON.stringify({ state: 'initialising', mode });
-  await writeDurably(paths.state, state, { mode: 0o600, wanted });
+  await writeDurably(paths.state, state, { mode: 0o600, signal });
   await rm(paths.permit, { force: true });
 }
 
@@ -27,23 +27,23 @@ interface Initialisation {
   /** An earlier initialisation died, and some of its commands may be done. */
   readonly resumed: boolean;
   /** Aborted if Krill has exited. */
-  readonly wanted: AbortSignal;
+  readonly signal: AbortSignal;
 }
 
 /** Creates what the mode needs in the running Krill, then records the state on the volume. */
 export async function completeInitialisation(initialisation: Initialisation): Promise<void> {
-  const { paths, settings, wanted } = initialisation;
+  const { paths, settings, signal } = initialisation;
   const { krill } = settings;
   if (krill.mode === 'testbed') await keepTrustAnchor(initialisation);
   else await makeRepositoryAndCa(krill, initialisation);
   const state = JSON.stringify({ state: 'initialised' });
-  await writeDurably(paths.state, state, { mode: 0o600, wanted });
+  await writeDurably(paths.state, state, { mode: 0o600, signal });
 }
 
 /** Krill listens once its data is ready. With a test bed, all its CAs and ROAs exist then. */
-export async function awaitAnswer<T>(ask: () => Promise<T>, wanted: AbortSignal): Promise<T> {
+export async function awaitAnswer<T>(ask: () => Promise<T>, signal: AbortSignal): Promise<T> {
   for (;;) {
-    wanted.throwIfAborted();
+    signal.throwIfAborted();
     const answered = await ifAnswered(ask());
     if (answered !== null) return answered;
     await pause(askEveryMs);
@@ -53,13 +53,13 @@ export async function awaitAnswer<T>(ask: () => Promise<T>, wanted: AbortSignal)
 export async function keepTrustAnchor({
   paths,
   api,
-  wanted,
-}: Pick<Initialisation, 'api' | 'wanted'> & {
+  signal,
+}: Pick<Initialisation, 'api' | 'signal'> & {
   readonly paths: Pick<KrillPaths, 'trustAnchor'>;
 }): Promise<void> {
-  const locator = await awaitAnswer(() => api.trustAnchor('ta.tal'), wanted);
-  const certificate = await awaitAnswer(() => api.trustAnchor('ta.cer'), wanted);
-  const published = { mode: 0o644, wanted };
+  const locator = await awaitAnswer(() => api.trustAnchor('ta.tal'), signal);
+  const certificate = await awaitAnswer(() => api.trustAnchor('ta.cer'), signal);
+  const published = { mode: 0o644, signal };
   const encoded = certificate.toString('base64');
   await writeDurably(`${paths.trustAnchor}/ta.cer.b64`, encoded, published);
   await writeDurably(`${paths.trustAnchor}/ta.tal`, locator.toString('utf8'), published);
@@ -68,12 +68,12 @@ export async function keepTrustAnchor({
 /** Makes those that the mode has. Skips each command that an earlier, interrupted run completed. */
 async function makeRepositoryAndCa(
   krill: Exclude<KrillSettings, { mode: 'testbed' }>,
-  { paths, settings, resumed, wanted }: Initialisation,
+  { paths, settings, resumed, signal }: Initialisation,
 ): Promise<void> {
-  const ask = (argv: readonly string[]) => krillc(argv, wanted);
+  const ask = (argv: readonly string[]) => krillc(argv, signal);
   const succeeds = async (argv: readonly string[]) => resumed && (await ask(argv).then(...yesOrNo));
   // The socket appears a moment after the port.
-  await awaitAnswer(() => ask(['health']), wanted);
+  await awaitAnswer(() => ask(['health']), signal);
   const publishers = ['pubserver', 'publishers'];
   const hasRepository = async () =>
     (await succeeds([...publishers, 'list'])) && succeeds(['pubserver', 'server', 'stats']);

@@ -48,4 +48,4 @@ export const maxBusyMs = 3_600_000;
 /** How often the progress of a Krill that does not answer yet is checked. */
 export const progressEveryMs = 1000;
 /** A Krill that does not answer is stopped after this long without progress. */
-export const standstillMs = 240_000;
+export const maxStallMs = 240_000;

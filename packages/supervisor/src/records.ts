@@ -14,18 +14,21 @@ import {
 } from '@krillmanager/core';
 import { orWhenMissing, readText } from '@krillmanager/host';
 import type { KrillPaths } from './paths.ts';
-import { Refusal } from './refusal.ts';
+import { StartRefusal } from './refusal.ts';
 
 /**
  * A JSON file on the volume; null if there is none.
  * @throws Refusal if it is damaged, and the system's error if it cannot be read
  */
-export async function readGuarded<T>(path: string, isRecord: RecordSchema<T>): Promise<T | null> {
+export async function readVolumeRecord<T>(
+  path: string,
+  isRecord: RecordSchema<T>,
+): Promise<T | null> {
   const text = await orWhenMissing(null, readText(path));
   if (text === null) return null;
   const record = parseOrNull(text, isRecord);
   if (record !== null) return record;
-  throw new Refusal('krill-record-damaged', `${path} is damaged`, {
+  throw new StartRefusal('krill-record-damaged', `${path} is damaged`, {
     todo: `if krill/data on the volume is complete, remove krill/guard/${basename(path)} there: the next message says how to get a new one`,
   });
 }
@@ -56,21 +59,21 @@ const withTexts = (faults: readonly Fault[]) => ({
 });
 
 /** Krill may have many CAs that share a parent that does not answer. */
-const maxTroubles = 5;
+const maxFaults = 5;
 
 /**
  * Reports to the agent the problems of a Krill that runs, or ran a moment ago.
  * @param empty the files of its data that are empty
  */
-export async function reportTroubles(
+export async function reportFaults(
   { troubles }: KrillPaths,
   faults: readonly Fault[],
   empty: readonly string[],
   notes: readonly string[] = [],
 ): Promise<void> {
-  const left = faults.length - maxTroubles;
+  const left = faults.length - maxFaults;
   const more = left > 0 ? [otherFault(`and ${left} more problems of Krill`)] : [];
-  const told = [...faults.slice(0, maxTroubles), ...more];
+  const told = [...faults.slice(0, maxFaults), ...more];
   const damage = empty.length > 0 && { damage: describeEmptyFiles(empty) };
   await replaceRecord(troubles, { ...withTexts(told), ...damage, notes, atMs: Date.now() });
 }
@@ -87,14 +90,14 @@ interface Ends {
 const forgottenMs = hourMs;
 
 /** Counts another end. @returns whether Krill has exited before */
-export async function countEnd(paths: KrillPaths, how: string): Promise<boolean> {
+export async function countExit(paths: KrillPaths, how: string): Promise<boolean> {
   const { times } = await read(paths);
   await replaceRecord(paths.ends, { times: times + 1, how, atMs: Date.now() });
   return times > 0;
 }
 
 /** A fault from the second end on, because a single one may happen. */
-export async function repeatedEnds(paths: KrillPaths): Promise<readonly Fault[]> {
+export async function crashFaults(paths: KrillPaths): Promise<readonly Fault[]> {
   const { times, how } = await read(paths);
   if (times < 2) return [];
   const what = `Krill keeps crashing, ${times} times so far (${how})`;

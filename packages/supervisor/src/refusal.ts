@@ -10,7 +10,7 @@ interface Remedy {
 }
 
 /** Why Krill must not start, in words for the operator. It applies until the cause is removed. */
-export class Refusal extends Error {
+export class StartRefusal extends Error {
   readonly faultCode: FaultCode;
   readonly todo: string;
   readonly startOver: boolean;
@@ -30,4 +30,4 @@ export class Refusal extends Error {
 }
 
 /** A cause that only a start of Krill shows. The next container tries again. */
-export class RefusalAfterStart extends Refusal {}
+export class RefusalAfterStart extends StartRefusal {}

@@ -5,7 +5,7 @@ import { readSettings } from './guard-settings.ts';
 import type { KrillPaths } from './paths.ts';
 import { refusalEveryMs, refusalMs } from './policy.ts';
 import { report } from './records.ts';
-import { Refusal, RefusalAfterStart } from './refusal.ts';
+import { RefusalAfterStart, StartRefusal } from './refusal.ts';
 import type { Supervision } from './supervision.ts';
 
 /**
@@ -16,7 +16,7 @@ import type { Supervision } from './supervision.ts';
  */
 export async function refuse(
   { paths, log, signal }: Pick<Supervision, 'paths' | 'log' | 'signal'>,
-  refusal: Refusal,
+  refusal: StartRefusal,
   checkAgain: () => Promise<unknown>,
 ): Promise<number> {
   log(`Krill is not started: ${refusal.message}; ${refusal.todo}`);
@@ -35,7 +35,12 @@ export async function refuse(
   return signal.aborted ? 0 : 1;
 }
 
-const worded = ({ faultCode, message, todo, startOver }: Refusal): Omit<KrillRefusal, 'atMs'> => ({
+const worded = ({
+  faultCode,
+  message,
+  todo,
+  startOver,
+}: StartRefusal): Omit<KrillRefusal, 'atMs'> => ({
   code: faultCode,
   because: message,
   todo,
@@ -43,7 +48,7 @@ const worded = ({ faultCode, message, todo, startOver }: Refusal): Omit<KrillRef
 });
 
 async function stands(
-  refusal: Refusal,
+  refusal: StartRefusal,
   paths: KrillPaths,
   checkAgain: () => Promise<unknown>,
 ): Promise<boolean> {
@@ -54,5 +59,5 @@ async function stands(
   }
   if (refusal instanceof RefusalAfterStart) return true;
   const found = await checkAgain().catch((error: unknown) => error);
-  return found instanceof Refusal && found.message === refusal.message;
+  return found instanceof StartRefusal && found.message === refusal.message;
 }

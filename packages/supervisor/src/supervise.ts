@@ -2,7 +2,7 @@
  * The supervisor is the main process of Krill's container. It checks the shared volume, acquires
  * the two locks on it, checks that Krill may start, repairs what a crash has left, and runs Krill.
  *
- * `paths` has the paths that it uses. A `Refusal` is a reason not to start Krill, which is
+ * `paths` has the paths that it uses. A `StartRefusal` is a reason not to start Krill, which is
  * reported to the operator and rechecked for a while before the container exits.
  *
  * Invariant: Krill runs, and its data is changed, only while this process holds the locks.
@@ -42,17 +42,17 @@ import { runKrill } from './krill/run-krill.ts';
 import { acquireLocks } from './locks/acquire-locks.ts';
 import { awaitShutOutKrill } from './locks/await-shut-out.ts';
 import { krillPathsBelow } from './paths.ts';
-import { pollIntervalMs, preparationMs, refusalEveryMs, standstillMs } from './policy.ts';
-import { Refusal } from './refusal.ts';
+import { maxStallMs, pollIntervalMs, preparationMs, refusalEveryMs } from './policy.ts';
+import { StartRefusal } from './refusal.ts';
 import { refuse } from './refuse.ts';
 import { awaitWitnesses } from './reissue/await-witnesses.ts';
 import { awaitClock } from './reissue/clock.ts';
 import { recordColdStart } from './reissue/reissue-record.ts';
-import type { Supervision, Task } from './supervision.ts';
+import type { StartPlan, Supervision } from './supervision.ts';
 import { MountsDetached, watchMounts } from './unpatched/watch-mounts.ts';
 
 /** The container's exit code if the volume was the cause. */
-export const volumeTroubleCode = 75;
+export const volumeErrorExitCode = 75;
 
 /** @returns the container's exit code. Swarm starts a new container after any code. */
 export async function supervise(supervision: Supervision): Promise<number> {
@@ -72,11 +72,11 @@ export async function supervise(supervision: Supervision): Promise<number> {
     }
   } catch (error) {
     if (signal.aborted) return 0;
-    if (error instanceof Refusal)
+    if (error instanceof StartRefusal)
       return await refuse(supervision, error, () => recheckStartConditions(supervision));
     // An aborted pause has the reason only as its cause.
     log(messageOf(error instanceof Error && error.name === 'AbortError' ? error.cause : error));
-    return volumeTroubleCode;
+    return volumeErrorExitCode;
   } finally {
     if (signal.aborted)
       log(signal.reason instanceof MountsDetached ? signal.reason.message : 'ended as asked');
@@ -99,7 +99,7 @@ async function awaitFreeSpace(supervision: Supervision): Promise<void> {
   }
 }
 
-const volumeIsFull = new Refusal('volume-full', 'the volume is full', {
+const volumeIsFull = new StartRefusal('volume-full', 'the volume is full', {
   todo: 'free disk space on its bricks: Krill then starts by itself',
 });
 
@@ -114,8 +114,8 @@ async function superviseUnderLocks(supervision: Supervision): Promise<number> {
     const task = await unlessAborted(prepareSignal, prepare(supervision, doubt, prepareSignal));
     // With thousands of CAs, this takes longer than the deadline for an answer of the volume.
     const timeout = abortAfter(
-      standstillMs,
-      `Krill's data was not read within ${standstillMs / 1000} s`,
+      maxStallMs,
+      `Krill's data was not read within ${maxStallMs / 1000} s`,
     );
     const repairSignal = AbortSignal.any([signal, keeper.lost, timeout]);
     const repairResult = await unlessAborted(
@@ -135,7 +135,7 @@ async function superviseUnderLocks(supervision: Supervision): Promise<number> {
 
 function repairData(
   { paths, log }: Supervision,
-  { settings, as }: Pick<Task, 'settings' | 'as'>,
+  { settings, as }: Pick<StartPlan, 'settings' | 'as'>,
   signal: AbortSignal,
 ) {
   const { mode, settings: keys = {} } = settings.krill;
@@ -210,7 +210,7 @@ async function writeKrillConfiguration(
   if (await endOutdatedLogins(paths.data, keys, signal))
     log('users have to log in again, because one may have been removed or changed');
   const text = stringify({ ...keys, ip: krillAddresses(settings, ownAddresses()) });
-  await writeDurably(paths.configuration, text, { mode: 0o600, wanted: signal });
+  await writeDurably(paths.configuration, text, { mode: 0o600, signal: signal });
 }
 
 /** The main function of Krill's container: `krill-supervisor CLUSTER-ID`. */
@@ -236,6 +236,6 @@ export async function runKrillSupervisor(argv: readonly string[]): Promise<numbe
   });
   stop.abort();
   // A normal exit waits for all threads, and one of them may wait for the volume for ever.
-  if (code === volumeTroubleCode) process.kill(process.pid, 'SIGKILL');
+  if (code === volumeErrorExitCode) process.kill(process.pid, 'SIGKILL');
   return code;
 }

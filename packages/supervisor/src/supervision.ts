@@ -24,7 +24,7 @@ export interface Supervision {
 }
 
 /** How and with which settings Krill starts. */
-export interface Task {
+export interface StartPlan {
   readonly settings: ClusterSettings;
   readonly as: Permission;
   /** How long Krill may collect changes for one serial. */

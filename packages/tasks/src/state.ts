@@ -24,7 +24,7 @@ interface StorageState {
   readonly bricks: BrickCounts | null;
   readonly replicaCount?: number | undefined;
   /** This node's brick was complete, and does not run. */
-  readonly isIdle: boolean;
+  readonly isBrickDown: boolean;
   /** Every brick is online. */
   readonly allRun: boolean;
 }
@@ -46,7 +46,7 @@ export interface SharedState {
 
 export const newSharedState = (): SharedState => ({
   isGlusterPrepared: false,
-  storage: { health: 'absent', bricks: null, isIdle: false, allRun: false },
+  storage: { health: 'absent', bricks: null, isBrickDown: false, allRun: false },
   clockReport: { state: 'unmanaged', offsetMs: 0 },
   keysSinceMs: 0,
   holdReview: {},

@@ -137,10 +137,10 @@ const signedBy = (key: KeyObject, content: Buffer): Buffer =>
 /** A BPKI trust anchor with its CRL, and the certificate that signs messages (RFC 6492, 3.1). */
 function newIdentity() {
   const [top, signer] = [newKey(), newKey()];
-  const authorityKey = sequence(oid('551d23'), octets(sequence(element(0x80, top.id))));
+  const tlsCaKey = sequence(oid('551d23'), octets(sequence(element(0x80, top.id))));
   const certify = (serial: number, name: string, key: typeof top, ...more: readonly Buffer[]) => {
     const subjectKey = sequence(oid('551d0e'), octets(octets(key.id)));
-    const extensions = element(0xa3, sequence(...more, subjectKey, authorityKey));
+    const extensions = element(0xa3, sequence(...more, subjectKey, tlsCaKey));
     const issuer = [context0(integer(2)), integer(serial), sha256WithRsa, nameOf('anchor')];
     const validity = sequence(inDays(-30), inDays(365));
     const subject = [nameOf(name), key.info, extensions];
@@ -152,7 +152,7 @@ function newIdentity() {
     signer,
     anchor: certify(1, 'anchor', top, sequence(oid('551d13'), truth, octets(sequence(truth)))),
     certificate: certify(2, 'signer', signer),
-    crl: signedBy(top.privateKey, sequence(...crl, context0(sequence(authorityKey, crlNumber)))),
+    crl: signedBy(top.privateKey, sequence(...crl, context0(sequence(tlsCaKey, crlNumber)))),
   };
 }
 

@@ -39,7 +39,7 @@ export const tryServing = (
 ): Promise<string | null> =>
   withWorkDirectory(paths.state, async (work) => {
     // A new cluster has no certificate yet.
-    const { certificate, key } = await ports.certificates.authority('trial', 1);
+    const { certificate, key } = await ports.certificates.issueCa('trial', 1);
     const standIns = { pem: certificate, key: key.reveal(), conf: 'set $thumbprint "";' };
     for (const name of ['tls', 'origin']) await mkdir(join(work, name));
     const origins = originsOf(settings).map((origin) => ({ ...origin, addresses: [] }));
@@ -47,7 +47,7 @@ export const tryServing = (
     // A mirror's NGINX reads the CAs of its origins at their path on the host.
     const originCas = settings.originAuthorities
       ? readable(work, paths.serving)
-      : readable(paths.authorities);
+      : readable(paths.systemCas);
     for (const { to } of serving.follows.filter((file) => file.to.startsWith('tls/'))) {
       await writeFile(join(work, to), Reflect.get(standIns, to.split('.').at(-1) ?? ''));
     }

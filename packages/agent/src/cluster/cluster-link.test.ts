@@ -20,7 +20,7 @@ const self = parseIp('192.0.2.1');
 
 test('a node that cannot open its port reports that, because Krill cannot run there', async () => {
   const scratch = temporaryDirectory();
-  const tlsCa = await opensslCertificates({ scratch }).authority('Krill Manager', 3650);
+  const tlsCa = await opensslCertificates({ scratch }).issueCa('Krill Manager', 3650);
   const certificates = nodeCertificates(scratch);
   const key = await certificates.newKey();
   const request = await certificates.request(key, self);

@@ -49,9 +49,9 @@ beforeEach(async () => {
 });
 
 async function newAuthority(): Promise<void> {
-  const made = await opensslCertificates({ scratch }).authority('Krill Manager', 3650);
-  volume.set(onVolume.authority, made.certificate);
-  volume.set(onVolume.authorityKey, made.key.reveal());
+  const made = await opensslCertificates({ scratch }).issueCa('Krill Manager', 3650);
+  volume.set(onVolume.tlsCa, made.certificate);
+  volume.set(onVolume.tlsCaKey, made.key.reveal());
 }
 
 const sign = () => signCertificate(ports, ip);
@@ -102,13 +102,13 @@ describe('the identity of an agent', () => {
 
   test('follows a new authority with a new key, once both of its files are there', async () => {
     const first = await keep();
-    const formerKey = volume.get(onVolume.authorityKey) ?? '';
+    const formerKey = volume.get(onVolume.tlsCaKey) ?? '';
     await newAuthority();
-    volume.set(onVolume.authorityKey, formerKey);
+    volume.set(onVolume.tlsCaKey, formerKey);
     expect(await keep()).toEqual(first);
     await newAuthority();
     const second = await keep();
-    expect(second?.authority).toBe(volume.get(onVolume.authority));
+    expect(second?.tlsCa).toBe(volume.get(onVolume.tlsCa));
     expect(second?.key.reveal()).not.toBe(first?.key.reveal());
   });
 
@@ -118,8 +118,8 @@ describe('the identity of an agent', () => {
     volume.set(path, await ports.nodeCertificates.request(key, ip));
     await sign();
     const certificate = volume.get(onVolume.agentCertificate(ip)) ?? '';
-    const tlsCa = volume.get(onVolume.authority) ?? '';
-    expect(isGood({ key, certificate, authority: tlsCa }, ip, nowMs)).toBe(true);
+    const tlsCa = volume.get(onVolume.tlsCa) ?? '';
+    expect(isGood({ key, certificate, tlsCa }, ip, nowMs)).toBe(true);
     expect(volume.has(path)).toBe(false);
   });
 

@@ -121,8 +121,8 @@ interface SigningPorts {
 export async function signCertificate({ volume, nodeCertificates }: SigningPorts, ip: Ip) {
   const path = requestPath({ ip, wants: 'certificate' });
   const request = await volume.read(path);
-  const certificate = await volume.read(onVolume.authority);
-  const key = await volume.read(onVolume.authorityKey);
+  const certificate = await volume.read(onVolume.tlsCa);
+  const key = await volume.read(onVolume.tlsCaKey);
   if (request === null || certificate === null || key === null) return;
   const tlsCa = { certificate, key: new Secret(key) };
   try {

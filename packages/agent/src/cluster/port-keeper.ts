@@ -40,11 +40,11 @@ export function portKeeper(ports: IdentityPorts) {
     identity = newIdentity;
     if (newIdentity === null) return;
     const isPresent =
-      volume === null || newIdentity.authority === (await ports.volume.read(onVolume.authority));
+      volume === null || newIdentity.tlsCa === (await ports.volume.read(onVolume.tlsCa));
     if (isPresent && isGood(newIdentity, own, clock.now())) identityGoodAt = clock.now();
     const isNew =
       newIdentity.certificate !== oldIdentity?.certificate ||
-      newIdentity.authority !== oldIdentity.authority;
+      newIdentity.tlsCa !== oldIdentity.tlsCa;
     if (isNew) server?.setIdentity(newIdentity);
   };
 

@@ -13,7 +13,7 @@ import { compareServingFiles } from './serving-files.ts';
 let [old, renewed, cutOff]: readonly (KeyPair | undefined)[] = [];
 beforeAll(async () => {
   const certificates = opensslCertificates();
-  const tlsCa = await certificates.authority('a test', 10);
+  const tlsCa = await certificates.issueCa('a test', 10);
   old = await certificates.server(tlsCa, ['a.lab'], 10);
   renewed = await certificates.server(tlsCa, ['a.lab'], 10);
   const chain = tlsCa.certificate.slice(0, 200);

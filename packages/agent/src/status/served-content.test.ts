@@ -39,7 +39,7 @@ describe('session and serial of a notification', () => {
 async function foundWith(ageDays: number, days: number, signers = 1) {
   const now = () => Date.now() - ageDays * dayMs;
   const authorities = await Promise.all(
-    Array.from({ length: signers }, () => opensslCertificates().authority('Test', 3650)),
+    Array.from({ length: signers }, () => opensslCertificates().issueCa('Test', 3650)),
   );
   const [trusted, signer = trusted] = authorities;
   if (trusted === undefined || signer === undefined) throw new Error('no authority');

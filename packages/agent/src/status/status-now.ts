@@ -59,7 +59,7 @@ export async function statusNow(machine: Machine, findings: AgentFindings): Prom
     readCaReport(now),
     serves ? readHeldUpdate() : null,
     allContainers(machine),
-    isVolumeUsable ? machine.mount.copies() : undefined,
+    isVolumeUsable ? machine.mount.connectedBricks() : undefined,
     serves ? readRsyncVersion() : null,
     // A disk that fails may never answer.
     Promise.race([machine.brick.report(), sleep(dockerTimeoutMs, undefined, { ref: false })]),

@@ -41,7 +41,7 @@ export interface Cause {
   readonly why: string;
 }
 
-export type Finding = { readonly payload: string } & (
+export type PayloadFinding = { readonly payload: string } & (
   | { readonly state: 'valid' | 'unchecked' | 'pending' }
   | ({ readonly state: 'missing' | 'extra' } & Cause)
 );
@@ -50,7 +50,7 @@ export function classifyPayloads(
   ca: Ca,
   configured: ReadonlySet<string>,
   context: ComparisonContext,
-): Finding[] {
+): PayloadFinding[] {
   const { resultOf, submitted, isPending } = context;
   // During a key rollover, the payloads move from one key to the other.
   const keysByValidPayload = groupKeysByValidPayload(ca, context);
@@ -61,7 +61,7 @@ export function classifyPayloads(
       atMs,
     ]),
   );
-  const classifyDifference = (payload: string, key: CertifiedKey, cause: Cause): Finding => {
+  const classifyDifference = (payload: string, key: CertifiedKey, cause: Cause): PayloadFinding => {
     // Changes of an ASPA are recorded under its customer AS.
     const name = kindOf(payload) === 'aspas' ? payload.replace(/ .*/, '') : payload;
     if (isPending(key, cause.reason, changeTimes.get(name))) return { payload, state: 'pending' };
@@ -74,7 +74,7 @@ export function classifyPayloads(
       ? { reason: 'interrupted', why: interruptedChange }
       : { reason, why };
 
-  const classifyMissing = (payload: string): Finding => {
+  const classifyMissing = (payload: string): PayloadFinding => {
     const key = ca.keys.find((each) => {
       const resources = submitted.get(each)?.krillCert.resources;
       return each.isCurrent && resources && isCovered(payload, resources);

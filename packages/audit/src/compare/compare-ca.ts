@@ -15,7 +15,7 @@ import {
   type Cause,
   type ComparisonContext,
   classifyPayloads,
-  type Finding,
+  type PayloadFinding,
 } from './classify-payloads.ts';
 import { hasParentChangedResources, whyCannotSign } from './compare-ca-keys.ts';
 
@@ -66,11 +66,11 @@ export function compareCa(ca: Ca, context: ComparisonContext): CaAudit {
  * @param keyFailures reported even if they affect no payload
  */
 function summarise(
-  findings: readonly Finding[],
+  findings: readonly PayloadFinding[],
   configured: ReadonlySet<string>,
   keyFailures: readonly Cause[] = [],
 ): Comparison {
-  const payloadsInState = (wanted: Finding['state']) =>
+  const payloadsInState = (wanted: PayloadFinding['state']) =>
     findings.filter(({ state }) => state === wanted).map(({ payload }) => payload);
   const causes: (Cause & { payload?: string })[] = [
     ...findings.filter((each) => 'why' in each),

@@ -65,8 +65,8 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
   const everyMs = (): number => {
     // `pending` counts recent changes that have not reached relying parties yet.
     const isSettled = record.summary?.pending === 0;
-    const isAllWell = record.failure === null && isSettled && record.faults.length === 0;
-    const usualMs = isAllWell ? auditEveryMs : 2 * minuteMs;
+    const isHealthy = record.failure === null && isSettled && record.faults.length === 0;
+    const usualMs = isHealthy ? auditEveryMs : 2 * minuteMs;
     // The cause of unchecked ROAs is often gone within seconds. So the pauses begin short, and double.
     const pauseMs = hasInputChanged ? 0 : Math.min(usualMs, uncheckedForMs(record));
     // `auditRestMs` is the minimum pause. It grows with the CPU time of the last audit.

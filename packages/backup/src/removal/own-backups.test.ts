@@ -39,8 +39,8 @@ const machine = {
   files: { list: async (path: string) => (path === onVolume.krillCas ? cas : ['ca.json']) },
 };
 
-async function found(places = {}) {
-  const backups = await findOwnBackups(machine, { usualDirectory: directory, ...places });
+async function found(directories = {}) {
+  const backups = await findOwnBackups(machine, { usualDirectory: directory, ...directories });
   return {
     automatic: backups.automatic.map(({ file }) => basename(file)),
     others: backups.others.map((file) => basename(file)),

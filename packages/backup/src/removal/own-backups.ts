@@ -52,8 +52,8 @@ const readList = (file: string) =>
 export async function deleteOwnBackups(
   files: readonly string[],
   machine: OwnBackupsMachine,
-  places?: Parameters<typeof findOwnBackups>[1],
+  directories?: Parameters<typeof findOwnBackups>[1],
 ): Promise<void> {
-  for (const { file } of (await findOwnBackups(machine, places)).automatic)
+  for (const { file } of (await findOwnBackups(machine, directories)).automatic)
     if (files.includes(file)) await machine.local.remove(file);
 }

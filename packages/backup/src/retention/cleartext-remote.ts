@@ -3,11 +3,11 @@
 // each upload, and the other checks only tell the operator earlier.
 import { exitCodes, type Fault, fault, messageOf, UserError } from '@krillmanager/core';
 import { type Cleartext, findCleartext, type Sections } from '@krillmanager/host';
-import { placeOfCopies } from './remote-copies.ts';
+import { remoteDirectoryOf } from './remote-copies.ts';
 
 /** @throws UserError if rclone is missing, or does not know the remote */
 export const cleartextOf = (remote: string): Promise<Cleartext | null> =>
-  findCleartext(placeOfCopies(remote));
+  findCleartext(remoteDirectoryOf(remote));
 
 export interface CleartextPorts {
   readonly cleartextOf: typeof cleartextOf;
@@ -25,7 +25,7 @@ export class CleartextRemote extends UserError {
 
 /** @throws CleartextRemote, or UserError if that cannot be known */
 export async function requireEncrypted(remote: string, sections?: Sections): Promise<void> {
-  const cleartext = await findCleartext(placeOfCopies(remote), sections);
+  const cleartext = await findCleartext(remoteDirectoryOf(remote), sections);
   if (cleartext !== null) throw new CleartextRemote(remote, cleartext);
 }
 

@@ -14,7 +14,7 @@ import { clusterOfArchive } from './archive-origin.ts';
 import { requireEncrypted } from './cleartext-remote.ts';
 import { loadCopies, type RecordDisk, recordCopies } from './copies-record.ts';
 import { surplusBackups } from './list-backups.ts';
-import { type Copy, placeOfCopies, type RemoteCopies, remoteCopies } from './remote-copies.ts';
+import { type Copy, type RemoteCopies, remoteCopies, remoteDirectoryOf } from './remote-copies.ts';
 
 export interface CopyTarget {
   readonly remote: string;
@@ -47,7 +47,11 @@ export async function uploadBackups(
   const { remote, keepRemote, cluster, proxy } = target;
   const sections = await readSections();
   await requireEncrypted(remote, sections);
-  const { whyHere, hasCrypt } = await locateRemote(placeOfCopies(remote), target.nodes, sections);
+  const { whyHere, hasCrypt } = await locateRemote(
+    remoteDirectoryOf(remote),
+    target.nodes,
+    sections,
+  );
   const store = remoteCopies(remote, proxy);
   const wanted = (await ownArchives(archives, cluster)).slice(-keepRemote);
   const origins = Object.fromEntries(wanted.map((each) => [keyOf(each), cluster]));
@@ -168,4 +172,4 @@ const notDeleted = (remote: string, error: unknown): string =>
   `old backups in ${remote} are not deleted (${messageOf(error)}): give the key the right to delete, or set backup.keepRemote to 0`;
 
 const notOwn = (remote: string, copies: number): string =>
-  `${placeOfCopies(remote)} has ${count(copies, 'backup')} of another cluster or of unknown origin, which this cluster never deletes`;
+  `${remoteDirectoryOf(remote)} has ${count(copies, 'backup')} of another cluster or of unknown origin, which this cluster never deletes`;

@@ -11,7 +11,7 @@ export interface Copy {
 }
 
 /** Each server has a directory of its own on the remote. */
-export const placeOfCopies = (remote: string): string => below(remote, hostname());
+export const remoteDirectoryOf = (remote: string): string => below(remote, hostname());
 
 /**
  * The backups on a remote, sorted by their paths below `place`.
@@ -33,7 +33,7 @@ export async function listCopies(
 
 /** This server's directory on a remote. Each operation needs one right of the store, and no other. */
 export function remoteCopies(remote: string, proxy: ProxySettings | undefined) {
-  const place = placeOfCopies(remote);
+  const place = remoteDirectoryOf(remote);
   return {
     /** The oldest first. A backup that was renamed is left out. */
     list: () => listCopies(place, 1, proxy),

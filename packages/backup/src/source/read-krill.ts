@@ -2,9 +2,9 @@ import { Readable } from 'node:stream';
 import type { BrickReport, Ip, Ports } from '@krillmanager/core';
 import {
   type ClusterSettings,
-  type CopyState,
-  copyState,
   messageOf,
+  type ReplicaState,
+  replicaState,
   statusOfAll,
   UserError,
 } from '@krillmanager/core';
@@ -34,8 +34,8 @@ export async function readKrill<T>(
   const self = settings.nodes.find((ip) => machine.addresses().includes(ip));
   const hasData = self !== undefined && self !== settings.storage.arbiter;
   const poll = () => statusOfAll(settings.nodes, machine.agents);
-  const stateNow = async (): Promise<CopyState | null> =>
-    hasData ? copyState(self, await poll()) : null;
+  const stateNow = async (): Promise<ReplicaState | null> =>
+    hasData ? replicaState(self, await poll()) : null;
   const state = await stateNow();
   if (state === 'good') {
     log("Copying Krill's data (from this server's brick) …");
@@ -70,7 +70,7 @@ export async function readKrill<T>(
   }
   const answers = await poll();
   const good = settings.nodes.filter(
-    (ip) => ip !== self && ip !== settings.storage.arbiter && copyState(ip, answers) === 'good',
+    (ip) => ip !== self && ip !== settings.storage.arbiter && replicaState(ip, answers) === 'good',
   );
   throw new UserError('the volume cannot be read here, and this server has no good brick', {
     hint: good.length > 0 ? `run the command on ${good.join(' or ')}` : 'see "krillmanager status"',

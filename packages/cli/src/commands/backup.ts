@@ -9,7 +9,7 @@ import {
 import { keptBackups } from '@krillmanager/backup/retention/kept-backup';
 import { incompleteName } from '@krillmanager/backup/retention/list-backups';
 import { uploadBackups } from '@krillmanager/backup/retention/off-site';
-import { placeOfCopies } from '@krillmanager/backup/retention/remote-copies';
+import { remoteDirectoryOf } from '@krillmanager/backup/retention/remote-copies';
 import { findKrill } from '@krillmanager/backup/source/find-krill';
 import { describeSource } from '@krillmanager/backup/source/read-krill';
 import {
@@ -101,7 +101,7 @@ async function copyTo(
   try {
     const { isOffSite, notes } = await uploadBackups(target, [archive], machine.local);
     for (const note of notes) log(`! ${note}`);
-    return { copy: `${placeOfCopies(remote)}/${archive.name}`, offSite: isOffSite };
+    return { copy: `${remoteDirectoryOf(remote)}/${archive.name}`, offSite: isOffSite };
   } catch (cause) {
     // It is a fault in `status`, and stops no script that needs the archive.
     if (cause instanceof CleartextRemote) {

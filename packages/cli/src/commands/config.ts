@@ -160,7 +160,10 @@ const readAppliedSettings = async ({ machine }: Context) =>
 async function requireConfiguration(context: Context): Promise<FoundConfiguration> {
   const { machine, options } = context;
   const current = () => readAppliedSettings(context);
-  const result = await readConfiguration(options, { ...surroundingsOf(machine), present: current });
+  const result = await readConfiguration(options, {
+    ...surroundingsOf(machine),
+    currentSettings: current,
+  });
   if (result === null) throw noConfiguration();
   return result;
 }

@@ -10,9 +10,9 @@ import {
 import { localStore } from '@krillmanager/host';
 import { withRemedy } from '@krillmanager/plan';
 import {
+  brickLeftNote,
   confirmationFor,
   confirmationOnMirror,
-  copyLeft,
   leaveSteps,
   poolExit,
   staysInPool,
@@ -34,7 +34,7 @@ export async function leaveCommand(context: Context): Promise<number> {
   const isDoubted =
     options.force === true && (await machine.local.read(paths.krillBlocked)) !== null;
   const exit = await poolExit(machine, outlived ?? isDoubted);
-  const hasCopy = !['absent', 'empty'].includes(await machine.storage.brickState());
+  const hasBrick = !['absent', 'empty'].includes(await machine.storage.brickState());
   const steps = leaveSteps(machine, exit);
   // Repeats what is left to do, because --yes skips the question that mentions it.
   const tellPool = (): void => (staysInPool(exit) ? log(`! ${exit.told}`) : undefined);
@@ -45,7 +45,7 @@ export async function leaveCommand(context: Context): Promise<number> {
     return exitCodes.ok;
   }
   await context.confirm(
-    machine.role === 'mirror' ? confirmationOnMirror : confirmationFor(self, exit, hasCopy),
+    machine.role === 'mirror' ? confirmationOnMirror : confirmationFor(self, exit, hasBrick),
   );
   const lock = await takeLocalLock('krillmanager leave', machine);
   try {
@@ -59,7 +59,7 @@ export async function leaveCommand(context: Context): Promise<number> {
     await lock.release();
   }
   const left = 'This server belongs to no cluster any more.\n';
-  print({ left: true }, hasCopy && !staysInPool(exit) ? `${left}${copyLeft}` : left);
+  print({ left: true }, hasBrick && !staysInPool(exit) ? `${left}${brickLeftNote}` : left);
   tellPool();
   return exitCodes.ok;
 }

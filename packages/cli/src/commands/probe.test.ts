@@ -18,8 +18,8 @@ test('a member probes the repository of its cluster', async () => {
 
 test('a member knows the authority of its cluster', async () => {
   const status = { nodes, domains, mode: 'own' as const, privateTls: true as const };
-  const { authority } = await ownRepository(agentOf(status));
-  expect(authority).toBe('/var/lib/krillmanager/serving/tls/authority.pem');
+  const { caFile } = await ownRepository(agentOf(status));
+  expect(caFile).toBe('/var/lib/krillmanager/serving/tls/authority.pem');
 });
 
 test.each([null, { nodes, domains, mode: 'third-party' as const }, { nodes, domains: null }])(

@@ -15,7 +15,7 @@ import { probe } from '@krillmanager/probe/probe';
 import { probeMetrics, requireTextfile, writeTextfile } from '@krillmanager/probe/textfile';
 import { parseNotificationUri } from '@krillmanager/rrdp/uri';
 import { inspectCertificate } from '@krillmanager/tls/certificates/certificate-names';
-import { knownAuthorities } from '@krillmanager/tls/certificates/judge-as-client';
+import { trustedCas } from '@krillmanager/tls/certificates/judge-as-client';
 import type { Context } from '../run/context.ts';
 import { ownStatus } from '../status/cluster-status.ts';
 
@@ -28,13 +28,15 @@ export async function probeCommand(
 ): Promise<number> {
   const { caFile, rsync, textfile } = options;
   if (textfile !== undefined) requireTextfile(textfile);
-  const { uri, own, nodes, authority } =
-    url === undefined ? await ownRepository(machine.agents) : { ...elsewhere, uri: url };
+  const {
+    uri,
+    own,
+    nodes,
+    caFile: ownCaFile,
+  } = url === undefined ? await ownRepository(machine.agents) : { ...elsewhere, uri: url };
   requireUris(uri, rsync);
-  const authorities = caFile ?? authority;
-  const trust = await knownAuthorities(
-    authorities === undefined ? '' : await readAuthority(authorities),
-  );
+  const trustedFile = caFile ?? ownCaFile;
+  const trust = await trustedCas(trustedFile === undefined ? '' : await readCaFile(trustedFile));
   // With --textfile, it runs unattended.
   const slow =
     textfile ?? setTimeout(log, slowMs, 'waiting for slow addresses, for 30 s at most …');
@@ -54,10 +56,10 @@ interface Repository {
   readonly own: string | undefined;
   readonly nodes: readonly Ip[];
   /** A file with the authority of its certificate, if only the cluster knows it. */
-  readonly authority?: string;
+  readonly caFile?: string;
 }
 
-const elsewhere = { own: undefined, nodes: [], authority: undefined };
+const elsewhere = { own: undefined, nodes: [], caFile: undefined };
 
 /** @throws UserError (usage) if this server is no member, or its cluster publishes nothing */
 export async function ownRepository(agents: Pick<Agents, 'status'>): Promise<Repository> {
@@ -73,7 +75,7 @@ export async function ownRepository(agents: Pick<Agents, 'status'>): Promise<Rep
     uri: notificationUri({ domains, uris }),
     own: `rsync://${domains.rsync}`,
     nodes: own.nodes,
-    ...(own.privateTls && { authority: `${paths.serving}/tls/authority.pem` }),
+    ...(own.privateTls && { caFile: `${paths.serving}/tls/authority.pem` }),
   };
 }
 
@@ -91,7 +93,7 @@ function requireUris(uri: string, rsync: string | undefined): void {
   }
 }
 
-async function readAuthority(file: string): Promise<string> {
+async function readCaFile(file: string): Promise<string> {
   try {
     const text = decodeText(await readSmallFile(file));
     // TLS silently ignores an invalid certificate.

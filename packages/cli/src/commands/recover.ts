@@ -30,7 +30,7 @@ export async function recoverCommand(context: Context): Promise<number> {
   const act = confirmationFor(survivors, (await machine.glusterd.volumes()).includes(volumeName));
   if (options.dryRun) for (const line of [`${act.what}:`, ...act.warnings]) log(line);
   let { isBegun } = survivors;
-  const scope = recovery({ ...survivors, isLastCopy: options.lastCopy === true });
+  const scope = recovery({ ...survivors, isLastBrick: options.lastCopy === true });
   const check: CommandScope['check'] = (observed, desired) => {
     const faults = scope.check(observed, desired);
     return faults.length > 0 || isBegun ? faults : checkRecoveryNeeded(observed, desired);

@@ -16,7 +16,7 @@ beforeAll(async () => {
   const now = opensslCertificates({ scratch: dir });
   const past = opensslCertificates({ scratch: dir, now: () => Date.now() - yearMs });
   const later = opensslCertificates({ scratch: dir, now: () => Date.now() + yearMs });
-  const tlsCa = await now.authority('a test', 3650);
+  const tlsCa = await now.issueCa('a test', 3650);
   const pairs = {
     good: await now.server(tlsCa, names, 90),
     wild: await now.server(tlsCa, ['*.lab'], 90),

@@ -51,7 +51,7 @@ describe('without a file', () => {
   test('a formed cluster keeps its settings, except those from environment and flags', async () => {
     const about = (environment: Record<string, string>) => ({
       ...surroundings(environment),
-      present: async () => applied,
+      currentSettings: async () => applied,
     });
     const kept = { domains: applied.domains, krill: applied.krill, ports: applied.ports };
     expect(await read({ private: true }, about({}))).toMatchObject(kept);

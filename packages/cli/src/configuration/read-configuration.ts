@@ -21,7 +21,7 @@ export interface Surroundings {
   /** `hostname -f`. Null: this server's name does not stand in for the domains. */
   readonly hostName: (() => Promise<string>) | null;
   /** The applied settings if a cluster exists. They apply if there is no file. */
-  readonly present?: () => Promise<ClusterSettings | null>;
+  readonly currentSettings?: () => Promise<ClusterSettings | null>;
   /** A text that takes the place of the file. */
   readonly draft?: NamedText;
   /** All nodes, if --slave-ips is given. */
@@ -46,7 +46,7 @@ export async function readConfiguration(
   options: Options,
   surroundings: Surroundings,
 ): Promise<FoundConfiguration | null> {
-  const { environment, hostName, draft, present = async () => null } = surroundings;
+  const { environment, hostName, draft, currentSettings = async () => null } = surroundings;
   const name = draft?.name ?? options.config ?? paths.configuration;
   if (name === '') {
     const hint = `name it, as in --config=${paths.configuration}, or omit the option`;
@@ -63,7 +63,7 @@ export async function readConfiguration(
     configuration: parseConfiguration({ file: null, environment, flags, defaults }),
     text: null,
   });
-  const applied = await present();
+  const applied = await currentSettings();
   if (applied !== null) return withDefaults(servicesOf(applied));
   if (options.private !== true && environment['KRILLMANAGER_TLS_MODE'] === undefined) return null;
   if (namesAllDomains(environment)) return withDefaults({});

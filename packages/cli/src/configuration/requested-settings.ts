@@ -31,7 +31,7 @@ export async function requestedSettings(
 ) {
   const found = await readConfiguration(options, {
     ...surroundingsOf(machine),
-    present: async () => current,
+    currentSettings: async () => current,
     ...(listed && { nodes: listed }),
     ...(draft && { draft }),
   });

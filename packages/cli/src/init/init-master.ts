@@ -86,7 +86,7 @@ export async function initMaster(context: Context, given?: Draft): Promise<numbe
       };
       const requireSecrets = (servers: readonly Ip[]) => requireSecretSource(context, servers);
       await waitForSlaves(desired, machine, { ...machine.network, log, before, requireSecrets });
-      await sayDistance(context, desired);
+      await logLatency(context, desired);
     },
     confirm: async () => draft?.accept(true),
     warn: ({ kind }, what) => {
@@ -119,7 +119,7 @@ async function warnOfSlowHeal({ machine, log }: Context, { settings, volume }: D
 }
 
 /** Before the first change, so that the operator can still choose other servers. */
-async function sayDistance({ machine, log }: Context, { self, nodes }: Desired): Promise<void> {
+async function logLatency({ machine, log }: Context, { self, nodes }: Desired): Promise<void> {
   const others = nodes.filter((ip) => ip !== self);
   const far = describeDistance(await answersOf(others, machine.network.roundTrip));
   if (far !== null) log(`! ${far}`);

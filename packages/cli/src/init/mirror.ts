@@ -49,7 +49,7 @@ export async function mirrorFiles(
       'name the publication server by its addresses, or by a name that points to it',
     );
   }
-  if (publication.originAuthority === paths.authorities) return {};
+  if (publication.originAuthority === paths.systemCas) return {};
   return { originAuthorities: await originAuthorities(publication) };
 }
 

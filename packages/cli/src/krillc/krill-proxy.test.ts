@@ -18,7 +18,7 @@ let asked: string[];
 
 beforeAll(async () => {
   const certificates = opensslCertificates();
-  const issuer = await certificates.authority('proxy', 1);
+  const issuer = await certificates.issueCa('proxy', 1);
   const { certificate, key } = await certificates.server(issuer, [krillTlsName], 1);
   tlsCa = issuer.certificate;
   krill = createServer({ cert: certificate, key: key.reveal() }, async (question, answer) => {
@@ -45,7 +45,7 @@ async function ask(path: string, found: readonly (Ip | null)[], body = 'a ROA') 
     find,
     token: 't',
     author: 'zoë',
-    authority: tlsCa,
+    tlsCa,
     againMs: 1,
     port,
   });

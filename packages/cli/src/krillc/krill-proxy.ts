@@ -27,7 +27,7 @@ interface KrillProxyOptions {
   /** The person whom Krill's history names for each change. */
   readonly author?: string;
   /** PEM of the authority that signed Krill's certificate. */
-  readonly authority: string;
+  readonly tlsCa: string;
   /** Milliseconds before a request without a connection is sent again. 1 s by default. */
   readonly againMs?: number;
   readonly port?: number;
@@ -139,10 +139,10 @@ async function send(
 
 const connectToKrill = (
   host: Ip,
-  { authority, port = krillPort }: KrillProxyOptions,
+  { tlsCa, port = krillPort }: KrillProxyOptions,
 ): Promise<TLSSocket> =>
   new Promise((resolve, reject) => {
-    const options = { host, port, servername: krillTlsName, ca: authority };
+    const options = { host, port, servername: krillTlsName, ca: tlsCa };
     const socket = connect(options, () => resolve(socket));
     socket.on('error', ({ message }) => reject(new NotSent(message)));
   });

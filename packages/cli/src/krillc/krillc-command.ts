@@ -73,7 +73,7 @@ export async function krillcCommand(context: Context, ...argv: readonly string[]
     port: krillPortOf(settings),
     token: token.trim(),
     author: await machine.login(),
-    authority: tlsCa,
+    tlsCa,
     whyRefused: (path, body) => whyNotEnrolled(path, body, argv),
   });
   const copyDir = `${paths.run}/krillc-${process.pid}`;

@@ -5,12 +5,12 @@ import { confirmationFor } from './leave-steps.ts';
 test.each([
   ['has a copy of the volume hears that it stays', true],
   ['has none hears of none', false],
-])('a server that %s', (_what, hasCopy) => {
+])('a server that %s', (_what, hasBrick) => {
   const { warnings } = confirmationFor(
     parseIp('10.0.0.4'),
     { leaves: true, told: 'it leaves the pool' },
-    hasCopy,
+    hasBrick,
   );
-  expect(warnings.some((line) => line.includes(paths.brick))).toBe(hasCopy);
+  expect(warnings.some((line) => line.includes(paths.brick))).toBe(hasBrick);
   expect(warnings).toContain('it leaves the pool');
 });

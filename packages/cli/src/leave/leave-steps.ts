@@ -130,15 +130,15 @@ const backupFirst = `it can make no backup afterwards: unless other nodes have K
 export const confirmationFor = (
   self: Ip | null,
   { told }: PoolExit,
-  hasCopy: boolean,
+  hasBrick: boolean,
 ): SevereAct => ({
   what: `Leaving the cluster`,
   warnings: [
     `${self ?? 'this server'} stops serving RRDP and rsync, and Krill if it runs here`,
     'it leaves its Docker Swarm, even if the other nodes then lose their quorum',
     ...(told === null ? [] : [told]),
-    `the files that it serves and its records of the cluster are deleted${hasCopy ? `; ${paths.brick} and ${paths.keyStore} are kept` : ''}`,
-    ...(hasCopy ? [backupFirst] : []),
+    `the files that it serves and its records of the cluster are deleted${hasBrick ? `; ${paths.brick} and ${paths.keyStore} are kept` : ''}`,
+    ...(hasBrick ? [backupFirst] : []),
   ],
   word: 'leave',
 });
@@ -153,4 +153,4 @@ export const confirmationOnMirror: SevereAct = {
 };
 
 /** Printed at the end if a copy of the volume is left. */
-export const copyLeft = `  Its brick is left in ${paths.brick}, and its key store in ${paths.keyStore}. They may be the last copy of Krill's keys.\n  Rename the brick to brick.old before this server joins a cluster.\n`;
+export const brickLeftNote = `  Its brick is left in ${paths.brick}, and its key store in ${paths.keyStore}. They may be the last copy of Krill's keys.\n  Rename the brick to brick.old before this server joins a cluster.\n`;

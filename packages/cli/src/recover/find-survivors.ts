@@ -44,7 +44,7 @@ export interface Survivors extends BegunRecovery {
   readonly isConfirmed: boolean;
 }
 
-type Places = Pick<Machine, 'local' | 'mount' | 'files' | 'addresses'>;
+type LocalPorts = Pick<Machine, 'local' | 'mount' | 'files' | 'addresses'>;
 type Reaches = (ip: Ip, port: number) => Promise<boolean>;
 
 /**
@@ -52,7 +52,7 @@ type Reaches = (ip: Ip, port: number) => Promise<boolean>;
  * @throws UserError if a lost one is up, unless it waits as a slave
  */
 export async function findSurvivors(
-  machine: Places,
+  machine: LocalPorts,
   { facts, plainFacts }: Pick<Agents, 'facts' | 'plainFacts'>,
   reaches: Reaches,
 ): Promise<Survivors> {

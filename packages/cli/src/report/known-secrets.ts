@@ -2,9 +2,9 @@ import { realpath } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { onVolume, paths } from '@krillmanager/core';
 import { confinedFiles } from '@krillmanager/host';
+import { parseKrillSecrets, secretValues } from '@krillmanager/krill-data/krill-secrets';
 import { readTerms } from '@krillmanager/machine/enrolment/enrolment-terms';
 import type { Machine } from '@krillmanager/machine/machine';
-import { parseKrillSecrets, secretValues } from '@krillmanager/krill-data/krill-secrets';
 
 /** Shorter texts would also match where they are no secret. */
 const shortest = 8;

@@ -8,7 +8,7 @@ import {
   until,
   usageError,
 } from '@krillmanager/core';
-import { KrillRefusal, maxAnnotationLength } from '@krillmanager/krill-api';
+import { KrillApiError, maxAnnotationLength } from '@krillmanager/krill-api';
 import { type FileChange, observeCas } from '@krillmanager/roas/change-cas';
 import { mapCas } from '@krillmanager/roas/map-cas';
 import { describeComments } from '@krillmanager/roas/plan-roas';
@@ -72,7 +72,7 @@ export async function applyFile<Payload, Step extends { readonly ca: string }>(
       steps.map(({ ca }) => ca),
       async (ca) => {
         const known = observed.get(ca);
-        if (known) observed.set(ca, { ...known, present: await change.read(ca) });
+        if (known) observed.set(ca, { ...known, current: await change.read(ca) });
       },
     );
     return change.plan(observed).length === 0;
@@ -97,7 +97,7 @@ export async function applyFile<Payload, Step extends { readonly ca: string }>(
 const explainRefusal =
   (ca: string) =>
   (error: unknown): never => {
-    if (error instanceof KrillRefusal && error.status === 403) {
+    if (error instanceof KrillApiError && error.status === 403) {
       throw new UserError(`this login may not change CA ${ca}`, {
         hint: 'use one with the role "roas" for this CA; on a node, "krillmanager users list" shows the roles',
       });

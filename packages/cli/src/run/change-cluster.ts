@@ -67,7 +67,7 @@ export async function changeCluster(given: Context, command: ClusterCommand): Pr
     for (const warning of scope.warnings?.(observed, desired) ?? []) log(`! ${warning}`);
   };
   if (options.dryRun) {
-    const observed = await lookWithSecrets(context, unlocked, scope);
+    const observed = await observeWithSecrets(context, unlocked, scope);
     check(observed, unlocked);
     const plan = scope.plan(observed, unlocked);
     const review = reviewOf(plan, observed, unlocked);
@@ -81,14 +81,14 @@ export async function changeCluster(given: Context, command: ClusterCommand): Pr
   try {
     // Asked again under the lock, because another command may have changed the cluster before.
     const desired = await command.desired();
-    const inspect = (): Promise<Observed> => lookAt(context, desired, scope);
+    const inspect = (): Promise<Observed> => observeCluster(context, desired, scope);
     await command.before?.(desired, inspect);
-    const firstLooks = [await lookWithSecrets(context, desired, scope)];
+    const firstObservations = [await observeWithSecrets(context, desired, scope)];
     let confirmed: Promise<void> | undefined;
     const { done, left } = await converge({
       scope,
       desired,
-      observe: async () => firstLooks.pop() ?? inspect(),
+      observe: async () => firstObservations.pop() ?? inspect(),
       check: (observed) => check(observed, desired),
       run: async (plan, observed) => {
         if (!options.json)
@@ -118,20 +118,20 @@ export async function changeCluster(given: Context, command: ClusterCommand): Pr
 const reviewOf = (plan: Plan, observed: Observed, desired: Desired) =>
   plan.steps.length === 0 ? null : withoutSecrets(reviewPlan(plan, observed, desired));
 
-async function lookWithSecrets(
+async function observeWithSecrets(
   context: Context,
   desired: Desired,
   scope: CommandScope,
 ): Promise<Observed> {
-  const observed = await lookAt(context, desired, scope);
+  const observed = await observeCluster(context, desired, scope);
   const hasAsked = await askJoinSecrets(context, scope.check(observed, desired));
-  return hasAsked ? lookAt(context, desired, scope) : observed;
+  return hasAsked ? observeCluster(context, desired, scope) : observed;
 }
 
 const silentMs = 2000;
 
 /** Observes the whole cluster. Prints a notice if that takes long, e.g. if a server is down. */
-async function lookAt(
+async function observeCluster(
   context: Context,
   { self, nodes, settings }: Desired,
   { lost, observesFinish, needsAgentsExcept }: CommandScope,

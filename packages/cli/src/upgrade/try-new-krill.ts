@@ -13,7 +13,7 @@ import {
   printable,
 } from '@krillmanager/core';
 import { checkManifests, convertData, exportAtQuietMoment } from '@krillmanager/krill-data';
-import { loadedRelease, runDryRun } from '@krillmanager/restore/dry-run-here';
+import { loadedRelease, tryDataInContainer } from '@krillmanager/restore/local-dry-run';
 import type { Context } from '../run/context.ts';
 import { currentCluster } from '../run/current-cluster.ts';
 
@@ -55,7 +55,7 @@ async function tryOnCopy(context: Context, work: string): Promise<void> {
     convertData(copy, work, { containers, release, settings }),
   );
   const withRoa = await step('running Krill on it', async () => {
-    const found = await runDryRun(copy, settings, release, containers, 'exercise');
+    const found = await tryDataInContainer(copy, settings, release, containers, 'exercise');
     if (found.refusal !== null) throw new Error(found.refusal);
     return found.withRoa ?? null;
   });

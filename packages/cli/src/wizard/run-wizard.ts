@@ -61,7 +61,7 @@ export async function needsWizard({ machine, options }: Context): Promise<boolea
   return readConfiguration(options, {
     ...surroundingsOf(machine),
     hostName: null,
-    present: current,
+    currentSettings: current,
   }).then(
     (found) => found === null,
     () => false,

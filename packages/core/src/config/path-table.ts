@@ -98,7 +98,7 @@ const pathTable: readonly (PathNeeds | (PathNeeds & OwnedPath))[] = [
   ofRoot(paths.heartbeats, 0o755, 'public', 'public'),
   ofKrill(paths.supervisor, 0o755, 'owner', 'owner'),
 
-  ofRoot(mounted(onVolume.authorityKey), 0o600, 'secret'),
+  ofRoot(mounted(onVolume.tlsCaKey), 0o600, 'secret'),
   ofRoot(mounted(onVolume.certificateKey), 0o600, 'secret'),
   ofKrillsync(mounted(onVolume.barrier), 0o755, 'owner'),
   ofRoot(mounted(onVolume.accepted), 0o644, 'public'),

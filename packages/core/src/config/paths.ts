@@ -33,7 +33,7 @@ export const paths = {
   hosts: '/etc/hosts',
   dockerConfiguration: '/etc/docker/daemon.json',
   /** Debian's public certificate authorities. */
-  authorities: '/etc/ssl/certs/ca-certificates.crt',
+  systemCas: '/etc/ssl/certs/ca-certificates.crt',
   /** krillsync writes it; NGINX and rsyncd serve it. */
   publish: '/var/lib/krillmanager/publish',
   /** Rendered configuration and certificates of the serving stack. */
@@ -118,8 +118,8 @@ export const onVolume = {
   seed: 'seed',
   seedOrder: 'seed/order.json',
   seedProgress: (node: string): string => `seed/${node}.json`,
-  authority: 'tls/authority.pem',
-  authorityKey: 'tls/authority.key',
+  tlsCa: 'tls/authority.pem',
+  tlsCaKey: 'tls/authority.key',
   certificate: 'tls/server.pem',
   certificateKey: 'tls/server.key',
   /** What was served before the last certificate of a public authority. */

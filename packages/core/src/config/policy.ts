@@ -34,7 +34,7 @@ export const timeoutsMs = {
   // A server may be slow to unpack it, and tries it for some minutes.
   releaseChange: 900_000,
   // A client learns of a copy within 2 s, but may report it a minute later while it heals.
-  copyConnected: 180_000,
+  brickConnected: 180_000,
   heal: 900_000,
   // An agent may learn only after 30 s that a brick is down, and a new one has to mount the volume.
   seedBegun: 90_000,
@@ -43,7 +43,7 @@ export const timeoutsMs = {
 
 /** Lifetimes of certificates from the cluster's own authority, in days. */
 export const certificateDays = {
-  authority: 3650,
+  tlsCa: 3650,
   server: 90,
   /** A node that is shut out cannot renew it, and needs it to be readmitted (docs/adr/0011). */
   agent: 3650,

@@ -145,7 +145,7 @@ const tls = z.discriminatedUnion('mode', [
 
 const originAuthority = plainPath(
   "PEM file: the TLS CAs that may sign the origin's certificate",
-  paths.authorities,
+  paths.systemCas,
 );
 
 const publication = z.discriminatedUnion('mode', [

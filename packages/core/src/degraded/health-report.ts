@@ -109,8 +109,8 @@ export const healthReportSchema = recordOf(() => ({
 
 export type DiskHealth = ValueOf<typeof disk>;
 export type Suspicion = NonNullable<HealthReport['suspicions']>[number];
-export type ShutOutMemory = NonNullable<HealthReport['memory']>;
-export type Readmission = ShutOutMemory['last'];
+export type ShutOutHistory = NonNullable<HealthReport['memory']>;
+export type Readmission = ShutOutHistory['last'];
 
 /** The cluster as one agent sees it. */
 export interface HealthPicture {

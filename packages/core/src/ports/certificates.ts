@@ -29,7 +29,7 @@ export const chainExpiryMs = (facts: CertificateFacts): number =>
 /** Issues X.509 certificates (PEM, ECDSA P-256). A key never appears on a command line. */
 export interface Certificates {
   /** A certificate authority of the cluster. With its old key, all that it signed stays valid. */
-  authority(commonName: string, days: number, key?: Secret): Promise<KeyPair>;
+  issueCa(commonName: string, days: number, key?: Secret): Promise<KeyPair>;
   /** A server certificate with these DNS names and addresses in its SAN. */
   server(tlsCa: KeyPair, names: readonly string[], days: number): Promise<KeyPair>;
   inspect(certificate: string): Promise<CertificateFacts>;

@@ -29,7 +29,7 @@ export interface VolumeMount {
    */
   endSilent(): Promise<boolean>;
   /** The copies to which the client is connected, as sorted "HOST:PATH"; empty if it is silent. */
-  copies(): Promise<readonly string[]>;
+  connectedBricks(): Promise<readonly string[]>;
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { Listing } from './compare-copies.ts';
+import type { Listing } from './compare-bricks.ts';
 
 /** Data of a Krill, unpacked on this server's disk. */
 export interface UnpackedData {

@@ -6,7 +6,7 @@ import type { ClusterSettings } from '../config/settings.ts';
 import type { ServingSpec } from '../services/serving-spec.ts';
 import type { Agents } from './agents.ts';
 import type { Certificates } from './certificates.ts';
-import type { FileRepair } from './compare-copies.ts';
+import type { FileRepair } from './compare-bricks.ts';
 import type { HostFiles, HostNames, Units, VolumeFiles, VolumeMount } from './files.ts';
 import type { KrillData, KrillLocks } from './krill-data.ts';
 import type { StoragePool, StorageTls } from './storage-pool.ts';

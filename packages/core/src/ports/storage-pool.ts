@@ -130,7 +130,7 @@ export interface Glusterd {
    * accept this server by that identity, and tell it their volumes.
    * @param isAccepted whether all of them have done so
    */
-  takePlace(self: Ip, pool: PoolRecord, isAccepted: () => Promise<boolean>): Promise<void>;
+  assumeIdentity(self: Ip, pool: PoolRecord, isAccepted: () => Promise<boolean>): Promise<void>;
   /** It has crashed, or could not start. False if it was stopped. */
   hasFailed(): Promise<boolean>;
   /** Starts it anew, and with it this server's bricks. */

@@ -41,12 +41,12 @@ export const originsForNginx = (
     .join('');
 
 /** Below the serving directory. It is apart from the keys, because krillsync reads it. */
-export const originAuthorityFile = 'origin/authority.pem';
+export const originCaFile = 'origin/authority.pem';
 
 /** The authorities of the origins, at the same path on the host and in a container. */
 export function originAuthority({ originAuthorities }: ClusterSettings) {
   const isPublic = originAuthorities === undefined;
-  const file = isPublic ? paths.authorities : `${paths.serving}/${originAuthorityFile}`;
+  const file = isPublic ? paths.systemCas : `${paths.serving}/${originCaFile}`;
   const mount: BindMount = readable(isPublic ? file : `${paths.serving}/origin`);
   return { file, mount };
 }

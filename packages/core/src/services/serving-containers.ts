@@ -54,8 +54,8 @@ const peerUri = ({ ports, uris }: ClusterSettings): string =>
   `https://${krillTlsName}:${ports.https}${uris.rrdpPath}`;
 
 /** A directory without keys. A mount of the file alone would keep a TLS CA that was replaced. */
-const authorityMount = readable(`${paths.serving}/peers`, '/peers');
-const authorityOption = '--ca-file=/peers/authority.pem';
+const tlsCaMount = readable(`${paths.serving}/peers`, '/peers');
+const tlsCaOption = '--ca-file=/peers/authority.pem';
 
 /** A node without content begins with that of its peers, so that it holds what they hold. */
 function holdPeerOptions(settings: ClusterSettings): readonly string[] {
@@ -63,7 +63,7 @@ function holdPeerOptions(settings: ClusterSettings): readonly string[] {
   return [
     ...settings.nodes.toSorted().map((ip) => `--hold-peer=${ip}`),
     `--hold-peer-uri=${peerUri(settings)}`,
-    authorityOption,
+    tlsCaOption,
   ];
 }
 
@@ -109,9 +109,7 @@ export const krillsyncSpec: MakeSpec = (release, settings) => ({
   user: `${krillsyncUid}:${krillsyncUid}`,
   capabilities: [],
   mounts: [
-    ...(settings.publication
-      ? [originAuthority(settings).mount]
-      : [...volumeMounts, authorityMount]),
+    ...(settings.publication ? [originAuthority(settings).mount] : [...volumeMounts, tlsCaMount]),
     writable(paths.publish, '/publish'),
     readable(releaseDir(release)),
     tmpfs('/tmp'),
@@ -137,7 +135,7 @@ export function followerSpec(release: Release, settings: ClusterSettings): Conta
       ...baseSpec.argv.filter((word) => !volumeOption.test(word)),
       `--source-uri-base=${peerUri(settings)}`,
       ...settings.nodes.toSorted().map((ip) => `--peer=${ip}`),
-      authorityOption,
+      tlsCaOption,
       '--poll-interval=1',
     ],
     mounts: baseSpec.mounts.filter((mount) => !volumeMounts.some((each) => each === mount)),

@@ -5,7 +5,7 @@ import { onVolume } from '../config/paths.ts';
 import { type Release, servingNames } from '../config/services.ts';
 import type { ClusterSettings } from '../config/settings.ts';
 import type { ContainerSpec } from './container-spec.ts';
-import { originAuthorityFile } from './mirror.ts';
+import { originCaFile } from './mirror.ts';
 import { followerSpec, servingContainers } from './serving-containers.ts';
 import { servingView } from './serving-view.ts';
 
@@ -39,14 +39,14 @@ type RenderServing = (
 const certificates: readonly FollowedFile[] = [
   { from: onVolume.certificate, to: 'tls/server.pem', mode: 0o644 },
   { from: onVolume.certificateKey, to: 'tls/server.key', mode: 0o600 },
-  { from: onVolume.authority, to: 'tls/authority.pem', mode: 0o644 },
+  { from: onVolume.tlsCa, to: 'tls/authority.pem', mode: 0o644 },
 ];
 
 /** NGINX's key pair for the other nodes (docs/adr/0023), and the TLS CA by which krillsync verifies theirs. */
 const peerFiles: readonly FollowedFile[] = [
   { from: onVolume.krillCertificate, to: 'tls/internal.pem', mode: 0o644 },
   { from: onVolume.krillKey, to: 'tls/internal.key', mode: 0o600 },
-  { from: onVolume.authority, to: 'peers/authority.pem', mode: 0o644 },
+  { from: onVolume.tlsCa, to: 'peers/authority.pem', mode: 0o644 },
 ];
 
 const originAddresses: readonly FollowedFile[] = [
@@ -80,7 +80,7 @@ export function servingSpec(
         content: render(path, view),
       })),
       ...(settings.originAuthorities
-        ? [{ path: originAuthorityFile, content: settings.originAuthorities }]
+        ? [{ path: originCaFile, content: settings.originAuthorities }]
         : []),
     ],
     follows: [

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { parseIp } from '../base/ip.ts';
-import { type BrickReport, copyState } from './copy-state.ts';
+import { type BrickReport, replicaState } from './copy-state.ts';
 import type { NodeStatus } from './node-status.ts';
 
 const [a, b] = [parseIp('10.0.0.1'), parseIp('10.0.0.2')];
@@ -21,7 +21,7 @@ test.each<readonly [string | null, Partial<NodeStatus>, BrickReport | undefined]
     [a, own],
     [b, other ? { brick: other } : {}],
   ]);
-  expect(copyState(a, answers as Map<never, NodeStatus>)).toBe(state);
+  expect(replicaState(a, answers as Map<never, NodeStatus>)).toBe(state);
 });
 
 test('a barred brick is no source, and its marks do not count, even if its node knows no bar', () => {
@@ -32,5 +32,9 @@ test('a barred brick is no source, and its marks do not count, even if its node 
     [b, { brick: even }],
     [c, { brick: { ...even, aheadOf: [a, b] } }],
   ]) as Map<never, NodeStatus>;
-  expect([a, b, c].map((node) => copyState(node, answers))).toEqual(['good', 'good', 'incomplete']);
+  expect([a, b, c].map((node) => replicaState(node, answers))).toEqual([
+    'good',
+    'good',
+    'incomplete',
+  ]);
 });

@@ -17,7 +17,7 @@ export interface BrickReport {
  * - `incomplete`: it was never filled to the end, or it is barred. Nothing may be read from it.
  * - `unknown`: its node does not answer, or too few others do.
  */
-export type CopyState = 'good' | 'behind' | 'incomplete' | 'unknown';
+export type ReplicaState = 'good' | 'behind' | 'incomplete' | 'unknown';
 
 /** The barred node itself may not know it. */
 export const hasBarredBrick = (node: Ip, answers: ReadonlyMap<Ip, NodeStatus>): boolean =>
@@ -26,7 +26,7 @@ export const hasBarredBrick = (node: Ip, answers: ReadonlyMap<Ip, NodeStatus>): 
   );
 
 /** The state of a node's copy, by the answers of all nodes; null if it has none. */
-export function copyState(node: Ip, answers: ReadonlyMap<Ip, NodeStatus>): CopyState | null {
+export function replicaState(node: Ip, answers: ReadonlyMap<Ip, NodeStatus>): ReplicaState | null {
   if (hasBarredBrick(node, answers)) return 'incomplete';
   const { brick, storage, copyCount = 3 } = answers.get(node) ?? {};
   if (brick === undefined) return storage === 'client' ? null : 'unknown';
@@ -43,7 +43,7 @@ export function copyState(node: Ip, answers: ReadonlyMap<Ip, NodeStatus>): CopyS
 
 /** Whether a running brick is `behind` only by the last few writes. For display. */
 export const isSyncing = (node: Ip, answers: ReadonlyMap<Ip, NodeStatus>): boolean =>
-  copyState(node, answers) === 'behind' &&
+  replicaState(node, answers) === 'behind' &&
   ['ok', 'healing'].includes(answers.get(node)?.storage ?? '') &&
   [...answers.values()].every(
     ({ brick }) =>
@@ -53,7 +53,7 @@ export const isSyncing = (node: Ip, answers: ReadonlyMap<Ip, NodeStatus>): boole
 /** The state of a node's own brick. Its `storage` is `healing` on the sources of a heal, too. */
 export const brickHealth = (node: {
   readonly storage: StorageHealth;
-  readonly copy: CopyState | null;
+  readonly copy: ReplicaState | null;
 }): StorageHealth => (node.storage === 'healing' && node.copy === 'good' ? 'ok' : node.storage);
 
 /** Every node with a brick has this note, whichever brick heals. */
@@ -65,7 +65,7 @@ const isHealingNote = (note: string): boolean =>
 
 interface NodeWithNotes {
   readonly ip: Ip;
-  readonly copy: CopyState | null;
+  readonly copy: ReplicaState | null;
   readonly notes: readonly string[];
 }
 

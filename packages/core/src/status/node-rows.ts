@@ -2,7 +2,7 @@
 
 import type { Ip } from '../base/ip.ts';
 import { describeFault, type Fault, fault } from '../faults/fault.ts';
-import { copyState, isSyncing } from './copy-state.ts';
+import { isSyncing, replicaState } from './copy-state.ts';
 import { type Answers, faultsOf, type NodeStatus } from './node-status.ts';
 import { releaseFaults } from './release-differs.ts';
 
@@ -22,7 +22,7 @@ export function nodeRows(own: NodeStatus, all: Answers, agent: Ip | null) {
     role: roleAt(own, at),
     ...rowOf(ip),
     /** Whether its copy of the volume is good; null if it has none. */
-    copy: copyState(ip, answers),
+    copy: replicaState(ip, answers),
     ...(isSyncing(ip, answers) && { syncing: true }),
   }));
 }

@@ -10,7 +10,7 @@ import {
   parseIp,
 } from '@krillmanager/core';
 import { dockerContainers, dockerSwarm } from '@krillmanager/docker';
-import { takePlace } from '@krillmanager/storage/glusterd/glusterd-options';
+import { assumeIdentity } from '@krillmanager/storage/glusterd/glusterd-options';
 import type { RunGluster } from '@krillmanager/storage/pool/ask-gluster';
 import { glusterPool } from '@krillmanager/storage/pool/gluster-pool';
 import { idle } from '@krillmanager/testkit/contracts/container-specs';
@@ -160,7 +160,7 @@ describe('a pool of real glusterds', () =>
         (await lab.sh(host, `ls ${path}`)).split('\n').filter((name) => name !== '');
       const accepted = () => isAccepted(glusterPool({ run: glusterOn(host) }), ip);
       const run = (argv: readonly string[]) => lab.tryExec(host, argv);
-      await takePlace(ip, pool, accepted, { write, directory, list }, run);
+      await assumeIdentity(ip, pool, accepted, { write, directory, list }, run);
     };
     return { nodes, clock, run, brickPath, endBrick, replaceMachine };
   }));

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
 import { readNotification } from '@krillmanager/krill-data';
-import { StandIn } from '@krillmanager/supervisor/unpatched/stand-in';
+import { UnpatchedWorkarounds } from '@krillmanager/supervisor/unpatched/workarounds';
 import { watchedNode } from './watched-node.ts';
 
 // If an expectation of Krill's own fault fails, its makers have repaired it, and the stand-in can go.
@@ -37,7 +37,7 @@ async function publishTwiceInOneSecond(): Promise<void> {
 }
 
 test('a manifest with the date of the one before gets a successor', async () => {
-  const standIn = new StandIn(node.supervision(), never);
+  const standIn = new UnpatchedWorkarounds(node.supervision(), never);
   await standIn.poll();
   await publishTwiceInOneSecond();
   const repeated = revision();
@@ -58,6 +58,6 @@ test('the locks of unknown CAs are removed', async () => {
   for (let at = 0; at < 1100; at += 1)
     await expect(krill().api.ca(`unknown-${at}`)).rejects.toThrow('ca-unknown');
   expect(locks().length).toBeGreaterThan(1100);
-  await new StandIn(node.supervision(), never).poll();
+  await new UnpatchedWorkarounds(node.supervision(), never).poll();
   expect(locks()).toEqual(before);
 });

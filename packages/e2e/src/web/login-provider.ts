@@ -7,7 +7,7 @@ import Provider from 'oidc-provider';
 /** A real provider of OpenID Connect. It takes any password, and the name up to "@" is the role. */
 export async function startLoginProvider(ip: string, secret: string) {
   const certificates = opensslCertificates();
-  const tlsCa = await certificates.authority('Logins', 10);
+  const tlsCa = await certificates.issueCa('Logins', 10);
   const { certificate, key } = await certificates.server(tlsCa, [ip], 10);
   const url = `https://${ip}:13443`;
   // It warns of each default that is meant for tests.

@@ -49,7 +49,7 @@ export class Pebble {
     const at = (name: string): string => join(this.#dir, name);
     if (this.authority === '') {
       const certificates = opensslCertificates({ scratch: this.#dir });
-      const tlsCa = await certificates.authority('Directory', 10);
+      const tlsCa = await certificates.issueCa('Directory', 10);
       const { certificate, key } = await certificates.server(tlsCa, [this.ip], 10);
       this.authority = tlsCa.certificate;
       await writeFile(at('authority.pem'), tlsCa.certificate);

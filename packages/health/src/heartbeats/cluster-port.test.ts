@@ -29,7 +29,7 @@ let port: number;
 
 beforeAll(async () => {
   scratch = temporaryDirectory();
-  tlsCa = await opensslCertificates({ scratch }).authority('Krill Manager', 3650);
+  tlsCa = await opensslCertificates({ scratch }).issueCa('Krill Manager', 3650);
   identities = await Promise.all(
     [first, second, stranger].map((ip) => identityOf(ip, tlsCa, scratch)),
   );
@@ -79,9 +79,9 @@ describe('the cluster port', () => {
     [
       'the certificate of another authority',
       async () => {
-        const other = await opensslCertificates({ scratch }).authority('Krill Manager', 3650);
+        const other = await opensslCertificates({ scratch }).issueCa('Krill Manager', 3650);
         const identity = await identityOf(second, other, scratch);
-        return from(second, { ...identity, authority: tlsCa.certificate });
+        return from(second, { ...identity, tlsCa: tlsCa.certificate });
       },
     ],
     [
@@ -89,7 +89,7 @@ describe('the cluster port', () => {
       async () => {
         const names = ['krill.lab', second];
         const pair = await opensslCertificates({ scratch }).server(tlsCa, names, 90);
-        return from(second, { ...pair, authority: tlsCa.certificate });
+        return from(second, { ...pair, tlsCa: tlsCa.certificate });
       },
     ],
   ])('does not answer %s', async (_who, options) => {
@@ -102,7 +102,7 @@ describe('the cluster port', () => {
       identities[2] as Identity,
     ];
     for (const pair of impostors) {
-      const at = await openAt(second, { ...pair, authority: tlsCa.certificate });
+      const at = await openAt(second, { ...pair, tlsCa: tlsCa.certificate });
       const { port: there } = at;
       const identity = identities[0] as Identity;
       expect(await ask(dial({ self: first, peer: second, port: there, identity }))).toBe(

@@ -1,7 +1,7 @@
 import type { HealthReport, Ip, ShutOut } from '@krillmanager/core';
 import { type Metric, single } from '@krillmanager/core';
 
-const strainHelp = (probe: string): string =>
+const scoreHelp = (probe: string): string =>
   `About the seconds for which ${probe} has lately been overdue. At 8 it is degraded.`;
 
 /** @param measured the other nodes that are up and report */
@@ -20,13 +20,13 @@ export const healthMetrics = (
   },
   {
     name: 'disk_strain',
-    help: strainHelp('a synced write'),
+    help: scoreHelp('a synced write'),
     samples: disks.map(({ path, strain }) => [{ path }, strain]),
   },
-  single('brick_strain', strainHelp('a ping to the brick'), brick?.runs ? brick.strain : undefined),
+  single('brick_strain', scoreHelp('a ping to the brick'), brick?.runs ? brick.strain : undefined),
   {
     name: 'link_strain',
-    help: strainHelp('a full-size packet to the other node'),
+    help: scoreHelp('a full-size packet to the other node'),
     samples: measured.map((node) => [{ node }, links.find(({ to }) => to === node)?.strain ?? 0]),
   },
   {

@@ -5,10 +5,10 @@
  * one, and reports nothing until it has. Meanwhile the others count its last report.
  */
 
-import type { Fault, HealthPicture, HealthReport, Ip, ShutOutMemory } from '@krillmanager/core';
+import type { Fault, HealthPicture, HealthReport, Ip, ShutOutHistory } from '@krillmanager/core';
 import { type Decision, decideShutOut } from './decide/decide-shut-out.ts';
 import { degradedFaults } from './decide/degraded-faults.ts';
-import { forgetNode, noShutOuts, shiftMemory } from './decide/shut-out-memory.ts';
+import { forgetNode, noShutOuts, shiftHistory } from './decide/shut-out-memory.ts';
 import { recentReports, reportsForVote, reportsToRelay } from './exchange-reports.ts';
 import { lineOf, questionSchema, readLines } from './health-frames.ts';
 import { type LinkPorts, measureLinks } from './measure/measure-links.ts';
@@ -23,7 +23,7 @@ interface VoterOptions extends LinkPorts {
   readonly cluster: () => Omit<HealthPicture, 'reports'>;
 }
 
-const nodesIn = ({ held, causes, last }: ShutOutMemory): readonly Ip[] =>
+const nodesIn = ({ held, causes, last }: ShutOutHistory): readonly Ip[] =>
   held?.shutOut.nodes ?? causes[0]?.nodes ?? last.nodes;
 
 export function shutOutVoter(options: VoterOptions, connect: Connect) {
@@ -36,23 +36,23 @@ export function shutOutVoter(options: VoterOptions, connect: Connect) {
 
   const ownReport = (): HealthReport => ({
     ...measured(),
-    links: links.strainedLinks(),
+    links: links.degradedLinks(),
     unheard: cluster().nodes.filter((ip) => ip !== self && !hears(ip)),
     proposal: decision?.proposal ?? null,
     suspicions: links.suspicions(),
-    ...(nodesIn(memory).length > 0 && { memory: shiftMemory(memory, -monotonicMs()) }),
+    ...(nodesIn(memory).length > 0 && { memory: shiftHistory(memory, -monotonicMs()) }),
     drained: cluster().drained,
   });
   /** Null while this agent starts. */
   const sharedReport = (): HealthReport | null => decision && ownReport();
 
-  const memoryOfPeer = (): ShutOutMemory => {
+  const historyOfPeer = (): ShutOutHistory => {
     const offers = peerReports().flatMap(([ip, report]) =>
       report.memory ? [{ ip, memory: report.memory }] : [],
     );
     // The degraded node's own memory is the last choice: it may have missed the vote.
     const offer = offers.find((each) => !nodesIn(each.memory).includes(each.ip)) ?? offers[0];
-    return offer === undefined ? noShutOuts : shiftMemory(offer.memory, monotonicMs());
+    return offer === undefined ? noShutOuts : shiftHistory(offer.memory, monotonicMs());
   };
 
   return {
@@ -71,7 +71,7 @@ export function shutOutVoter(options: VoterOptions, connect: Connect) {
     tick: (): void => {
       ticks += 1;
       links.tick(sharedReport()?.disks.at(-1)?.usualMs ?? 0);
-      const before = decision === null ? memoryOfPeer() : memory;
+      const before = decision === null ? historyOfPeer() : memory;
       const shutOut = before.held?.shutOut;
       const voters = cluster().nodes.filter(
         (ip) => shutOut && !(shutOut.kind === 'node' && shutOut.nodes.includes(ip)),

@@ -63,12 +63,12 @@ async function findDoubt(ports: HealthTaskPorts, view: NodeView): Promise<string
 async function askPeers(ports: HealthTaskPorts, view: NodeView): Promise<string | null> {
   const { nodes } = settingsOf(view);
   const peers = nodes.filter((ip) => !view.addresses.includes(ip));
-  const ownObjection = ports.state.krillLastSeen.is === 'lost' ? hasLostVolume : hasBooted;
-  const objections = await Promise.all(peers.map((ip) => whyNoWitness(ports, ip)));
-  if ([ownObjection, ...objections].every((each) => each === hasBooted)) return allNodesWereDown;
-  const facts = peers.flatMap((ip, at) => (objections[at] ? [`${ip} ${objections[at]}`] : []));
+  const ownLimitation = ports.state.krillLastSeen.is === 'lost' ? hasLostVolume : hasBooted;
+  const limitations = await Promise.all(peers.map((ip) => whyNoWitness(ports, ip)));
+  if ([ownLimitation, ...limitations].every((each) => each === hasBooted)) return allNodesWereDown;
+  const facts = peers.flatMap((ip, at) => (limitations[at] ? [`${ip} ${limitations[at]}`] : []));
   if (allowsRevert(1, nodes.length)) facts.push('the cluster has fewer than three nodes');
-  return facts.length === 0 ? null : describeDoubt([`this node ${ownObjection}`, ...facts]);
+  return facts.length === 0 ? null : describeDoubt([`this node ${ownLimitation}`, ...facts]);
 }
 
 /** Why this peer is no witness; null if it is one. */

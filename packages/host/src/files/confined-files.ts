@@ -36,7 +36,7 @@ export const confinedFiles = (root: string): VolumeFiles => ({
 });
 
 function split(path: string): { parents: readonly string[]; name: string } {
-  const parts = partsOf(path);
+  const parts = segmentsOf(path);
   const name = parts.at(-1);
   if (name === undefined) throw new Error('the root of the volume is not a file');
   return { parents: parts.slice(0, -1), name };
@@ -55,20 +55,20 @@ async function write(root: string, path: string, content: string, access: FileAc
 }
 
 async function directory(root: string, path: string, { mode, uid, gid }: FileAccess) {
-  await using made = await enter(root, partsOf(path), 'make');
+  await using made = await enter(root, segmentsOf(path), 'make');
   const itself = below(made, '.');
   await chown(itself, uid, gid);
   await chmod(itself, mode);
 }
 
 async function list(root: string, path: string): Promise<string[]> {
-  await using opened = await enter(root, partsOf(path), 'fail');
+  await using opened = await enter(root, segmentsOf(path), 'fail');
   return (await readdir(below(opened, '.'))).toSorted();
 }
 
 async function give(root: string, path: string, wanted: string): Promise<void> {
   const { parents, name } = split(path);
-  if (partsOf(wanted).length !== 1) throw new Error(`"${wanted}" is not a name`);
+  if (segmentsOf(wanted).length !== 1) throw new Error(`"${wanted}" is not a name`);
   await using parent = await enter(root, parents, 'fail');
   const taken = await orWhenMissing(null, lstat(below(parent, wanted)));
   if (taken !== null) throw new Error(`"${wanted}" is there already`);
@@ -114,7 +114,7 @@ export const directoryItself = O_PATH | constants.O_DIRECTORY | constants.O_NOFO
  * The names in a path below a root; none for the root itself.
  * @throws Error if the path is absolute, or has empty, "." or ".." parts.
  */
-export function partsOf(path: string): readonly string[] {
+export function segmentsOf(path: string): readonly string[] {
   if (path === '') return [];
   const parts = path.split('/');
   const bad = parts.some((part) => ['', '.', '..'].includes(part) || part.includes('\0'));
@@ -124,7 +124,7 @@ export function partsOf(path: string): readonly string[] {
 
 /** A descriptor that only names the entry. If that is a link, it names the link itself. */
 export async function openConfined(root: string, path: string): Promise<FileHandle> {
-  const parts = partsOf(path);
+  const parts = segmentsOf(path);
   await using parent = await enter(root, parts.slice(0, -1), 'fail');
   return await open(below(parent, parts.at(-1) ?? '.'), O_PATH | constants.O_NOFOLLOW);
 }

@@ -73,7 +73,7 @@ testIfRoot.each([
   ['gives all files to a user', `chown -R 500 .${paths.publish} .${paths.accessLogs}`],
   ['lets no other user read files', `find .${paths.publish} opt -type f -exec chmod o-rx {} +`],
   ["hides root's settings from Krill", `chmod o-r .${inVolume(onVolume.krillSettings)}`],
-  ['lets all users read a key', `chmod o+r .${key} .${inVolume(onVolume.authorityKey)}`],
+  ['lets all users read a key', `chmod o+r .${key} .${inVolume(onVolume.tlsCaKey)}`],
 ])('all is as before, after a tool that %s', async (_what, script) => {
   const before = listing();
   expect([await inspect(), await repair()]).toEqual([[], {}]);

@@ -3,7 +3,7 @@ import { open, rename, writeFile } from 'node:fs/promises';
 interface Durably {
   readonly mode: number;
   /** If aborted in time, the file at the path stays unchanged. */
-  readonly wanted: AbortSignal;
+  readonly signal: AbortSignal;
 }
 
 /**
@@ -14,7 +14,7 @@ interface Durably {
 export async function writeDurably(
   path: string,
   content: string | Buffer | AsyncIterable<Buffer>,
-  { mode, wanted }: Durably,
+  { mode, signal }: Durably,
 ): Promise<void> {
   const temporary = `${path}.new`;
   const file = await open(temporary, 'w', mode);
@@ -23,7 +23,7 @@ export async function writeDurably(
     await writeFile(file, content);
     await file.sync();
     // The volume may have hung until now, and another Krill may hold the locks.
-    wanted.throwIfAborted();
+    signal.throwIfAborted();
     await rename(temporary, path);
     await file.sync();
   } finally {

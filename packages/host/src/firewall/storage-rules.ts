@@ -82,16 +82,16 @@ export function barredBrickRules(
   served: ServedPorts = usualSettings.ports,
 ): string {
   const table = 'inet krillmanager_barred';
-  return barsAny(barred) ? tableOf(table, barParts(barred, expires, served)) : deletionRules(table);
+  return barsAny(barred) ? tableOf(table, barRules(barred, expires, served)) : deletionRules(table);
 }
 
 /** The same rules for `ownedTable`, which a reload of the firewall does not remove. */
 export const ownedBarRules = (
   barred: BarredAddresses,
   served: ServedPorts = usualSettings.ports,
-): string | null => (barsAny(barred) ? barParts(barred, false, served).join('\n') : null);
+): string | null => (barsAny(barred) ? barRules(barred, false, served).join('\n') : null);
 
-function barParts(barred: BarredAddresses, expires: boolean, served: ServedPorts) {
+function barRules(barred: BarredAddresses, expires: boolean, served: ServedPorts) {
   const nodes = addressSet('nodes', barred.nodes, expires);
   const clients = addressSet('clients', barred.clients, expires);
   // The local end of any connection may have a port in the range of the bricks.

@@ -88,7 +88,7 @@ async function readLastChanges(
 ) {
   const startedAt = performance.now();
   const { release } = await freeze();
-  let stoodStill = false;
+  let wasFrozen = false;
   const last: Buffer[] = [];
   const files = await (async () => {
     try {
@@ -96,14 +96,16 @@ async function readLastChanges(
       await archive(data, found.changed, async (tar) => void last.push(...(await tar.toArray())));
       return found.files;
     } finally {
-      stoodStill = release();
+      wasFrozen = release();
     }
   })();
   const stoodStillMs = Math.round(performance.now() - startedAt);
-  if (!stoodStill) {
+  if (!wasFrozen) {
     throw new UserError(
       `the volume is slow: the last changes were not read in ${stoodStillMs} ms`,
-      { hint: 'see "krillmanager status", then run the command again' },
+      {
+        hint: 'see "krillmanager status", then run the command again',
+      },
     );
   }
   return { last, files, stoodStillMs };

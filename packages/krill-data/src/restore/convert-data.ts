@@ -78,7 +78,7 @@ bgp_riswhois_enabled = false
 unix_socket_enabled = false
 `;
 
-interface Places {
+interface Directories {
   readonly data: string;
   readonly configuration: string;
 }
@@ -86,7 +86,7 @@ interface Places {
 const upgradeSpec = (
   release: Release,
   settings: ClusterSettings,
-  { data, configuration }: Places,
+  { data, configuration }: Directories,
 ): ContainerSpec => ({
   name: `krill-upgrade-${process.pid}`,
   image: release.images.krill,

@@ -20,14 +20,14 @@ const nearBytes = 4096;
  */
 export async function adoptRepository(
   data: string,
-  wanted: AbortSignal,
+  signal: AbortSignal,
   repository = usualRepository,
 ): Promise<string | null> {
   const file = join(data, layout.repository, 'snapshot.json');
   const head = await orWhenMissing('', readPart(file, 0, nearBytes));
   const found = [...head.matchAll(paths)][0]?.[2];
   if (found === undefined || found.replaceAll(/\/+/g, '/') === repository) return null;
-  await writeDurably(file, withPathsOf(repository, file), { mode: 0o600, wanted });
+  await writeDurably(file, withPathsOf(repository, file), { mode: 0o600, signal });
   return found;
 }
 

@@ -16,7 +16,7 @@ import type { OnRepair } from './tidy-data.ts';
 /** Leaves one signer for all key files: the oldest that has its own key. Call it before Krill starts. */
 export async function mergeSigners(
   data: string,
-  wanted: AbortSignal,
+  signal: AbortSignal,
   onRepair?: OnRepair,
 ): Promise<void> {
   const signers = (await readSigners(data)).filter(({ isHsm }) => !isHsm);
@@ -25,15 +25,15 @@ export async function mergeSigners(
   const target = signers[isUsable.indexOf(true)];
   if (target === undefined) return;
   for (const signer of signers.filter((each) => each !== target)) {
-    await copyKeyList(data, signer, target, wanted);
-    wanted.throwIfAborted();
+    await copyKeyList(data, signer, target, signal);
+    signal.throwIfAborted();
     const leftover = join(data, layout.temporary, `signer-${basename(signer.directory)}`);
     await rename(join(data, signer.directory), leftover);
     onRepair?.(`the second signer ${signer.directory}`);
   }
 }
 
-async function copyKeyList(data: string, source: Signer, target: Signer, wanted: AbortSignal) {
+async function copyKeyList(data: string, source: Signer, target: Signer, signal: AbortSignal) {
   const listedKeys = await readAddedKeys(data, target);
   let version = (await listCommands(data, target.directory)).at(-1)?.number ?? 0;
   for (const [id, command] of await readAddedKeys(data, source)) {
@@ -41,6 +41,6 @@ async function copyKeyList(data: string, source: Signer, target: Signer, wanted:
     version += 1;
     const text = JSON.stringify({ ...command, handle: basename(target.directory), version });
     const file = join(data, target.directory, `command-${version}.json`);
-    await writeDurably(file, text, { mode: 0o600, wanted });
+    await writeDurably(file, text, { mode: 0o600, signal });
   }
 }

@@ -17,14 +17,14 @@ interface NextKrill {
 }
 
 /** Repairs what an interrupted Krill has left. Call it only with the locks held, before Krill starts. */
-export async function prepareData(data: string, next: NextKrill, wanted: AbortSignal) {
+export async function prepareData(data: string, next: NextKrill, signal: AbortSignal) {
   await dropEmptyEntities(data, next.onRepair);
   // Krill reports a signer that it cannot read.
-  await mergeSigners(data, wanted, next.onRepair).catch(() => undefined);
+  await mergeSigners(data, signal, next.onRepair).catch(() => undefined);
   const hasLostTasks = await takeUpTasks(data, Date.now(), next.onRepair);
   if (next.publishes) {
     await dropEmptyPublication(data, next.onRepair);
-    await askForSerial(data, wanted);
+    await askForSerial(data, signal);
   }
   // This only saves time, so its failure must not stop the start.
   if (!next.suspends) await forgetContacts(data).catch(() => undefined);

@@ -66,7 +66,7 @@ async function dropEmpty(pending: string): Promise<number> {
  * Krill first stores what a publisher sends, and then the task that makes a serial of it. It may have
  * died in between. Call it only with the locks held, before a Krill with a repository starts.
  */
-export async function askForSerial(data: string, wanted: AbortSignal): Promise<void> {
+export async function askForSerial(data: string, signal: AbortSignal): Promise<void> {
   const pending = join(data, layout.pendingTasks);
   const kind = '-update_rrdp_if_needed';
   const known = (await readdir(pending)).find((task) => task.endsWith(kind));
@@ -77,5 +77,5 @@ export async function askForSerial(data: string, wanted: AbortSignal): Promise<v
     return;
   }
   const task = JSON.stringify({ type: 'rrdp_update_if_needed' });
-  await writeDurably(file, task, { mode: 0o600, wanted });
+  await writeDurably(file, task, { mode: 0o600, signal });
 }

@@ -77,7 +77,7 @@ export class MarkerProcess implements MarkerExchange {
       this.#hung.delete(child);
       if (child === this.#child) this.#child = undefined;
     });
-    child.once('error', (error) => this.#trouble(error.message));
+    child.once('error', (error) => this.#reportFailure(error.message));
     child.stdin.on('error', () => {});
     createInterface({ input: child.stdout }).on('line', (line) => this.#take(child, line));
     child.unref();
@@ -104,13 +104,13 @@ export class MarkerProcess implements MarkerExchange {
       report = JSON.parse(line);
     } catch {
       // readline also returns the last part of a killed child's output.
-      this.#trouble('its process broke off in the middle of a report');
+      this.#reportFailure('its process broke off in the middle of a report');
       this.#leave(child);
       return;
     }
     this.#reportDueAt = performance.now() + markersHangMs;
     if ('failed' in report) {
-      this.#trouble(report.failed);
+      this.#reportFailure(report.failed);
       return;
     }
     if (this.#failure !== undefined) this.#options.log.info('the barrier is back');
@@ -120,7 +120,7 @@ export class MarkerProcess implements MarkerExchange {
     this.heard(report.markers, report.sharedName, report.listed);
   }
 
-  #trouble(message: string): void {
+  #reportFailure(message: string): void {
     if (message !== this.#failure) this.#options.log.warn(`the barrier's directory: ${message}`);
     this.#failure = message;
   }
@@ -134,7 +134,7 @@ export class MarkerProcess implements MarkerExchange {
 
   #watch(): void {
     if (this.#child && this.#order && performance.now() > this.#reportDueAt) {
-      this.#trouble('does not answer');
+      this.#reportFailure('does not answer');
       this.#leave(this.#child);
     }
     if (!this.#child && this.#hung.size < markersHungMaxCount) this.#start();

@@ -31,7 +31,7 @@ import { firstExpiry } from './validity.ts';
  * set only if a new interim version has to be served.
  */
 type HoldDecision = Pick<HeldVersion, 'expiresAt' | 'endsAt' | 'interim'> & {
-  readonly isOver?: boolean;
+  readonly hasEnded?: boolean;
 };
 
 /** A held update is tried again until it is accepted, and its exact count takes seconds. */
@@ -60,11 +60,11 @@ export async function enforceHold(
   const decisionPerCa = rule.passesRenewals
     ? await holdExceptRenewals(setup, rule, change, baseRecord)
     : undefined;
-  const { isOver, ...decision } =
+  const { hasEnded, ...decision } =
     decisionPerCa ?? (await holdAllCas(setup, rule, change, previousRecord));
   const record = { ...baseRecord, ...decision };
   const description = describeHeld(record, rule);
-  if (isOver) {
+  if (hasEnded) {
     const because = record.expiresAt
       ? `expires at ${record.expiresAt}`
       : 'is refused by validators';
@@ -101,7 +101,7 @@ async function holdAllCas(
     secondsOf(previousRecord?.expiresAt) ?? (await tryReadServed(setup, readFirstExpiry)),
     marginSeconds,
   );
-  return { ...holdTimes, isOver: isHoldExpired(holdTimes, setup) };
+  return { ...holdTimes, hasEnded: isHoldExpired(holdTimes, setup) };
 }
 
 /**
@@ -128,7 +128,8 @@ async function holdExceptRenewals(
   // The plan batches releases by `lastInterimAt`, because each makes all clients fetch a snapshot.
   const plan = planRenewals(points, margin, { now, since, grace, lastInterimAt });
   const holdTimes = holdTimesFor(plan.expiry, margin);
-  if (plan.isOver || plan.releasedPoints.size === 0) return { ...holdTimes, isOver: plan.isOver };
+  if (plan.hasEnded || plan.releasedPoints.size === 0)
+    return { ...holdTimes, hasEnded: plan.hasEnded };
 
   const interimVersion = await writeInterim(setup, snapshots, plan.releasedPoints);
   const interimFiles = versionFiles(
@@ -141,7 +142,7 @@ async function holdExceptRenewals(
     // A CA is released because its manifest expires soon, or because the update removes objects
     // that validators refuse. Only the first case has an expiry time to report.
     const endsByExpiry = plan.expiry !== undefined && plan.expiry - margin <= now;
-    return endsByExpiry ? { ...holdTimes, isOver: true } : { isOver: true };
+    return endsByExpiry ? { ...holdTimes, hasEnded: true } : { hasEnded: true };
   }
   // The RRDP session ID of an interim version is a hash of its content.
   const isAlreadyServed = interimVersion.session === served.session;

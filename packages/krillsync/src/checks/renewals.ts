@@ -44,7 +44,7 @@ export function planRenewals(points: readonly PointChange[], margin: number, tim
   const isUrgent = causeDueAt <= now || duePoints.some(({ isRepaired }) => isRepaired);
   const pointsToRelease = isInterimDue(duePoints, isUrgent, times) ? duePoints : [];
   return {
-    isOver: now >= holdEndsAt,
+    hasEnded: now >= holdEndsAt,
     /**
      * The expiry to report: one margin after the removal is due to be published. If the hold was
      * extended, it need not be that of any manifest. Undefined if no manifest is served.

@@ -75,7 +75,7 @@ async function openSource(options: Options, userAgent: string): Promise<Source> 
     if (pollHints === undefined) return directory;
     return hintedSource(directory, join(pollHints, hintNames.notification));
   }
-  const { httpsSource, sourceMemory } = await import('../source/https-source.ts');
+  const { httpsSource, sourceCache } = await import('../source/https-source.ts');
   const common = {
     insecure,
     caFile,
@@ -85,7 +85,7 @@ async function openSource(options: Options, userAgent: string): Promise<Source> 
   };
   if (source.kind === 'https') {
     const { base, auth } = source;
-    return httpsSource({ ...common, base, auth, memory: sourceMemory(stateDir, dryRun) });
+    return httpsSource({ ...common, base, auth, memory: sourceCache(stateDir, dryRun) });
   }
   const { severalOrigins } = await import('../source/several-origins.ts');
   // A server that is named by its address is asked for the name in the repository's URIs.
@@ -102,7 +102,7 @@ async function openSource(options: Options, userAgent: string): Promise<Source> 
         base,
         address,
         name: nameFor(base),
-        memory: sourceMemory(stateDir, true),
+        memory: sourceCache(stateDir, true),
       }),
   });
 }

@@ -14,9 +14,9 @@ beforeAll(() => {
 
 afterAll(() => scene.remove());
 
-type Places = { readonly state: string; readonly rrdp: string; readonly rsync: string };
+type Directories = { readonly state: string; readonly rrdp: string; readonly rsync: string };
 
-const run = ({ state, rrdp, rsync }: Places, ...more: readonly string[]) => {
+const run = ({ state, rrdp, rsync }: Directories, ...more: readonly string[]) => {
   const at = (name: string) => join(scene.root, name);
   const served = ['--rrdp-dir', at(rrdp), '--rsync-dir', at(rsync)];
   const from = ['--source-uri-base', at('source'), '-s', at(state)];
@@ -24,7 +24,7 @@ const run = ({ state, rrdp, rsync }: Places, ...more: readonly string[]) => {
 };
 
 describe('directories that overlap', () => {
-  test.each<Places & { readonly which: RegExp }>`
+  test.each<Directories & { readonly which: RegExp }>`
     state              | rrdp                   | rsync           | which
     ${'state'}         | ${'source'}            | ${'rsync'}      | ${/RRDP .* source /}
     ${'state'}         | ${'source/below/rrdp'} | ${'rsync'}      | ${/RRDP .* source /}
@@ -38,24 +38,24 @@ describe('directories that overlap', () => {
     ${'rrdp/state'}    | ${'rrdp'}              | ${'rsync'}      | ${/state .* RRDP /}
     ${'rsync/a/state'} | ${'rrdp'}              | ${'rsync'}      | ${/state .* rsync /}
     ${'source'}        | ${'rrdp'}              | ${'rsync'}      | ${/state .* source /}
-  `('are refused: $state, $rrdp, $rsync', async ({ which, ...places }) => {
-    const { code, err } = await run(places);
+  `('are refused: $state, $rrdp, $rsync', async ({ which, ...directories }) => {
+    const { code, err } = await run(directories);
     expect({ code, err }).toEqual({ code: 1, err: expect.stringMatching(which) });
     expect(err).toContain('overlap; see krillsync --help');
   });
 
-  test.each<Places>`
+  test.each<Directories>`
     state             | rrdp            | rsync
     ${'state'}        | ${'state/rrdp'} | ${'state/rsync'}
     ${'state'}        | ${'rrdp'}       | ${'rrdp-rsync'}
     ${'source/state'} | ${'rrdp'}       | ${'rsync'}
-  `('others are not: $state, $rrdp, $rsync', async (places) => {
-    const { err } = await run(places);
+  `('others are not: $state, $rrdp, $rsync', async (directories) => {
+    const { err } = await run(directories);
     expect(err).toContain('cannot read');
   });
 
   test('a directory that is not used does not count', async () => {
-    const places = { state: 'state', rrdp: 'rrdp', rsync: 'rrdp' };
-    expect((await run(places, '--rsync-disable')).err).toContain('cannot read');
+    const directories = { state: 'state', rrdp: 'rrdp', rsync: 'rrdp' };
+    expect((await run(directories, '--rsync-disable')).err).toContain('cannot read');
   });
 });

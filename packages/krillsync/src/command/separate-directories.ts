@@ -2,7 +2,7 @@ import { realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import type { Options } from './options.ts';
 
-type Places = Pick<Options, 'source' | 'stateDir' | 'rrdpDir' | 'rsyncDir' | 'rsyncDisable'>;
+type Directories = Pick<Options, 'source' | 'stateDir' | 'rrdpDir' | 'rsyncDir' | 'rsyncDisable'>;
 
 interface Place {
   readonly name: string;
@@ -16,8 +16,8 @@ interface Place {
  *
  * @returns which two directories overlap, for people; undefined if none do.
  */
-export function overlapOf(places: Places): string | undefined {
-  const { source, stateDir, rrdpDir, rsyncDir, rsyncDisable } = places;
+export function overlapOf(directories: Directories): string | undefined {
+  const { source, stateDir, rrdpDir, rsyncDir, rsyncDisable } = directories;
   const state = placeOf('state', stateDir);
   const served = [placeOf('RRDP', rrdpDir), ...(rsyncDisable ? [] : [placeOf('rsync', rsyncDir)])];
   const origin = source.kind === 'directory' ? [placeOf('source', source.dir)] : [];

@@ -7,7 +7,7 @@ import { SourceMoved } from '../krillsync-error.ts';
 import { followLimits } from '../limits.ts';
 import type { PeerState } from './choose-peer.ts';
 import { type HttpsOptions, httpsFetcher, wholeBody } from './https-fetch.ts';
-import { httpsSource, sourceMemory } from './https-source.ts';
+import { httpsSource, sourceCache } from './https-source.ts';
 import type { Source } from './source.ts';
 
 export interface PeerOptions extends Pick<HttpsOptions, 'caFile' | 'userAgent' | 'localAddress'> {
@@ -36,7 +36,7 @@ export function peerClient(address: string, options: PeerOptions): () => Promise
     base,
     limits: followLimits.file,
     notification: notification.fileName,
-    memory: sourceMemory(stateDir, true),
+    memory: sourceCache(stateDir, true),
   });
   const healthUrl = new URL('/krillsync/health.json', base);
   const heldUrl = new URL('/krillsync/held.json', base);

@@ -9,7 +9,7 @@ import { expectServes, publishTwo, uri } from '../testing/first-publication.ts';
 import type { HttpsOrigin } from '../testing/https-origin.ts';
 import { type HttpsScene, offerEach } from '../testing/https-scene.ts';
 import type { NodeOnDisk } from '../testing/node-on-disk.ts';
-import { sourceMemory } from './https-source.ts';
+import { sourceCache } from './https-source.ts';
 
 let scene: HttpsScene;
 let node: NodeOnDisk;
@@ -181,7 +181,7 @@ describe('a hostile https source', () => {
     const path = join(node.root, 'state/source');
     expect(readFileSync(path, 'utf8')).toContain('"etag"');
     origin.answers.length = 0;
-    const memory = sourceMemory(join(node.root, 'nowhere'));
+    const memory = sourceCache(join(node.root, 'nowhere'));
     expect(memory.recall('https://localhost/')).toBeUndefined();
   });
 });

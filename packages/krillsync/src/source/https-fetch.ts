@@ -67,7 +67,7 @@ export function httpsFetcher(httpsOptions: HttpsOptions) {
     // Created once, because each connection would otherwise parse hundreds of authorities.
     return new Agent({ ...options, secureContext: createSecureContext({ ca, minVersion }) });
   };
-  const ownCas = caFile === undefined ? [] : [readAuthority(caFile)];
+  const ownCas = caFile === undefined ? [] : [readCaFile(caFile)];
   let agent = ownCas.length > 0 ? agentTrusting(ownCas) : new Agent(options);
   let trustsSystem = false;
 
@@ -188,7 +188,7 @@ function describeError(error: unknown): string {
   return message.includes('wrong version number') ? 'the server there does not speak TLS' : message;
 }
 
-function readAuthority(caFile: string): string {
+function readCaFile(caFile: string): string {
   let text: string | undefined;
   try {
     text = decodeText(readFileSync(caFile));

@@ -12,7 +12,7 @@ import type { HttpsOrigin } from '../testing/https-origin.ts';
 import { type HttpsScene, offerEach } from '../testing/https-scene.ts';
 import { type NodeOnDisk, namesBelow, notificationUri } from '../testing/node-on-disk.ts';
 import { krillsync } from '../testing/run-command.ts';
-import { httpsSource, sourceMemory } from './https-source.ts';
+import { httpsSource, sourceCache } from './https-source.ts';
 
 let scene: HttpsScene;
 let node: NodeOnDisk;
@@ -51,7 +51,7 @@ describe('an https source', () => {
       return false;
     };
     const { base, caFile } = origin;
-    const memory = sourceMemory(join(node.root, 'state'));
+    const memory = sourceCache(join(node.root, 'state'));
     const options = { base, caFile, name, memory, insecure: false, env: {}, userAgent: 'test' };
     await node.update({ source: httpsSource({ ...options, notification: 'notification.xml' }) });
     expectServes(node, repository);

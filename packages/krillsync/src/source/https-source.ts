@@ -20,7 +20,7 @@ interface HttpsSourceOptions extends HttpsOptions {
   readonly base: string;
   /** The notification's name. Only this file is requested conditionally (RFC 9110, 13). */
   readonly notification: string;
-  readonly memory: SourceMemory;
+  readonly memory: SourceCache;
 }
 
 export function httpsSource(options: HttpsSourceOptions): Source {
@@ -128,10 +128,10 @@ interface RememberedAnswer {
   readonly body: Buffer;
 }
 
-type SourceMemory = ReturnType<typeof sourceMemory>;
+type SourceCache = ReturnType<typeof sourceCache>;
 
 /** Keeps one answer, also across restarts. If it is lost, the notification is transferred again. */
-export function sourceMemory(stateDir: string, isReadOnly = false) {
+export function sourceCache(stateDir: string, isReadOnly = false) {
   const path = join(stateDir, 'source');
   let last: RememberedAnswer | undefined;
   return {

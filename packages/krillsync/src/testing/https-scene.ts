@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeEach } from '@jest/globals';
-import { httpsSource, sourceMemory } from '../source/https-source.ts';
+import { httpsSource, sourceCache } from '../source/https-source.ts';
 import type { Source } from '../source/source.ts';
 import { HttpsOrigin } from './https-origin.ts';
 import type { NodeOnDisk } from './node-on-disk.ts';
@@ -34,7 +34,7 @@ export class HttpsScene extends Scene {
     return httpsSource({
       base: origin.base,
       notification: 'notification.xml',
-      memory: sourceMemory(join(node.root, 'state')),
+      memory: sourceCache(join(node.root, 'state')),
       insecure,
       ...(trusted === '' ? {} : { caFile: trusted }),
       env,

@@ -41,9 +41,9 @@ export function liveTree(rsync: RsyncSetup, state: State): BaseTree | undefined 
 /** The youngest of the expired trees, because it needs the fewest deltas. */
 function spareTree(setup: Setup, rsync: RsyncSetup, state: State): BaseTree | undefined {
   const current = currentTree(rsync.dir);
-  const isOver = (since: number): boolean => setup.now() - since >= setup.cleanupAfterMs;
+  const isExpired = (since: number): boolean => setup.now() - since >= setup.cleanupAfterMs;
   const [[name] = ['']] = [...state.oldTrees]
-    .filter(([name, since]) => name !== current && isOver(since))
+    .filter(([name, since]) => name !== current && isExpired(since))
     .toSorted(([, a], [, b]) => b - a);
   return baseTree(rsync, name, state);
 }

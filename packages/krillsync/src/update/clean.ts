@@ -39,8 +39,8 @@ export async function clean(
   }
   const named = new Set(sourceDeltas);
   const refused = new Map([...state.refused].filter(([hash]) => named.has(hash)));
-  const isOver = (since: number) => setup.now() - since >= setup.cleanupAfterMs;
-  if (!setup.rsync) return makeRoom(setup, { ...state, files, refused }, isOver);
+  const isExpired = (since: number) => setup.now() - since >= setup.cleanupAfterMs;
+  if (!setup.rsync) return makeRoom(setup, { ...state, files, refused }, isExpired);
   const { dir } = setup.rsync;
   const there = new Set(treesIn(dir));
   const trees = new Map([...state.trees].filter(([name]) => there.has(name)));
@@ -48,7 +48,7 @@ export async function clean(
   const oldTrees = new Map(
     [...there].map((name) => [name, sinceWhen(setup, state.oldTrees.get(name))]),
   );
-  return makeRoom(setup, { files, trees, oldTrees, refused }, isOver);
+  return makeRoom(setup, { files, trees, oldTrees, refused }, isExpired);
 }
 
 /** If the clock was set back, a time in the future would keep files for too long. */
@@ -110,7 +110,7 @@ interface Old {
 export async function makeRoom(
   setup: Setup,
   state: State,
-  isOver: (since: number) => boolean = () => false,
+  isExpired: (since: number) => boolean = () => false,
 ): Promise<Room> {
   const old = oldOnes(setup, state);
   const left = new Set(old);
@@ -120,7 +120,7 @@ export async function makeRoom(
     left.delete(one);
     await yieldToEvents(setup.stop);
   };
-  for (const one of old) if (isOver(one.since)) await remove(one);
+  for (const one of old) if (isExpired(one.since)) await remove(one);
   let shortage: string | undefined;
   let isEarly = false;
   const removeWhile = async (kinds: readonly Old['kind'][], reason: () => string | undefined) => {

@@ -69,16 +69,16 @@ function sourceTime({ notification: { deltas, snapshot }, pathOf }: VersionFiles
   return secondsOf(pathOf(deltas[0] ?? snapshot)) ?? 0;
 }
 
-type Places = Pick<Setup, 'rrdpDir' | 'notification'>;
+type Directories = Pick<Setup, 'rrdpDir' | 'notification'>;
 
-const notificationPath = ({ rrdpDir, notification }: Places): string =>
+const notificationPath = ({ rrdpDir, notification }: Directories): string =>
   join(rrdpDir, notification.fileName);
 
 /**
  * The time of the notification that clients get now; minus one if there is none. Each version gets a
  * later one. Otherwise a client would get 304 for it.
  */
-export const shownTime = (setup: Places): number => secondsOf(notificationPath(setup)) ?? -1;
+export const shownTime = (setup: Directories): number => secondsOf(notificationPath(setup)) ?? -1;
 
 function secondsOf(path: string): number | undefined {
   const found = statSync(path, { throwIfNoEntry: false });

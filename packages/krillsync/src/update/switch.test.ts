@@ -48,7 +48,7 @@ describe('the order of a switch', () => {
     };
     publishAll('0');
     await node.update();
-    let isOver = false;
+    let isExpired = false;
     const seen = new Set<string>();
     const readRsync = async () => {
       const tree = await realpath(join(node.rsyncDir, 'current'));
@@ -63,7 +63,7 @@ describe('the order of a switch', () => {
       seen.add(contents[0] ?? '');
     };
     const reader = (async () => {
-      while (!isOver) {
+      while (!isExpired) {
         await readRsync();
         node.rrdpView();
       }
@@ -72,7 +72,7 @@ describe('the order of a switch', () => {
       publishAll(String(serial));
       await node.update({ thorough: false });
     }
-    isOver = true;
+    isExpired = true;
     await reader;
     expect(seen.size).toBeGreaterThan(5);
   });

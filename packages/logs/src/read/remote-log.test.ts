@@ -33,7 +33,7 @@ let answer: (to: ServerResponse) => Promise<void>;
 
 beforeEach(async () => {
   scratch = temporaryDirectory();
-  const tlsCa = await opensslCertificates({ scratch }).authority('Krill Manager', 3650);
+  const tlsCa = await opensslCertificates({ scratch }).issueCa('Krill Manager', 3650);
   const identity = await identityOf(self, tlsCa, scratch);
   server = await openClusterPort({
     self,

@@ -26,7 +26,7 @@ export function serviceLog({ containers, readLog, clock }: ServiceLogPorts, gone
   /** Containers whose log is being read. */
   const open = new Set<string>();
   /** Runs that had ended when their log was read to its end. */
-  const over = new Set<string>();
+  const endedRuns = new Set<string>();
 
   async function* read(
     container: ContainerState,
@@ -45,12 +45,12 @@ export function serviceLog({ containers, readLog, clock }: ServiceLogPorts, gone
       if (fresh.length > 0) yield fresh;
     }
     // A stream may end before the log does, because the connection may be lost.
-    if (!running) over.add(runOf(container));
+    if (!running) endedRuns.add(runOf(container));
   }
 
   const followOne = async (container: ContainerState, give: Give): Promise<void> => {
     const { id, running } = container;
-    if (open.has(id) || (!running && over.has(runOf(container)))) return;
+    if (open.has(id) || (!running && endedRuns.has(runOf(container)))) return;
     open.add(id);
     try {
       const log = read(container, { follow: true, tail: null, since: null });

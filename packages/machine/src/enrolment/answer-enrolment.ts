@@ -80,7 +80,7 @@ async function obey({ node, nodes, trust, pool }: Enrolment, ports: EnrolmentPor
     await storageTls.turn(trust.tls);
   }
   if (pool !== undefined && (await isStandalone(glusterd)))
-    await glusterd.takePlace(node, pool, () => isAccepted(ports.pool, node));
+    await glusterd.assumeIdentity(node, pool, () => isAccepted(ports.pool, node));
 }
 
 /** For a founder, too. The names come last, because a master takes them for a sign that all is done. */

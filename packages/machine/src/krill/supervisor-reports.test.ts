@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
 import { fault } from '@krillmanager/core';
 import { krillPathsBelow } from '@krillmanager/supervisor/paths';
-import { reportTroubles } from '@krillmanager/supervisor/records';
+import { reportFaults } from '@krillmanager/supervisor/records';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { hasFreshTroubles, readCaReport, readKrillTroubles } from './supervisor-reports.ts';
 
@@ -18,7 +18,7 @@ beforeEach(() => {
 
 const ends = (what: string) => fault('krill-ends', what, 'see its log');
 const report = (...problems: readonly string[]): Promise<void> =>
-  reportTroubles({ ...krillPathsBelow('/'), troubles: file() }, problems.map(ends), []);
+  reportFaults({ ...krillPathsBelow('/'), troubles: file() }, problems.map(ends), []);
 
 test('problems of the supervisor are read while they last', async () => {
   expect(await read()).toEqual(nothing);

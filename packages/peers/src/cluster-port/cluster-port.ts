@@ -34,10 +34,10 @@ const maxStrangers = 128;
 const abandonedMs = 30_000;
 
 /** TLS with certificates on both sides. The cluster's own authority signs each node's address. */
-const secured = ({ key, certificate, authority }: Identity) => ({
+const secured = ({ key, certificate, tlsCa }: Identity) => ({
   key: key.reveal(),
   cert: certificate,
-  ca: authority,
+  ca: tlsCa,
   minVersion: 'TLSv1.3' as const,
 });
 

@@ -18,12 +18,12 @@ import type { NodeCertificates } from '@krillmanager/tls/certificates/openssl-ce
 
 /** The agent's key and certificate, and the authority that it trusts; on the local disk. */
 export interface Identity extends KeyPair {
-  readonly authority: string;
+  readonly tlsCa: string;
 }
 
 const keyFile = `${paths.identity}/key.pem`;
 const certificateFile = `${paths.identity}/certificate.pem`;
-const authorityFile = `${paths.identity}/authority.pem`;
+const tlsCaFile = `${paths.identity}/authority.pem`;
 
 /** Null also if the file has no valid key. A new key then replaces it. */
 async function readKey(local: HostFiles): Promise<Secret | null> {
@@ -39,18 +39,14 @@ async function readKey(local: HostFiles): Promise<Secret | null> {
 export async function readIdentity(local: HostFiles): Promise<Identity | null> {
   const key = await readKey(local);
   const certificate = await local.read(certificateFile);
-  const tlsCa = await local.read(authorityFile);
+  const tlsCa = await local.read(tlsCaFile);
   if (key === null || certificate === null || tlsCa === null) return null;
   if (!isPair(certificate, key.reveal())) return null;
-  return { key, certificate, authority: tlsCa };
+  return { key, certificate, tlsCa };
 }
 
 /** Whether the certificate fits this node, its key and authority, and need not be renewed yet. */
-export function isGood(
-  { key, certificate, authority: tlsCa }: Identity,
-  ip: Ip,
-  nowMs: number,
-): boolean {
+export function isGood({ key, certificate, tlsCa }: Identity, ip: Ip, nowMs: number): boolean {
   // In this order, because only a valid pair can be inspected.
   if (!isPair(certificate, key.reveal()) || !isSignedBy(tlsCa, certificate)) return false;
   const facts = inspectCertificate(certificate);
@@ -72,21 +68,21 @@ export interface IdentityPorts {
 export async function keepIdentity(ports: IdentityPorts, ip: Ip): Promise<Identity | null> {
   const { local, volume, nodeCertificates, clock } = ports;
   const identity = await readIdentity(local);
-  const tlsCa = await volume.read(onVolume.authority);
+  const tlsCa = await volume.read(onVolume.tlsCa);
   if (tlsCa === null) return identity;
-  if (identity?.authority === tlsCa && isGood(identity, ip, clock.now())) return identity;
-  const authorityKey = await volume.read(onVolume.authorityKey);
+  if (identity?.tlsCa === tlsCa && isGood(identity, ip, clock.now())) return identity;
+  const tlsCaKey = await volume.read(onVolume.tlsCaKey);
   // `replace-keys` may be between the two files.
-  if (authorityKey === null || !isPair(tlsCa, authorityKey)) return identity;
+  if (tlsCaKey === null || !isPair(tlsCa, tlsCaKey)) return identity;
   // An authority is replaced if a stranger may have read the keys.
   const keepsKey = identity !== null && isSignedBy(tlsCa, identity.certificate);
   const key = keepsKey ? identity.key : await nodeCertificates.newKey();
-  const signer = { certificate: tlsCa, key: new Secret(authorityKey) };
+  const signer = { certificate: tlsCa, key: new Secret(tlsCaKey) };
   const request = await nodeCertificates.request(key, ip);
   const certificate = await nodeCertificates.sign(signer, request, ip, certificateDays.agent);
   // The certificate is written last, because it marks the identity as complete.
   if (!keepsKey) await local.write(keyFile, key.reveal(), rootOnly);
-  await local.write(authorityFile, tlsCa, rootOnly);
+  await local.write(tlsCaFile, tlsCa, rootOnly);
   await local.write(certificateFile, certificate, rootOnly);
-  return { key, certificate, authority: tlsCa };
+  return { key, certificate, tlsCa };
 }

@@ -7,5 +7,5 @@ export async function identityOf(ip: Ip, by: KeyPair, scratch: string): Promise<
   const certificates = nodeCertificates(scratch);
   const key = await certificates.newKey();
   const certificate = await certificates.sign(by, await certificates.request(key, ip), ip, 90);
-  return { key, certificate, authority: by.certificate };
+  return { key, certificate, tlsCa: by.certificate };
 }

@@ -7,10 +7,10 @@
 
 import {
   type Brick,
-  copyState,
   hasFault,
   type Ip,
   ipOfHost,
+  replicaState,
   shutOutIn,
   UserError,
 } from '@krillmanager/core';
@@ -81,7 +81,7 @@ function checkHeal(node: Ip, pendingFiles: number | null, view: DrainView): read
 const findHealProblemsOfOthers = (node: Ip, { nodes, status }: DrainView): readonly string[] =>
   nodes
     .filter((ip) => {
-      const state = ip === node ? null : copyState(ip, status);
+      const state = ip === node ? null : replicaState(ip, status);
       // Wait for a brick that is behind only if just a link is shut out. If the node's brick is out
       // of the volume altogether, it cannot heal the others, and the wait would never end.
       return state === 'incomplete' || (state === 'behind' && shutOutIn(status)?.kind === 'link');
@@ -97,7 +97,7 @@ function findHealProblems(
   const isAllUp = storage?.online.length === storage?.volume.bricks.length;
   if (pendingFiles === null && isAllUp) return ['a brick does not say what it lacks'];
   return nodes
-    .filter((ip) => copyState(ip, status) === 'incomplete')
+    .filter((ip) => replicaState(ip, status) === 'incomplete')
     .map((ip) => `the brick on ${ip} is not complete yet`);
 }
 

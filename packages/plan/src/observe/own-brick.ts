@@ -1,9 +1,9 @@
 import {
   type Agents,
   type ClusterSettings,
-  copyState,
   type Ip,
   ownAddress,
+  replicaState,
   statusOfAll,
 } from '@krillmanager/core';
 
@@ -17,5 +17,5 @@ export async function hasGoodBrick(
 ): Promise<boolean> {
   const self = ownAddress(nodes, addresses());
   if (self === null || self === storage.arbiter) return false;
-  return copyState(self, await statusOfAll(nodes, agents)) === 'good';
+  return replicaState(self, await statusOfAll(nodes, agents)) === 'good';
 }

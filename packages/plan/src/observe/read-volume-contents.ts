@@ -100,7 +100,7 @@ export async function isKrillCertified({
   certificates,
 }: Pick<Ports, 'files' | 'certificates'>) {
   const certificate = await files.read(onVolume.krillCertificate);
-  const tlsCa = await files.read(onVolume.authority);
+  const tlsCa = await files.read(onVolume.tlsCa);
   if (certificate === null || tlsCa === null) return false;
   return certificates.isSignedBy(tlsCa, certificate);
 }

@@ -132,7 +132,7 @@ test.each([
     status: new Map([report(h1, data), report(h3, arbiter)]),
     volume: { ...desired.volume, status: 'started', arbiter: true },
   };
-  const { check } = recovery({ lost: [h2], epoch: 2, isLastCopy: true });
+  const { check } = recovery({ lost: [h2], epoch: 2, isLastBrick: true });
   expect(check(observed, { ...desired, nodes: [h1, h3] }).map(({ message }) => message)).toEqual(
     text === null ? [] : [expect.stringContaining(text)],
   );

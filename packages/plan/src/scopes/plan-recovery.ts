@@ -23,13 +23,13 @@
 
 import {
   type Brick,
-  copyState,
   finding,
   hasFault,
   hostName,
   type Ip,
   inNoSwarm,
   ipOfHost,
+  replicaState,
   type UserError,
 } from '@krillmanager/core';
 import { checkGlusterVersion, checkRelease } from '../checks/check-node.ts';
@@ -55,7 +55,7 @@ export interface Recovery {
   /** The epoch that begins. Servers that know an older one are out of date. */
   readonly epoch: number;
   /** `--last-copy`: the operator accepts an incomplete brick. */
-  readonly isLastCopy?: boolean;
+  readonly isLastBrick?: boolean;
 }
 
 export const recovery = (request: Recovery): CommandScope => ({
@@ -162,7 +162,7 @@ function hasRunningBrick({ online, status }: Observed, ip: Ip): boolean {
 function checkOwnBrick(
   observed: Observed,
   desired: Desired,
-  { lost, isLastCopy = false }: Recovery,
+  { lost, isLastBrick = false }: Recovery,
 ): readonly UserError[] {
   const { self, volume } = observed;
   // An arbiter, which is the last brick, has no data.
@@ -174,7 +174,7 @@ function checkOwnBrick(
     });
   }
   const completeNodes = nodesWithData.filter((ip) => hasCompleteBrick(observed, ip));
-  const eligibleNodes = completeNodes.length === 0 && isLastCopy ? nodesWithData : completeNodes;
+  const eligibleNodes = completeNodes.length === 0 && isLastBrick ? nodesWithData : completeNodes;
   if (eligibleNodes.length === 0) {
     return finding(
       `the brick on ${nodesWithData.join(', ')} was never completely filled, so it may lack any file`,
@@ -202,7 +202,7 @@ function checkSurvivingArbiter(observed: Observed, desired: Desired): readonly U
   const arbiter = desired.nodes.find((ip) => ip === brickNodes.at(-1));
   const lostNode = brickNodes.find((ip) => !desired.nodes.includes(ip));
   if (arbiter === undefined || lostNode === undefined) return [];
-  const isStale = copyState(self, status) === 'behind' || isKnownIncomplete(observed, self);
+  const isStale = replicaState(self, status) === 'behind' || isKnownIncomplete(observed, self);
   if (!isStale && !isKnownIncomplete(observed, arbiter)) return [];
   const cause = isStale
     ? `the brick on ${self} lacks changes that only ${lostNode} has`
@@ -233,7 +233,7 @@ const notLostHint =
   'see "krillmanager status"; "krillmanager init" with another list of servers removes those that are gone';
 
 const isKnownIncomplete = ({ status }: Observed, ip: Ip): boolean =>
-  copyState(ip, status) === 'incomplete';
+  replicaState(ip, status) === 'incomplete';
 
 /** A brick whose agent does not answer counts as neither complete nor incomplete. */
 const hasCompleteBrick = (observed: Observed, ip: Ip): boolean =>

@@ -10,7 +10,7 @@ async function found(connectsAtMs: number, more = {}) {
   const create = async (path: string) => void created.push(`${path} at ${nowMs}`);
   const ports = {
     files: { read: async () => null, directory: create, write: create },
-    mount: { copies: async () => (nowMs < connectsAtMs ? ['a', 'b'] : ['a', 'b', 'c']) },
+    mount: { connectedBricks: async () => (nowMs < connectsAtMs ? ['a', 'b'] : ['a', 'b', 'c']) },
     clock: {
       now: () => nowMs,
       sleep: async (ms: number) => {

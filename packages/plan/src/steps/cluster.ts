@@ -197,28 +197,28 @@ export async function publishCertificate(
 
 /** The cluster's own certificate authority, created when it is first needed. */
 export async function ensureTlsCa(ports: CertificatePorts): Promise<KeyPair> {
-  const certificate = await ports.files.read(onVolume.authority);
-  const key = await ports.files.read(onVolume.authorityKey);
+  const certificate = await ports.files.read(onVolume.tlsCa);
+  const key = await ports.files.read(onVolume.tlsCaKey);
   if (certificate !== null && key !== null) return { certificate, key: new Secret(key) };
   return createTlsCa(ports);
 }
 
 async function createTlsCa({ files, certificates }: CertificatePorts): Promise<KeyPair> {
   // Remove the old certificate first, so that a crash cannot leave it beside the new key.
-  await files.remove(onVolume.authority);
-  const pair = await certificates.authority(tlsCaName, certificateDays.authority);
-  await files.write(onVolume.authorityKey, pair.key.reveal(), rootOnly);
-  await files.write(onVolume.authority, pair.certificate, readableToAll);
+  await files.remove(onVolume.tlsCa);
+  const pair = await certificates.issueCa(tlsCaName, certificateDays.tlsCa);
+  await files.write(onVolume.tlsCaKey, pair.key.reveal(), rootOnly);
+  await files.write(onVolume.tlsCa, pair.certificate, readableToAll);
   return pair;
 }
 
 /**
  * Renews the TLS CA's certificate with the same key and name, so clients can still use the old one.
  */
-export async function renewAuthority({ files, certificates }: CertificatePorts): Promise<void> {
-  const key = await files.read(onVolume.authorityKey);
+export async function renewTlsCa({ files, certificates }: CertificatePorts): Promise<void> {
+  const key = await files.read(onVolume.tlsCaKey);
   if (key === null) return;
-  const { authority: days } = certificateDays;
-  const { certificate } = await certificates.authority(tlsCaName, days, new Secret(key));
-  await files.write(onVolume.authority, certificate, readableToAll);
+  const { tlsCa: days } = certificateDays;
+  const { certificate } = await certificates.issueCa(tlsCaName, days, new Secret(key));
+  await files.write(onVolume.tlsCa, certificate, readableToAll);
 }

@@ -36,8 +36,8 @@ type ReadBackup = (path: string) => Promise<string | null>;
 const replaceableFiles = {
   [onVolume.krillToken]: krillOnly,
   [onVolume.krillUsers]: krillOnly,
-  [onVolume.authorityKey]: rootOnly,
-  [onVolume.authority]: readableToAll,
+  [onVolume.tlsCaKey]: rootOnly,
+  [onVolume.tlsCa]: readableToAll,
   [onVolume.certificateKey]: rootOnly,
   [onVolume.certificate]: readableToAll,
   [onVolume.acmeThumbprint]: readableToAll,
@@ -75,13 +75,10 @@ export async function inheritSecrets(
 ) {
   const { files } = ports;
   await inheritLogins(readBackup, ports);
-  const [tlsCa, key] = [
-    await readBackup(onVolume.authority),
-    await readBackup(onVolume.authorityKey),
-  ];
+  const [tlsCa, key] = [await readBackup(onVolume.tlsCa), await readBackup(onVolume.tlsCaKey)];
   if (tlsCa === null || key === null) return;
-  await files.write(onVolume.authorityKey, key, rootOnly);
-  await files.write(onVolume.authority, tlsCa, readableToAll);
+  await files.write(onVolume.tlsCaKey, key, rootOnly);
+  await files.write(onVolume.tlsCa, tlsCa, readableToAll);
   const { mode } = settings.tls;
   const acmeState = await readRecord(files, onVolume.acmeState, acmeStateSchema);
   // Keep a current certificate from the operator or from ACME, because clients trust it already.

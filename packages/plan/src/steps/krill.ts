@@ -228,7 +228,7 @@ async function ensureKrillCertificate(ports: Ports): Promise<void> {
 export async function issueKrillCertificate(ports: CertificatePorts): Promise<void> {
   const tlsCa = await ensureTlsCa(ports);
   // Krill loads a new certificate only at a restart, so this one gets the long lifetime of the CA.
-  const days = certificateDays.authority;
+  const days = certificateDays.tlsCa;
   const pair = await ports.certificates.server(tlsCa, [krillTlsName], days);
   await ports.files.write(onVolume.krillKey, pair.key.reveal(), krillOnly);
   await ports.files.write(onVolume.krillCertificate, pair.certificate, krillOnly);

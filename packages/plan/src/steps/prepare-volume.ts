@@ -17,7 +17,7 @@ const connectTimeoutMs = 20_000;
 export async function prepareVolume({ ports, desired, progress }: StepContext): Promise<void> {
   const { mount, files, clock } = ports;
   const isConnected = async (): Promise<boolean> => {
-    if ((await mount.copies()).length >= desired.volume.bricks.length) return true;
+    if ((await mount.connectedBricks()).length >= desired.volume.bricks.length) return true;
     progress('waiting until the mount is connected to all bricks');
     return false;
   };

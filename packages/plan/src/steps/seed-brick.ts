@@ -14,13 +14,13 @@
 import {
   answersOf,
   type Brick,
-  copyState,
   type Ip,
   ipOfHost,
   messageOf,
   type NodeFacts,
   onVolume,
   readRecord,
+  replicaState,
   rootOnly,
   type SeedOrder,
   type SeedProgress,
@@ -89,7 +89,7 @@ async function orderSeed(
     return false;
   const statusByNode = await statusOfAll(nodes, agents);
   const hasCompleteBrick = (ip: Ip): boolean =>
-    ip !== settings.storage.arbiter && copyState(ip, statusByNode) === 'good';
+    ip !== settings.storage.arbiter && replicaState(ip, statusByNode) === 'good';
   const source = nodes.find((ip) => ip !== target && hasCompleteBrick(ip));
   if (source === undefined) throw new Error('no other brick is known to be complete');
   const order: SeedOrder = { id: String(clock.now()), from: source, to: target, lost: lostNode };

@@ -237,7 +237,7 @@ async function awaitClientsConnected(
   };
   await until(areConnected, {
     clock,
-    timeoutMs: timeoutsMs.copyConnected,
+    timeoutMs: timeoutsMs.brickConnected,
     everyMs: 1000,
     what: `every node to use all bricks of volume ${volume}`,
     hint: `no brick was removed; run this command again. If a node still uses too few bricks, kill the process "glusterfs" that serves ${paths.volume} there: its agent mounts the volume again`,

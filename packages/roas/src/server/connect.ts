@@ -6,7 +6,7 @@ import { gunzip } from 'node:zlib';
 import { mebibyte, messageOf, minuteMs, type Secret, UserError } from '@krillmanager/core';
 import { errorCode } from '@krillmanager/host/files/read-text';
 import { askHttp } from '@krillmanager/host/network/http';
-import { type KrillApi, KrillRefusal, krillApi, overHttp } from '@krillmanager/krill-api';
+import { type KrillApi, KrillApiError, krillApi, overHttp } from '@krillmanager/krill-api';
 
 export interface ServerAccess {
   /** Without a slash at its end. */
@@ -86,13 +86,13 @@ async function logIn(
   const credentials = Buffer.from(`${user}:${secret.reveal()}`).toString('base64');
   const answer = await transport(`Basic ${credentials}`, loginTimeoutMs)('/auth/login', 'POST');
   const token = /"token": ?"([!#-~]+)"/.exec(answer.toString())?.[1];
-  if (token === undefined) throw new KrillRefusal(404, 'its answer has no token');
+  if (token === undefined) throw new KrillApiError(404, 'its answer has no token');
   return token;
 }
 
 function explainLogin({ url, user }: ServerAccess, cause: unknown): UserError {
   const failure = (message: string, hint: string) => new UserError(message, { hint, cause });
-  if (!(cause instanceof KrillRefusal)) {
+  if (!(cause instanceof KrillApiError)) {
     const code = errorCode(cause) ?? '';
     return /CERT|SELF_SIGNED|UNABLE_TO_VERIFY/.test(code)
       ? failure(`the TLS certificate of ${url} is not trusted: ${messageOf(cause)}`, tlsHint)

@@ -117,7 +117,7 @@ function readCertifiedPayload(der: Buffer): Payloads | undefined {
   const extensions = readExtensions(der, fields.at(-1));
   const [ip, as] = [extensions.get(ipResources), extensions.get(asResources)];
   const constraints = extensions.get(basicConstraints);
-  if (constraints && isAuthority(constraints)) {
+  if (constraints && isCa(constraints)) {
     if ((!ip && !as) || inherits(ip) || inherits(as)) return undefined;
     return {
       what: 'CA certificates',
@@ -147,7 +147,7 @@ export function readExtensions(
 }
 
 /** { cA BOOLEAN DEFAULT FALSE, … } */
-function isAuthority(der: Buffer): boolean {
+function isCa(der: Buffer): boolean {
   const flag = childAt(der, readElement(der, 0, der.length), 0);
   return flag?.tag === tags.boolean && der[flag.start] === 0xff;
 }

@@ -10,7 +10,7 @@ import { type FSWatcher, watch } from 'node:fs';
 import { lstat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { oneAtATime } from '@krillmanager/core';
-import { partsOf } from '@krillmanager/host';
+import { segmentsOf } from '@krillmanager/host';
 
 interface Watched {
   readonly watcher: FSWatcher;
@@ -78,7 +78,7 @@ export function brickWatch(
   };
 
   const begin = async (directory: string): Promise<void> => {
-    const parts = partsOf(directory);
+    const parts = segmentsOf(directory);
     let parent: string | null = null;
     for (const path of ['', ...parts.map((_, index) => parts.slice(0, index + 1).join('/'))]) {
       // After this call the kernel has the name cached, so a stalled disk cannot block `watch`.

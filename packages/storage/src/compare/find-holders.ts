@@ -1,9 +1,9 @@
 import type { Agents, ClusterSettings } from '@krillmanager/core';
 import {
   type Answers,
-  copyState,
   faultsOf,
   type Ip,
+  replicaState,
   statusOfAll,
   UserError,
 } from '@krillmanager/core';
@@ -43,7 +43,7 @@ export function whyUnsettled(node: Ip, answers: Answers, mayBeBehind: boolean): 
   if (statuses.some(({ shutOut }) => shutOut?.nodes.includes(node))) return 'is shut out';
   const { storage = 'down' } = answers.get(node) ?? {};
   if (storage !== 'ok' && storage !== 'healing') return 'is down or cut off';
-  const state = copyState(node, answers);
+  const state = replicaState(node, answers);
   const isKnown = statuses.every(({ brick }) => brick?.aheadOf !== null);
   if (!isKnown || (state !== 'good' && state !== 'behind')) return 'is in an unknown state';
   return state === 'behind' && !mayBeBehind ? 'is behind' : null;

@@ -2,11 +2,11 @@ import { randomUUID } from 'node:crypto';
 import { expect, test } from '@jest/globals';
 import { type HostFiles, parseIp, type Units } from '@krillmanager/core';
 import {
+  assumeIdentity,
   familyIn,
   forgetPool,
   glusterd,
   opVersionIn,
-  takePlace,
   uuidIn,
   withFamily,
   withGlusterdOptions,
@@ -108,7 +108,13 @@ test('a new server gets the identity of the lost one, and its peers', async () =
     events.push('asked');
     return events.filter((event) => event === 'asked').length > 1;
   };
-  await takePlace(b, { opVersion: 100_000, members }, isAccepted, { write, directory, list }, run);
+  await assumeIdentity(
+    b,
+    { opVersion: 100_000, members },
+    isAccepted,
+    { write, directory, list },
+    run,
+  );
   // The second restart has to wait for the peers.
   const seen = events.filter((event) => ['start', 'asked'].includes(event));
   expect(seen).toEqual(['start', 'asked', 'asked', 'start']);

@@ -90,7 +90,7 @@ export const glusterd = (files: HostFiles, units: Units): Glusterd => ({
   opVersion: async () => opVersionIn((await files.read(identityFile)) ?? ''),
   isPooled: async () => (await listRecords(files, 'peers')).length > 0,
   volumes: () => listRecords(files, 'vols'),
-  takePlace: (self, pool, isAccepted) => takePlace(self, pool, isAccepted, files),
+  assumeIdentity: (self, pool, isAccepted) => assumeIdentity(self, pool, isAccepted, files),
   forgetPool: () => forgetPool(files),
   hasFailed: async () => {
     // The agent asks every 10 s, and a question to systemd starts a process.
@@ -162,7 +162,7 @@ export const forgetPool = (files: Pick<HostFiles, 'remove'>, run: Run = runComma
  * cannot remove the server while it has a brick.
  * @param self the address of the lost server, which this server has now
  */
-export async function takePlace(
+export async function assumeIdentity(
   self: Ip,
   { opVersion, members }: PoolRecord,
   isAccepted: () => Promise<boolean>,

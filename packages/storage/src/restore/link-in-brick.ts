@@ -4,7 +4,7 @@ import { krillUid, onVolume, paths } from '@krillmanager/core';
 import { confinedFiles, syncFileSystem, withoutLinks } from '@krillmanager/host';
 import { gfidLinkOf, uuidOf } from '../brick/brick-layout.ts';
 
-interface Places {
+interface Directories {
   readonly brick: string;
   readonly volume: string;
 }
@@ -16,7 +16,7 @@ interface Places {
  * @returns the paths of `onVolume.restoreLinks` that it has left out
  */
 export async function linkInBrick(
-  { brick, volume }: Places = paths,
+  { brick, volume }: Directories = paths,
   uid: number = krillUid,
 ): Promise<readonly string[]> {
   const list = await confinedFiles(volume).read(onVolume.restoreLinks);

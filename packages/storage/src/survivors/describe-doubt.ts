@@ -1,7 +1,7 @@
 import { count } from '@krillmanager/core';
-import type { Doubt, Holding, RepairPlan } from './plan-repair.ts';
+import type { Holding, RepairPlan, UnresolvedDifference } from './plan-repair.ts';
 
-const causes: Readonly<Record<Doubt['cause'], string>> = {
+const causes: Readonly<Record<UnresolvedDifference['cause'], string>> = {
   'each-lacks-changes': 'each of them has missed changes that another has',
   'only-absent-has-data': 'only the absent brick has the content of all changes',
   'no-known-cause': 'nothing shows that it was deleted, so a disk may have lost it',

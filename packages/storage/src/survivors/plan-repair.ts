@@ -36,7 +36,7 @@ export interface AreaRepair {
 }
 
 /** A difference that the evidence does not decide. */
-export interface Doubt {
+export interface UnresolvedDifference {
   readonly path: string;
   readonly cause:
     | 'each-lacks-changes'
@@ -57,7 +57,7 @@ export interface Holding {
 
 export interface RepairPlan {
   readonly repairs: readonly AreaRepair[];
-  readonly doubts: readonly Doubt[];
+  readonly doubts: readonly UnresolvedDifference[];
   /** For the operator's choice. Empty without a doubt. */
   readonly holdings: readonly Holding[];
   /** Entries with marks between the survivors, in areas that are equal. These marks are outdated. */
@@ -134,7 +134,7 @@ type Evidence = ReturnType<typeof weigh>;
 
 interface Verdict {
   readonly repair: AreaRepair | null;
-  readonly doubts: readonly Doubt[];
+  readonly doubts: readonly UnresolvedDifference[];
   /** The source differs from a sink, perhaps only for a moment. */
   readonly isChanging: boolean;
 }
@@ -174,7 +174,9 @@ function judgeArea(evidence: Evidence, area: string, paths: readonly string[]): 
   // Bricks that blame each other, and yet are equal, have all changes.
   const doubts =
     blockedSource?.doubtful ??
-    (candidates[0]?.lasting ?? [{ path: area }]).map(({ path }): Doubt => ({ path, cause }));
+    (candidates[0]?.lasting ?? [{ path: area }]).map(
+      ({ path }): UnresolvedDifference => ({ path, cause }),
+    );
   return { repair: null, doubts, isChanging: false };
 }
 
@@ -210,8 +212,10 @@ function tryAsSource(evidence: Evidence, comparison: Comparison, paths: readonly
     differences: ruled('follow'),
     corrupt: ruled('corrupt'),
     doubtful: [
-      ...ruled('damaged').map(({ path }): Doubt => ({ path, cause: 'damaged' })),
-      ...ruled('doubt').map(({ path }): Doubt => ({ path, cause: 'no-known-cause' })),
+      ...ruled('damaged').map(({ path }): UnresolvedDifference => ({ path, cause: 'damaged' })),
+      ...ruled('doubt').map(
+        ({ path }): UnresolvedDifference => ({ path, cause: 'no-known-cause' }),
+      ),
     ],
     isChanging: all.some((each) => rulings.get(each) !== 'corrupt'),
     /** Of several sources, the first of these that differs decides. Boot order is none of them. */

@@ -23,7 +23,7 @@ export function survivorPorts(machine: AskingMachine & { readonly mount: VolumeM
   const ask = requestNode(machine);
   return {
     find: async (): Promise<RunningBricks> => {
-      const connectedNodes = (await machine.mount.copies()).map((brick) =>
+      const connectedNodes = (await machine.mount.connectedBricks()).map((brick) =>
         ipOfHost(brick.replace(/:.*/, '')),
       );
       const bricks = [...(await orWhenMissing(new Map<Ip, string>(), readBrickIds()))].toSorted();

@@ -29,7 +29,7 @@ function keeperOf(given: object) {
   const pass = async (seconds: number) => {
     for (const end = now + seconds * 1000; now < end; now += 1000) {
       const localState = { settings: { nodes, drained: state.drained } };
-      keeper.changeStorage({ isIdle: state.idle });
+      keeper.changeStorage({ isBrickDown: state.idle });
       await keeper.poll({ localState, addresses: [nodes[0]] } as unknown as NodeView);
     }
   };

@@ -19,7 +19,7 @@ const idleMs = 15_000;
  */
 export function restartGlusterd(ports: StorageTaskPorts): Task {
   const { glusterd, pool, log, actions, state } = ports;
-  const graceMs = (): number => (state.storage.isIdle ? idleMs : 0);
+  const graceMs = (): number => (state.storage.isBrickDown ? idleMs : 0);
   const everyMs = (count: number): number =>
     Math.max(graceMs(), backOff(10_000, 10 * minuteMs)(count));
 
@@ -40,19 +40,19 @@ export function restartGlusterd(ports: StorageTaskPorts): Task {
       selfOf(view) !== null &&
       !isDrained(view) &&
       actions.permits('glusterd-restart') &&
-      (state.storage.isIdle || glusterd.hasFailed().catch(() => false)),
+      (state.storage.isBrickDown || glusterd.hasFailed().catch(() => false)),
     firstAfterMs: graceMs,
     retryMs: everyMs,
     run: async (view) => {
       const self = selfOf(view);
-      if (self === null || (state.storage.isIdle && !(await isStillIdle(self)))) return;
+      if (self === null || (state.storage.isBrickDown && !(await isStillIdle(self)))) return;
       if (await glusterd.hasDamagedPeers()) {
         log("writing glusterd's damaged peer files anew");
         const others = settingsOf(view).nodes.filter((ip) => ip !== self);
         await glusterd.writePeers(await askPeers(ports, others));
       }
       // Unlike "gluster volume start force", this starts no brick on another server, nor an empty one.
-      const cause = state.storage.isIdle ? 'the brick does not run' : 'glusterd has failed';
+      const cause = state.storage.isBrickDown ? 'the brick does not run' : 'glusterd has failed';
       actions.record('glusterd-restart', `starting glusterd and its brick again: ${cause}`);
       await glusterd.restart();
     },

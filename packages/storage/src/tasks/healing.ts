@@ -24,8 +24,8 @@ export function keepHealing({ pool, monotonicMs, actions, state }: StorageTaskPo
 
   const run = async (): Promise<Findings> => {
     const [bricks, nowMs] = [state.storage.bricks, monotonicMs()];
-    const isOver = standstill !== null && !isFresh(nowMs - standstill.seenMs, returnTimeoutMs);
-    if (isOver || bricks?.healPending === 0) standstill = null;
+    const hasEnded = standstill !== null && !isFresh(nowMs - standstill.seenMs, returnTimeoutMs);
+    if (hasEnded || bricks?.healPending === 0) standstill = null;
     // A brick that is down is a fault of its own.
     if (bricks !== null && bricks.online === bricks.count && bricks.healPending !== 0) {
       standstill ??= { entries: bricks.healPending, sinceMs: nowMs, seenMs: nowMs };

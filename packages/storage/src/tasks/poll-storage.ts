@@ -35,7 +35,7 @@ interface PollResult {
   /** Every brick is online and complete. */
   readonly isWhole: boolean;
   /** glusterd says that this node's brick does not run, although it was complete. */
-  readonly isIdle: boolean;
+  readonly isBrickDown: boolean;
   readonly volume: VolumeState | null;
   /** The bricks, if this agent asked glusterd for all. */
   readonly bricks: BrickCounts | null;
@@ -71,7 +71,7 @@ export async function pollStorage(
       health: 'absent',
       allRun: false,
       isWhole: false,
-      isIdle: false,
+      isBrickDown: false,
       volume: null,
       bricks: null,
       unhealedEntries: 0,
@@ -103,7 +103,7 @@ export async function pollStorage(
     health: health === 'down' && isAnswering && rejected.length > 0 ? 'rejected' : health,
     allRun,
     isWhole,
-    isIdle:
+    isBrickDown:
       isComplete &&
       volume.status === 'started' &&
       hasBrick(report, view) &&

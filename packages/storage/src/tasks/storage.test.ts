@@ -277,7 +277,7 @@ test('a copy that does not run is noticed while the volume lacks its quorum', as
     false,
   );
   await settled();
-  expect(watch.ports.state.storage).toMatchObject({ health: 'down', isIdle: true });
+  expect(watch.ports.state.storage).toMatchObject({ health: 'down', isBrickDown: true });
 });
 
 test.each([

@@ -49,9 +49,9 @@ export function storageTasks(
     retryMs: faultPollMs,
     run: async (view) => {
       const result = await pollStorage(ports, view, isChosen('lowest-address', view));
-      const { health, bricks, isIdle, allRun, volume, writeFailure, rejected } = result;
+      const { health, bricks, isBrickDown, allRun, volume, writeFailure, rejected } = result;
       if (health !== state.storage.health) log(`storage: ${health}`);
-      state.storage = { health, bricks, isIdle, allRun, replicaCount: volume?.bricks.length };
+      state.storage = { health, bricks, isBrickDown, allRun, replicaCount: volume?.bricks.length };
       allowedIps = volume?.options['auth.allow']?.split(',') ?? [];
       isSettled = result.isWhole && (health === 'ok' || health === 'client');
       const faults = [
@@ -65,7 +65,7 @@ export function storageTasks(
     explain: ({ times }) => {
       // If glusterd is busy once, the brick does not count as down. After that, `brick-down` tells it.
       const health = times > 1 ? 'down' : state.storage.health;
-      state.storage = { ...state.storage, health, bricks: null, isIdle: false };
+      state.storage = { ...state.storage, health, bricks: null, isBrickDown: false };
       return {};
     },
   };

@@ -8,7 +8,7 @@ import {
   type HeldLock,
   type LockHolder,
   lockFile,
-  partsOf,
+  segmentsOf,
 } from '@krillmanager/host';
 import { parseLine, type VolumeReply, type VolumeRequest } from './volume-child.ts';
 
@@ -48,7 +48,7 @@ async function answer(volume: Volume, { op, args }: VolumeRequest): Promise<Volu
     const [path, holder] = args;
     if (op === 'lookUp')
       return {
-        value: await lstat(join(volume.root, ...partsOf(path))).then(() => null, errorCode),
+        value: await lstat(join(volume.root, ...segmentsOf(path))).then(() => null, errorCode),
       };
     if (volume.mounted) await assertMounted(volume.root);
     if (op === 'lock') return { value: await takeLock(volume, path, holder as LockHolder) };
@@ -65,7 +65,7 @@ async function takeLock({ root, locks }: Volume, path: string, holder: LockHolde
     ?.release()
     .catch(() => undefined);
   locks.delete(path);
-  const attempt = await lockFile(join(root, ...partsOf(path)), holder).tryLock();
+  const attempt = await lockFile(join(root, ...segmentsOf(path)), holder).tryLock();
   if (!attempt.held) return attempt;
   locks.set(path, attempt);
   return null;

@@ -1,6 +1,6 @@
 import type { VolumeFiles } from '@krillmanager/core';
 import type { Argv } from '@krillmanager/host';
-import { partsOf } from '@krillmanager/host';
+import { segmentsOf } from '@krillmanager/host';
 import {
   startVolumeChild,
   type VolumeChild,
@@ -49,7 +49,7 @@ function requestSender({ root, child, timeoutMs = callTimeoutMs }: VolumeFilesOp
   };
 
   return async (request: VolumeRequest) => {
-    partsOf(request.args[0]);
+    segmentsOf(request.args[0]);
     if (stuckChildren.size >= maxStuck)
       throw volumeError(root, request, `${stuckChildren.size} earlier calls hang`);
     if (currentChild === null || !currentChild.isAlive()) currentChild = startVolumeChild(child);

@@ -42,7 +42,7 @@ const notMountedCode = 32;
 export function volumeMount(heldMs: number = releaseMs): VolumeMount {
   const path = paths.volume;
   const probe = mountProbe(path);
-  const connectedBricks = connectedBricksProbe(path);
+  const probeBricks = connectedBricksProbe(path);
   const mountedSince = rememberedSince(mountUnit);
   const monotonicMs = () => performance.now();
   const served = async () => (await clientsOf(path)).length > 0;
@@ -107,10 +107,10 @@ export function volumeMount(heldMs: number = releaseMs): VolumeMount {
     return true;
   };
 
-  const copies = async (): Promise<readonly string[]> =>
-    (await readMount())?.type === volumeType ? connectedBricks() : [];
+  const connectedBricks = async (): Promise<readonly string[]> =>
+    (await readMount())?.type === volumeType ? probeBricks() : [];
 
-  return { state, mount, unmount, endSilent, copies };
+  return { state, mount, unmount, endSilent, connectedBricks };
 }
 
 const notMounted: MountState = { mounted: false, answering: false, sinceMs: 0 };

@@ -17,7 +17,7 @@ import {
 import { monotonicMs } from '@krillmanager/host';
 import type { KrillApi, RevocationWait } from '@krillmanager/krill-api';
 import type { KrillPaths } from '../paths.ts';
-import { readGuarded } from '../records.ts';
+import { readVolumeRecord } from '../records.ts';
 
 /** The `max-age` of our notification. The rsync tree follows sooner. */
 const cacheMs = minuteMs;
@@ -66,7 +66,7 @@ export function oldKeyRevoker({ api, paths, repository, log }: Krill, nowMs = mo
 
   return async (): Promise<{ faults: Fault[]; notes: string[] }> => {
     const { waits, version } = await api.revocationWaits();
-    const served = await readGuarded(paths.served, servedVersionsSchema).catch(() => null);
+    const served = await readVolumeRecord(paths.served, servedVersionsSchema).catch(() => null);
     progressOf = new Map(waits.map(idOf).map((id) => [id, progressOf.get(id) ?? {}]));
     const oldestFirst = waits.toSorted((a, b) => Date.parse(a.since) - Date.parse(b.since));
     const byReason = Map.groupBy(oldestFirst, (wait) => whyWait(wait, version, served));

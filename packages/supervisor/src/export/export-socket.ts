@@ -11,7 +11,7 @@ import { freezeOf } from './freeze.ts';
  * Gives exports of Krill's data to this node's agent and to root, over a socket, while Krill runs.
  * @param over aborted when Krill has exited
  */
-export function openExportPort(
+export function openExportSocket(
   { paths, log }: Pick<Supervision, 'paths' | 'log'>,
   krill: KrillProcess,
   signal: AbortSignal,

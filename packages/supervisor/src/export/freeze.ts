@@ -15,9 +15,9 @@ export const freezeOf =
     const release = (): boolean => {
       clearTimeout(late);
       krill.thaw();
-      const wasStill = still;
+      const wasFrozen = still;
       still = false;
-      return wasStill;
+      return wasFrozen;
     };
     const late = setTimeout(release, timeoutMs);
     krill.freeze();

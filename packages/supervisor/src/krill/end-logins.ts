@@ -47,6 +47,6 @@ export async function endOutdatedLogins(
   for (const name of isOutdated ? keyFiles : [])
     await rm(join(directory, name), { recursive: true });
   // Its sync also makes the removal durable, before the new list has its name.
-  await writeDurably(list, current.join('\n'), { mode: 0o600, wanted: signal });
+  await writeDurably(list, current.join('\n'), { mode: 0o600, signal: signal });
   return isOutdated && keyFiles.length > 0;
 }

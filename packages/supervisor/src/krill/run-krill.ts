@@ -11,18 +11,18 @@ import { ifAnswered } from '@krillmanager/krill-api';
 import { findEmptyFiles } from '@krillmanager/krill-data';
 import type { LockKeeper } from '@krillmanager/krill-locks/lock-keeper';
 import { actionsOf } from '../actions.ts';
-import { openExportPort } from '../export/export-socket.ts';
+import { openExportSocket } from '../export/export-socket.ts';
 import { awaitAnswer, completeInitialisation } from '../initialise.ts';
 import { PublisherGuard } from '../publishers/publisher-guard.ts';
-import { countEnd, repeatedEnds, reportKilled, reportTroubles } from '../records.ts';
-import { type Refusal, RefusalAfterStart } from '../refusal.ts';
+import { countExit, crashFaults, reportFaults, reportKilled } from '../records.ts';
+import { RefusalAfterStart, type StartRefusal } from '../refusal.ts';
 import { reissueCas } from '../reissue/reissue-cas.ts';
 import { Reissuer } from '../reissue/reissuer.ts';
-import type { Supervision, Task } from '../supervision.ts';
+import type { StartPlan, Supervision } from '../supervision.ts';
 import { StaleSuspensions } from '../suspensions/stale-suspensions.ts';
 import { exchangePostponer } from '../unpatched/postpone-exchanges.ts';
-import { StandIn } from '../unpatched/stand-in.ts';
 import { MountsDetached } from '../unpatched/watch-mounts.ts';
+import { UnpatchedWorkarounds } from '../unpatched/workarounds.ts';
 import { describeStart, describeTestbed, followStart } from '../watch/follow-start.ts';
 import { watchCa } from '../watch/watch-ca.ts';
 import { dumpWatch } from '../watch/watch-dump.ts';
@@ -42,7 +42,7 @@ import { failedWriteCode, type KrillProcess, startKrill } from './krill-process.
 export async function runKrill(
   supervision: Supervision,
   keeper: LockKeeper,
-  task: Task,
+  task: StartPlan,
 ): Promise<number> {
   const { paths, log, signal } = supervision;
   // A Krill that does not answer yet counts as healthy, because reading large data takes long.
@@ -72,7 +72,7 @@ export async function runKrill(
   const reissuer = new Reissuer({ ...supervision, publishes, reissue }, exitSignal);
   const publishers = new PublisherGuard({ ...supervision, ...task, can }, exitSignal);
   const suspensions = new StaleSuspensions({ ...supervision, can }, exitSignal);
-  const standIn = new StandIn({ ...supervision, publishes, can, renewalMs }, mayWrite);
+  const standIn = new UnpatchedWorkarounds({ ...supervision, publishes, can, renewalMs }, mayWrite);
   const postpone = exchangePostponer(
     { ...supervision, serviceUri: serviceUriOf(task.settings) },
     mayWrite,
@@ -86,7 +86,7 @@ export async function runKrill(
   const failure = await awaitStart(supervision, task, krill.pid, exitSignal).catch(
     (error: unknown) => error,
   );
-  if (failure === undefined) openExportPort(supervision, krill, exitSignal);
+  if (failure === undefined) openExportSocket(supervision, krill, exitSignal);
   else child.stop();
   const everyMs = supervision.pollIntervalMs;
   const backgroundTasks =
@@ -142,13 +142,13 @@ async function reportEnd(
   { code, how }: Awaited<KrillProcess['ended']>,
   signal: AbortSignal,
 ): Promise<void> {
-  const isRepeated = await countEnd(paths, how).catch(() => false);
+  const isRepeated = await countExit(paths, how).catch(() => false);
   // A full disk, too little memory or a hang is no reason for a restore, whatever file is empty.
   const hasOtherCause = code === failedWriteCode || how === 'SIGKILL' || how === killedForHang;
   // A single end may happen, and the search would delay the next Krill.
   const emptyFiles = isRepeated && !hasOtherCause ? await findEmptyFiles(paths.data, signal) : [];
-  const ends = emptyFiles.length > 0 ? [] : await repeatedEnds(paths).catch(() => []);
-  await reportTroubles(paths, ends, emptyFiles).catch(() => undefined);
+  const ends = emptyFiles.length > 0 ? [] : await crashFaults(paths).catch(() => []);
+  await reportFaults(paths, ends, emptyFiles).catch(() => undefined);
   if (emptyFiles.length === 0) return;
   throw new RefusalAfterStart(
     'data-damaged',
@@ -175,7 +175,7 @@ function exitSignalOf(krill: KrillProcess): AbortSignal {
 /** Waits until Krill answers, and completes its initialisation if there is one. */
 async function awaitStart(
   { paths, api, log }: Supervision,
-  { as, settings, hasLostTasks, hasNewSettings, removeLeftovers }: Task,
+  { as, settings, hasLostTasks, hasNewSettings, removeLeftovers }: StartPlan,
   pid: number,
   exitSignal: AbortSignal,
 ): Promise<void> {
@@ -193,7 +193,7 @@ async function awaitStart(
         paths,
         settings,
         api,
-        wanted: signal,
+        signal: signal,
         resumed,
       });
       await unlessAborted(signal, initialisation);
@@ -217,14 +217,14 @@ async function awaitStart(
   void removeLeftovers().catch(() => undefined);
 }
 
-const startMessages: Readonly<Record<Task['as'], string>> = {
+const startMessages: Readonly<Record<StartPlan['as'], string>> = {
   run: 'starting Krill',
   initialise: 'initialising Krill',
   resume: "resuming Krill's initialisation, which was interrupted",
 };
 
 /** A test bed is never resumed. If a resumed initialisation fails too, starting over may help. */
-function initialisationRefusal(error: unknown, { as, settings }: Task): Refusal {
+function initialisationRefusal(error: unknown, { as, settings }: StartPlan): StartRefusal {
   const because = `its initialisation failed: ${error instanceof Error ? error.message : error}`;
   if (settings.krill.mode === 'testbed' || as === 'resume') {
     const remedy = 'remove the cause and run "krillmanager init": it offers to start over';

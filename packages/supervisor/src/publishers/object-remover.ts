@@ -11,7 +11,7 @@ import { actionsOf, lastActions } from '../actions.ts';
 import { findLarge, findRefused, type RefusedObjects } from './find-refused.ts';
 import type { GuardContext, Repository } from './guard-context.ts';
 import { directoryOwners } from './own-publishers.ts';
-import { type Obstacle, type PublisherProblems, removedFault } from './publisher-faults.ts';
+import { type PublisherProblems, type RemovalObstacle, removedFault } from './publisher-faults.ts';
 import { refusedDeltas } from './refused-deltas.ts';
 import { keepCopy, readRemovals, recordRemoval } from './removed-objects.ts';
 import { restrictPublishers } from './restrict-publishers.ts';
@@ -159,7 +159,7 @@ export class ObjectRemover {
     refused: RefusedObjects,
     repository: Repository,
     notification: string,
-  ): Promise<Obstacle> {
+  ): Promise<RemovalObstacle> {
     const { api, paths } = this.#context;
     const actions = actionsOf(this.#context);
     const isBegun = this.#removingSince.get(refused.publisher) === notification;

@@ -17,11 +17,11 @@ import type { Removal } from './removed-objects.ts';
 import type { Restriction } from './restrict-publishers.ts';
 
 /** Why refused objects are still in the repository. */
-export type Obstacle =
+export type RemovalObstacle =
   'off' | 'own' | 'shared' | 'pending' | 'paused' | 'budget' | { readonly failure: string };
 
 export interface PublisherProblems {
-  readonly refused: readonly (RefusedObjects & { readonly obstacle: Obstacle })[];
+  readonly refused: readonly (RefusedObjects & { readonly obstacle: RemovalObstacle })[];
   readonly removals: readonly Removal[];
   readonly oversized: readonly (OversizedPublisher & { readonly isOwn: boolean })[];
   /** `isOwn`: most objects belong to CAs of this Krill. */
@@ -110,7 +110,7 @@ function manualRemedy({ publisher, uri, targets }: RefusedObjects): string {
   return `let the publisher withdraw it, or run ${command}`;
 }
 
-const remedies: Readonly<Record<Obstacle & string, (refused: RefusedObjects) => string>> = {
+const remedies: Readonly<Record<RemovalObstacle & string, (refused: RefusedObjects) => string>> = {
   off: (refused) =>
     `${manualRemedy(refused)}. With krill.removeRefusedObjects: true, such objects are removed automatically`,
   own: ({ publisher }) =>

@@ -99,7 +99,7 @@ export function publisherListWriter(
       isFresh(nowMs - list.atMs, publisherListEveryMs) &&
       text === JSON.stringify({ ...list, atMs: nowMs });
     if (!isStored) {
-      await writeDurably(paths.publisherList, text, { mode: 0o600, wanted: exitSignal });
+      await writeDurably(paths.publisherList, text, { mode: 0o600, signal: exitSignal });
       list = newList;
     }
     lastCasStamp = casStamp;

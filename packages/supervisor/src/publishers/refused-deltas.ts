@@ -33,7 +33,7 @@ export function refusedDeltas(krill: Krill, signal: AbortSignal) {
       if (publishers.every((each) => known.includes(each))) return;
       record = { session, publishers: [...new Set([...known, ...publishers])] };
       // On a full volume, the objects still have to be reported.
-      await writeDurably(path, JSON.stringify(record), { mode: 0o600, wanted: signal }).catch(
+      await writeDurably(path, JSON.stringify(record), { mode: 0o600, signal: signal }).catch(
         () => undefined,
       );
     },

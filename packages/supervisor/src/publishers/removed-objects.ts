@@ -33,7 +33,7 @@ export async function keepCopy(
   directory: string,
   snapshot: OpenSnapshot,
   { publisher, uri, why, lost }: RefusedObjects,
-  wanted: AbortSignal,
+  signal: AbortSignal,
 ): Promise<Removal> {
   const name = directoryOf(publisher);
   const own = join(directory, name);
@@ -56,7 +56,7 @@ export async function keepCopy(
   }
   await file.appendFile(Buffer.concat(parts));
   await file.sync();
-  wanted.throwIfAborted();
+  signal.throwIfAborted();
   const copy = join(name, `${hash.digest('hex').slice(0, 16)}.xml`);
   await rename(temporary, join(directory, copy));
   await file.sync();
@@ -76,10 +76,10 @@ async function dropOldCopies(own: string, newest: string): Promise<void> {
   }
 }
 
-export const recordRemoval = (directory: string, removal: Removal, wanted: AbortSignal) =>
+export const recordRemoval = (directory: string, removal: Removal, signal: AbortSignal) =>
   writeDurably(join(directory, removal.copy, '..', recordName), JSON.stringify(removal), {
     mode: 0o644,
-    wanted,
+    signal,
   });
 
 /** The operator may delete any of the files. A damaged record hides only itself. */

@@ -1,10 +1,10 @@
 import { nameMaxLength, objectMaxBytes, objectMinBytes } from '@krillmanager/core/validator-limits';
-import type { KrillApi, ObjectRefusal, RepositoryStats } from '@krillmanager/krill-api';
+import type { KrillApi, RejectedObject, RepositoryStats } from '@krillmanager/krill-api';
 
 /** Krill refuses each message of this publisher that has an object beyond the limits. */
 export interface Restriction {
   /** Of its last message, if that was refused. */
-  readonly refusal: ObjectRefusal | undefined;
+  readonly refusal: RejectedObject | undefined;
   /** When the first of its manifests expires. Infinity if it has none. */
   readonly expiryMs: number;
 }

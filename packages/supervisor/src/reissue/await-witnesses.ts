@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { allNodesWereDown, witnessReportSchema } from '@krillmanager/core';
 import { monotonicMs } from '@krillmanager/host';
-import { readGuarded } from '../records.ts';
+import { readVolumeRecord } from '../records.ts';
 import type { Supervision } from '../supervision.ts';
 import { readClock } from './clock.ts';
 
@@ -24,7 +24,7 @@ export async function awaitWitnesses(
   const sinceMs = monotonicMs();
   if ((await readClock(paths)) === null) return null;
   for (let isFirst = true; !existsSync(paths.krillSeen); isFirst = false) {
-    const report = await readGuarded(paths.witnesses, witnessReportSchema).catch(() => null);
+    const report = await readVolumeRecord(paths.witnesses, witnessReportSchema).catch(() => null);
     if (report?.doubt === allNodesWereDown) return report.doubt;
     if (report !== null && report.askedAtMs >= sinceMs) {
       if (report.doubt === null) log('the other nodes rule out a revert');

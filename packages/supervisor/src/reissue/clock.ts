@@ -10,14 +10,14 @@ import {
 import { monotonicMs } from '@krillmanager/host';
 import type { KrillPaths } from '../paths.ts';
 import { refusalEveryMs } from '../policy.ts';
-import { readGuarded, report } from '../records.ts';
+import { readVolumeRecord, report } from '../records.ts';
 import type { Supervision } from '../supervision.ts';
 
 export const clockOffsetMs = (): number => Date.now() - monotonicMs();
 
 /** Null under an agent of an earlier release. */
 export const readClock = ({ clock }: KrillPaths): Promise<ClockReport | null> =>
-  readGuarded(clock, clockReportSchema).catch(() => null);
+  readVolumeRecord(clock, clockReportSchema).catch(() => null);
 
 export async function isSynchronised(paths: KrillPaths): Promise<boolean> {
   const clock = await readClock(paths);

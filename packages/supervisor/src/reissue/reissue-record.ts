@@ -3,21 +3,21 @@ import { reissueSchema } from '@krillmanager/core';
 import { writeDurably } from '@krillmanager/host';
 import { raiseAnchor } from '@krillmanager/krill-data';
 import type { KrillPaths } from '../paths.ts';
-import { readGuarded } from '../records.ts';
-import { Refusal } from '../refusal.ts';
+import { readVolumeRecord } from '../records.ts';
+import { StartRefusal } from '../refusal.ts';
 
 export async function readReissue(paths: KrillPaths): Promise<ReissueRecord> {
   try {
-    return (await readGuarded(paths.reissue, reissueSchema)) ?? { because: null, order: null };
+    return (await readVolumeRecord(paths.reissue, reissueSchema)) ?? { because: null, order: null };
   } catch (error) {
     // One reissue too many does no harm, and replaces the damaged record.
-    if (error instanceof Refusal) return { because: 'boot', order: null };
+    if (error instanceof StartRefusal) return { because: 'boot', order: null };
     throw error;
   }
 }
 
-export const writeReissue = (paths: KrillPaths, record: ReissueRecord, wanted: AbortSignal) =>
-  writeDurably(paths.reissue, JSON.stringify(record), { mode: 0o600, wanted });
+export const writeReissue = (paths: KrillPaths, record: ReissueRecord, signal: AbortSignal) =>
+  writeDurably(paths.reissue, JSON.stringify(record), { mode: 0o600, signal });
 
 /**
  * Nothing shows whether servers that were down have been reverted to a snapshot. So an RRDP session
@@ -27,10 +27,10 @@ export const writeReissue = (paths: KrillPaths, record: ReissueRecord, wanted: A
 export async function recordColdStart(
   paths: KrillPaths,
   doubt: string,
-  wanted: AbortSignal,
+  signal: AbortSignal,
 ): Promise<void> {
   const record = await readReissue(paths);
   const because = record.because ?? 'boot';
-  await writeReissue(paths, { ...record, because, needsSession: true, doubt }, wanted);
-  await raiseAnchor(paths.data, Date.now(), wanted);
+  await writeReissue(paths, { ...record, because, needsSession: true, doubt }, signal);
+  await raiseAnchor(paths.data, Date.now(), signal);
 }

@@ -18,7 +18,7 @@ import { advanceTasks, readSchedulersTime } from '@krillmanager/krill-data';
 import { actionsOf } from '../actions.ts';
 import { leaveSession } from '../leave-session.ts';
 import { lateChecks } from '../policy.ts';
-import { readGuarded } from '../records.ts';
+import { readVolumeRecord } from '../records.ts';
 import type { Supervision } from '../supervision.ts';
 import { clockOffsetMs, isSynchronised } from './clock.ts';
 import { anchor, type ReissueCas } from './reissue-cas.ts';
@@ -174,7 +174,7 @@ export class Reissuer {
   }
 
   async #takeOrder(): Promise<void> {
-    const order = await readGuarded(this.#krill.paths.reissueOrder, reissueOrderSchema).catch(
+    const order = await readVolumeRecord(this.#krill.paths.reissueOrder, reissueOrderSchema).catch(
       () => null,
     );
     if (order === null || order.id === (this.#order?.id ?? this.#record.order)) return;

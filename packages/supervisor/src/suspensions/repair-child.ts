@@ -12,7 +12,7 @@ import { writeDurably } from '@krillmanager/host';
 import type { ExportedChild } from '@krillmanager/krill-api';
 import type { StaleSuspension } from '@krillmanager/krill-data';
 import { actionsOf } from '../actions.ts';
-import { readGuarded } from '../records.ts';
+import { readVolumeRecord } from '../records.ts';
 import type { Supervision } from '../supervision.ts';
 
 export type Repairer = Pick<Supervision, 'paths' | 'api' | 'log'>;
@@ -29,7 +29,7 @@ const repairSchema = recordOf(() => ({
 }));
 
 /** Why Krill's API allows no repair. */
-export interface Obstacle {
+export interface RepairObstacle {
   readonly why: string;
   readonly todo: string;
 }
@@ -45,8 +45,8 @@ export async function repairChild(
   krill: Repairer,
   ca: string,
   stale: StaleSuspension,
-  wanted: AbortSignal,
-): Promise<Obstacle | null> {
+  signal: AbortSignal,
+): Promise<RepairObstacle | null> {
   const { api, paths } = krill;
   const { child, isLost } = stale;
   const obstacle = await (isLost ? checkUnsuspend : checkImport)(krill, ca, stale);
@@ -59,7 +59,7 @@ export async function repairChild(
   // The operator may have suspended it just now.
   if ((await api.child(ca, child)).state !== 'active') return null;
   const repair = { ca, child, exported: isLost ? null : await api.exportChild(ca, child) };
-  await writeDurably(paths.childRepair, JSON.stringify(repair), { mode: 0o600, wanted });
+  await writeDurably(paths.childRepair, JSON.stringify(repair), { mode: 0o600, signal });
   try {
     await (isLost ? api.suspendChild(ca, child, true) : api.removeChild(ca, child));
   } catch (error) {
@@ -83,7 +83,7 @@ const secondCall = ({ api }: Repairer, { ca, child, exported }: Repair) =>
 /** Finishes a repair that a crash or an error has interrupted. @throws Error that names the child */
 export async function resumeRepair(krill: Repairer): Promise<void> {
   const { api, paths, log } = krill;
-  const repair = await readGuarded(paths.childRepair, repairSchema);
+  const repair = await readVolumeRecord(paths.childRepair, repairSchema);
   if (repair === null) return;
   const { ca, child, exported } = repair;
   try {

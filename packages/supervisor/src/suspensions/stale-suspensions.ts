@@ -1,7 +1,7 @@
 import { type Fault, fault, type KrillCapabilities, messageOf } from '@krillmanager/core';
 import { ChildCertificates, type StaleSuspension } from '@krillmanager/krill-data';
 import { lateChecks } from '../policy.ts';
-import { type Obstacle, type Repairer, repairChild, resumeRepair } from './repair-child.ts';
+import { type Repairer, type RepairObstacle, repairChild, resumeRepair } from './repair-child.ts';
 
 /** Krill has no cheap list of the CAs with children, so each check asks some CAs. */
 const askedPerPoll = 20;
@@ -9,7 +9,7 @@ const repairsPerPoll = 10;
 
 interface Left extends StaleSuspension {
   readonly ca: string;
-  readonly obstacle: Obstacle;
+  readonly obstacle: RepairObstacle;
 }
 
 interface Krill extends Repairer {

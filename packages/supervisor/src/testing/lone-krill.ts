@@ -69,8 +69,8 @@ export class LoneKrill {
     await this.process?.kill();
     // A new container has an empty tmpfs there.
     await rm(join(data, 'repo/rsync'), { recursive: true, force: true });
-    const wanted = new AbortController().signal;
-    await prepareData(data, { publishes: true, suspends: false }, wanted);
+    const stopSignal = new AbortController().signal;
+    await prepareData(data, { publishes: true, suspends: false }, stopSignal);
     this.process = startKillable(root, [this.program, '-c', join(root, 'krill.conf')]);
     if (!(await this.rests())) throw new Error(`Krill has exited: ${this.process.said()}`);
   }

@@ -6,7 +6,7 @@ import { krillApi } from '@krillmanager/krill-api';
 import { majorityReader } from '@krillmanager/krill-locks/lock-keeper';
 import { isOnFuse } from '../guard-volume.ts';
 import { krillPathsBelow } from '../paths.ts';
-import { supervise, volumeTroubleCode } from '../supervise.ts';
+import { supervise, volumeErrorExitCode } from '../supervise.ts';
 
 /** A supervisor with the `krill` in PATH, and Krill's answers in files: ROOT CLUSTER [fuse] */
 const [root = '', clusterId = '', volume] = process.argv.slice(2);
@@ -34,5 +34,5 @@ const code = await supervise({
   pollIntervalMs: 50,
 });
 // The container's main function does the same.
-if (code === volumeTroubleCode) process.kill(process.pid, 'SIGKILL');
+if (code === volumeErrorExitCode) process.kill(process.pid, 'SIGKILL');
 process.exit(code);

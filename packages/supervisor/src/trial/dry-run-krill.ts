@@ -32,14 +32,14 @@ export async function dryRunKrill(
   const onLine = (line: string): void => {
     lastError = /\[ERROR\] (.+)/.exec(line)?.[1] ?? (/panicked/.test(line) ? line : lastError);
   };
-  const tryAll = async (api: KrillApi, wanted: AbortSignal): Promise<DryRun> => {
+  const tryAll = async (api: KrillApi, signal: AbortSignal): Promise<DryRun> => {
     const address = String(keys['service_uri']);
     const { publishing, warnings } = await tryCas(await listCas(data), api, address);
     if (settings.krill.mode === 'repository') await tryRepository(api);
     if (settings.krill.mode === 'testbed')
-      await keepTrustAnchor({ paths: { trustAnchor }, api, wanted });
+      await keepTrustAnchor({ paths: { trustAnchor }, api, signal });
     if (!exercises) return { refusal: null, warnings };
-    const withRoa = await exerciseKrill({ paths: { data }, api }, settings, publishing, wanted);
+    const withRoa = await exerciseKrill({ paths: { data }, api }, settings, publishing, signal);
     return { refusal: null, warnings, withRoa };
   };
   const outcome = await withScratchKrill({ keys, work, timeoutMs: hourMs, onLine }, tryAll);
@@ -83,7 +83,7 @@ async function whyNotPublished(ca: string, api: KrillApi): Promise<string | null
 }
 
 /** The main function of a rehearsal's container. It reads the settings, and prints the result. */
-export async function runKrillDryRun(argv: readonly string[]): Promise<number> {
+export async function dryRunCommand(argv: readonly string[]): Promise<number> {
   const settings = (await json(process.stdin)) as ClusterSettings;
   const result = await dryRunKrill(settings, dryRunPaths, argv.includes('exercise'));
   process.stdout.write(JSON.stringify(result));

@@ -36,7 +36,7 @@ export async function exerciseKrill(
   krill: Krill,
   settings: ClusterSettings,
   publishing: readonly string[],
-  wanted: AbortSignal,
+  signal: AbortSignal,
 ): Promise<string | null> {
   const { api, paths } = krill;
   const publishes = settings.krill.mode !== 'third-party';
@@ -53,20 +53,20 @@ export async function exerciseKrill(
     const { ca, prefix, length } = signer;
     await step(`reissuing the manifest of CA ${ca}`, async () => {
       const renewalMs = manifestRenewalMs(settings);
-      const reissue = reissueCas({ ...krill, can: krillCapabilities(), renewalMs }, wanted);
+      const reissue = reissueCas({ ...krill, can: krillCapabilities(), renewalMs }, signal);
       for (const error of (await reissue([ca], async () => undefined)).values()) throw error;
       // With many CAs, Krill's task takes longer than the supervisor waits.
       const endMs = performance.now() + timeoutMs;
       while (await isOutdated(paths.data, ca, renewalMs)) {
         if (performance.now() > endMs) throw new Error('Krill does not renew it');
-        await pause(restsAfterMs, undefined, { signal: wanted });
+        await pause(restsAfterMs, undefined, { signal });
       }
     });
     // A private AS number, so the CA does not have this ROA yet.
     const added = [{ asn: randomInt(4_200_000_000, 4_294_967_295), prefix, max_length: length }];
     await step(`adding a ROA to CA ${ca}`, () => api.updateRoas(ca, { added, removed: [] }));
   }
-  if (publishes) await step('publishing', () => awaitSnapshot(krill, wanted));
+  if (publishes) await step('publishing', () => awaitSnapshot(krill, signal));
   return signer?.ca ?? null;
 }
 
@@ -88,9 +88,9 @@ async function findSigner(api: KrillApi, cas: readonly string[]) {
 const restsAfterMs = 3000;
 
 /** Waits until Krill has no change left to publish, and reads its snapshot. */
-async function awaitSnapshot({ api, paths }: Krill, wanted: AbortSignal): Promise<void> {
+async function awaitSnapshot({ api, paths }: Krill, signal: AbortSignal): Promise<void> {
   const endMs = performance.now() + timeoutMs;
-  for (let before = ''; ; await pause(restsAfterMs, undefined, { signal: wanted })) {
+  for (let before = ''; ; await pause(restsAfterMs, undefined, { signal })) {
     const now = await readPublication(api, paths);
     if (now === null || Number.isNaN(now.recordedMs)) throw new Error('/stats/repo is not known');
     // The statistics also count objects that wait for the next serial.

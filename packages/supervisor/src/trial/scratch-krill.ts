@@ -46,18 +46,18 @@ type Outcome<T> =
 /** Starts a Krill, uses it, and kills it. `onLine` has got its whole log when this returns. */
 export async function withScratchKrill<T>(
   { keys, work, timeoutMs, ...options }: Scratch,
-  use: (api: KrillApi, wanted: AbortSignal) => Promise<T>,
+  use: (api: KrillApi, signal: AbortSignal) => Promise<T>,
 ): Promise<Outcome<T>> {
   const configuration = join(work, 'krill.conf');
   await writeFile(configuration, stringify(keys), { mode: 0o600 });
   const krill = startKrill(configuration, options);
   const stop = new AbortController();
   void krill.ended.then(() => stop.abort());
-  const wanted = AbortSignal.any([stop.signal, AbortSignal.timeout(timeoutMs)]);
+  const signal = AbortSignal.any([stop.signal, AbortSignal.timeout(timeoutMs)]);
   const api = krillApi(overSocket(socketIn(work), timeoutMs, 512 * mebibyte));
   try {
-    const used = awaitAnswer(api.health, wanted).then(() => use(api, wanted));
-    return { value: await unlessAborted(wanted, used) };
+    const used = awaitAnswer(api.health, signal).then(() => use(api, signal));
+    return { value: await unlessAborted(signal, used) };
   } catch (error) {
     // A call fails a moment before Krill's exit is known.
     const ended = await Promise.race([krill.ended, pause(1000, null)]);

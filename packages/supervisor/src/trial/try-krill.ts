@@ -18,7 +18,7 @@ const noLogins =
 /** Krill asks an HSM again for 30 s. */
 const trialMs = 90_000;
 
-interface TrialPlaces {
+interface TrialDirectories {
   /** An empty directory. */
   readonly work: string;
   /** What the Krills of earlier trials know of their signers. */
@@ -29,7 +29,7 @@ interface TrialPlaces {
  * Starts Krill with the operator's settings on empty data, and lets it use its signers.
  * @returns why that fails, without secrets; null if it works
  */
-export async function tryKrill(trial: KrillTrial, { work, kept }: TrialPlaces) {
+export async function tryKrill(trial: KrillTrial, { work, kept }: TrialDirectories) {
   const secrets = parseKrillSecrets(trial.secrets ?? '');
   const data = join(work, 'data');
   await mkdir(data);

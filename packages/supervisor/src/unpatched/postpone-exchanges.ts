@@ -22,7 +22,7 @@ const serverOf = ({ parent, host }: Remote): string =>
   `the ${parent === undefined ? 'repository' : 'parent'} at ${host}`;
 
 /** @returns a function to call every few seconds */
-export function exchangePostponer(krill: ExchangingKrill & Actor, wanted: AbortSignal) {
+export function exchangePostponer(krill: ExchangingKrill & Actor, signal: AbortSignal) {
   const { data } = krill.paths;
   const findWaits = waitFinder(krill);
   /** By the kind of task, for the present wait. */
@@ -44,7 +44,7 @@ export function exchangePostponer(krill: ExchangingKrill & Actor, wanted: AbortS
     );
     const isInTheWay = silent.some(({ dueMs }) => dueMs < nowMs + minLeadMs);
     if (!isInTheWay || others.every(({ dueMs }) => dueMs > nowMs)) return;
-    await postponeTasks(data, silent, Date.now() + maxLeadMs, wanted);
+    await postponeTasks(data, silent, Date.now() + maxLeadMs, signal);
     if (loggedTask !== wait.task)
       actionsOf(krill).record(
         'task-postpone',

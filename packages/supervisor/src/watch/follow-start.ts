@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { listCas } from '@krillmanager/krill-data';
 import type { KrillPaths } from '../paths.ts';
-import { progressEveryMs, standstillMs } from '../policy.ts';
+import { maxStallMs, progressEveryMs } from '../policy.ts';
 import { replaceRecord } from '../records.ts';
 
 /**
@@ -16,7 +16,7 @@ export function followStart(
   describe: () => Promise<string>,
   { start }: Pick<KrillPaths, 'start'>,
   signal: AbortSignal,
-  timeoutMs = standstillMs,
+  timeoutMs = maxStallMs,
 ): AbortSignal {
   const stuck = new AbortController();
   const follow = async (): Promise<void> => {

@@ -20,7 +20,7 @@ export async function watchCa(
   const poll =
     krill.mode === 'repository'
       ? () => countPublishers(api)
-      : caChecker(krill.ca, { paths, api, over: signal });
+      : caChecker(krill.ca, { paths, api, signal });
   let isComplete = false;
   while (!signal.aborted) {
     // Krill continues to run after any failure here, and the next check may succeed.
@@ -46,7 +46,7 @@ const countPublishers = async (api: KrillApi): Promise<PublisherCount> => ({
   publishers: (await api.publishers()).length,
 });
 
-function caChecker(configuredCa: string, { paths, api, over: signal }: Asked) {
+function caChecker(configuredCa: string, { paths, api, signal }: Asked) {
   let ca = configuredCa;
   let isComplete = false;
   return async (): Promise<CaReport | null> => {
@@ -57,9 +57,9 @@ function caChecker(configuredCa: string, { paths, api, over: signal }: Asked) {
     }
     const { lacks } = report;
     isComplete = lacks === null;
-    if (lacks === 'repository') await keepRequest('publisher', ca, { paths, api, over: signal });
+    if (lacks === 'repository') await keepRequest('publisher', ca, { paths, api, signal });
     if (lacks === 'repository' || lacks === 'parent') {
-      await keepRequest('child', ca, { paths, api, over: signal });
+      await keepRequest('child', ca, { paths, api, signal });
     }
     return report;
   };
@@ -72,21 +72,21 @@ async function onlyCa(api: KrillApi): Promise<string | null> {
 }
 
 interface Asked extends Pick<Supervision, 'paths' | 'api'> {
-  readonly over: AbortSignal;
+  readonly signal: AbortSignal;
 }
 
 /** The request changes if the CA gets another identity. */
 async function keepRequest(
   what: 'child' | 'publisher',
   ca: string,
-  { paths, api, over: signal }: Asked,
+  { paths, api, signal }: Asked,
 ): Promise<void> {
   const request = await ifAnswered(api.request(ca, what));
   if (request === null) return;
   const path = what === 'child' ? paths.childRequest : paths.publisherRequest;
   const kept = await readText(path).catch(() => '');
   if (kept === request.toString('utf8')) return;
-  await writeDurably(path, request, { mode: 0o600, wanted: signal });
+  await writeDurably(path, request, { mode: 0o600, signal: signal });
 }
 
 interface CaReport extends CaProgress {

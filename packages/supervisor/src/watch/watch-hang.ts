@@ -5,7 +5,7 @@ import { actionsOf } from '../actions.ts';
 import type { KrillProcess } from '../krill/krill-process.ts';
 import { hangCheckEveryMs } from '../policy.ts';
 import { replaceRecord } from '../records.ts';
-import type { Supervision, Task } from '../supervision.ts';
+import type { StartPlan, Supervision } from '../supervision.ts';
 import { hangDetector, nothingToReport, type Verdict } from './detect-hang.ts';
 import { readActivity } from './krill-activity.ts';
 
@@ -17,7 +17,7 @@ import { readActivity } from './krill-activity.ts';
  */
 export async function watchHang(
   { paths, api, log }: Pick<Supervision, 'paths' | 'api' | 'log'>,
-  { settings }: Pick<Task, 'settings'>,
+  { settings }: Pick<StartPlan, 'settings'>,
   krill: Pick<KrillProcess, 'pid' | 'kill'>,
   signal: AbortSignal,
 ): Promise<boolean> {

@@ -6,14 +6,14 @@ import { oldKeyRevoker } from '../exchanges/revoke-old-keys.ts';
 import { krillCapabilities } from '../krill/krill-capabilities.ts';
 import { serviceUriOf } from '../krill/krill-configuration.ts';
 import { failedChecks, steadyChecks, unansweredChecks } from '../policy.ts';
-import { repeatedEnds, reportTroubles } from '../records.ts';
-import type { Supervision, Task } from '../supervision.ts';
+import { crashFaults, reportFaults } from '../records.ts';
+import type { StartPlan, Supervision } from '../supervision.ts';
 import { checkup } from './checkup.ts';
 
 /** Reports the problems of a running Krill to the agent until Krill ends. Never rejects. */
 export async function watchKrill(
   { paths, pollIntervalMs, api, log: logLine }: Supervision,
-  { settings, delayMs }: Task,
+  { settings, delayMs }: StartPlan,
   exitSignal: AbortSignal,
   readOtherFindings: () => Promise<{
     readonly faults: readonly Fault[];
@@ -73,7 +73,7 @@ export async function watchKrill(
   };
   const report = async (): Promise<void> => {
     const checkFaults = [answers, checks, searches, rollovers].flatMap((each) => each.faults());
-    const ends = await repeatedEnds(paths);
+    const ends = await crashFaults(paths);
     const faults = [
       ...ends,
       ...checkFaults,
@@ -82,7 +82,7 @@ export async function watchKrill(
       ...krillFaults,
       ...oldKeys.faults,
     ];
-    await reportTroubles(paths, faults, emptyFiles, [...otherFindings.notes, ...oldKeys.notes]);
+    await reportFaults(paths, faults, emptyFiles, [...otherFindings.notes, ...oldKeys.notes]);
   };
   for (;;) {
     // Unpublished changes of an earlier Krill are found at the second answer, so it comes early.

@@ -45,7 +45,7 @@ describe('a fake storage pool', () =>
     const replaceMachine = async (ip: Ip, pool: PoolRecord) => {
       await endBrick(ip, { lost: true });
       pools.forget(ip);
-      pools.takePlace(ip, pool);
+      pools.assumeIdentity(ip, pool);
     };
     return { nodes: machines, clock, run, brickPath, endBrick, replaceMachine };
   }));

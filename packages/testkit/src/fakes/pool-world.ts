@@ -90,7 +90,7 @@ export class PoolWorld {
   }
 
   /** A new machine gets the place of a lost member with its address. */
-  takePlace(self: Ip, { members }: PoolRecord): void {
+  assumeIdentity(self: Ip, { members }: PoolRecord): void {
     const pool = this.#pools.find((each) =>
       members.some(({ ip }) => each.members.has(ip) && ip !== self),
     );

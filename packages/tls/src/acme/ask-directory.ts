@@ -3,7 +3,7 @@ import { Agent } from 'node:https';
 import { createSecureContext, type SecureContext } from 'node:tls';
 import { messageOf, type ProxySettings, proxyEnvironment } from '@krillmanager/core';
 import { askHttp } from '@krillmanager/host';
-import { knownAuthorities } from '../certificates/judge-as-client.ts';
+import { trustedCas } from '../certificates/judge-as-client.ts';
 
 export interface Answer {
   readonly status: number;
@@ -20,8 +20,7 @@ export function askDirectory(tlsCa: string | null, proxy: ProxySettings): Ask {
   const agent = proxy.url !== undefined && new Agent({ proxyEnv: proxyEnvironment(proxy) });
   let trust: Promise<SecureContext> | undefined;
   return async (method, url, body) => {
-    trust ??=
-      tlsCa === null ? knownAuthorities() : Promise.resolve(createSecureContext({ ca: tlsCa }));
+    trust ??= tlsCa === null ? trustedCas() : Promise.resolve(createSecureContext({ ca: tlsCa }));
     return send(method, url, { secureContext: await trust, agent }, body);
   };
 }

@@ -13,8 +13,8 @@ import {
 } from './chain-expiry.ts';
 import { compareCertificates } from './compare-certificates.ts';
 import { subjectName } from './describe-chain.ts';
-import { knownAuthorities, verifyServerAt } from './judge-as-client.ts';
-import { authorityExtensions, opensslCertificates } from './openssl-certificates.ts';
+import { trustedCas, verifyServerAt } from './judge-as-client.ts';
+import { caExtensions, opensslCertificates } from './openssl-certificates.ts';
 import { issueChain } from './testing/issue-chain.ts';
 import { certificateTimeProblem } from './time-problem.ts';
 
@@ -27,7 +27,7 @@ let laterServer: KeyPair;
 beforeAll(async () => {
   const issuer = await issueChain(temporaryDirectory(), ['rrdp.example.net']);
   ({ root, intermediate: renewed } = issuer);
-  const request = { commonName: 'Try Intermediate', extensions: authorityExtensions };
+  const request = { commonName: 'Try Intermediate', extensions: caExtensions };
   expiring = await issuer.issue(root, { ...request, key: renewed.key }, { agoDays: 90, days: 95 });
   server = await issuer.server({ agoDays: 1, days: 300 });
   laterServer = await issuer.server({ days: 365 });
@@ -56,7 +56,7 @@ describe('an issuer that expires before the certificate', () => {
         notAfter: expiryOf(expiring),
         expiringIssuer: 'Try Intermediate',
       });
-      const view = { name: '127.0.0.1', trust: await knownAuthorities() };
+      const view = { name: '127.0.0.1', trust: await trustedCas() };
       expect((await verifyServerAt('127.0.0.1', port, view)).certificates).toHaveLength(3);
     } finally {
       client.destroy();

@@ -10,7 +10,7 @@ import type { X509Certificate } from 'node:crypto';
 export interface ChainEnd {
   readonly kind: 'self-signed' | 'private' | 'missing' | 'unsure';
   /** The authority that the chain leads to. */
-  readonly authority: string;
+  readonly issuer: string;
   /** The address of the issuer's certificate, as the last certificate states it. */
   readonly source: string | null;
 }
@@ -48,7 +48,7 @@ export function endOfChain(
   const top = path.at(-1) ?? leaf;
   const end = (kind: ChainEnd['kind']): ChainEnd => ({
     kind,
-    authority: issuerName(top),
+    issuer: issuerName(top),
     source: sourceOf(top),
   });
   if (isSelfSigned(top)) return end(top === leaf ? 'self-signed' : 'private');

@@ -70,7 +70,7 @@ function explain(fault: string, certificates: readonly X509Certificate[]): strin
   return fault === 'INVALID_PURPOSE' ? 'it is not for servers (extendedKeyUsage)' : fault;
 }
 
-function describeEnd({ kind, authority, source }: ChainEnd): ClientVerdict {
+function describeEnd({ kind, issuer, source }: ChainEnd): ClientVerdict {
   // A private root that was given with the certificate is no mistake.
   if (kind === 'private') return {};
   if (kind === 'self-signed') {
@@ -79,12 +79,12 @@ function describeEnd({ kind, authority, source }: ChainEnd): ClientVerdict {
   const where = source === null ? '' : ` (it is at ${source})`;
   if (kind === 'missing') {
     return {
-      fault: `comes without the certificate of "${authority}", the intermediate TLS CA that signed it: clients cannot verify it. Add that${where}; certbot has both in fullchain.pem`,
+      fault: `comes without the certificate of "${issuer}", the intermediate TLS CA that signed it: clients cannot verify it. Add that${where}; certbot has both in fullchain.pem`,
     };
   }
   const add = `add its certificate${where}`;
   return {
-    warning: `ends at "${authority}", which this server does not know. If that is an intermediate TLS CA, clients cannot verify the certificate: ${add}. If it is a root that clients trust, add it too, to silence this warning`,
+    warning: `ends at "${issuer}", which this server does not know. If that is an intermediate TLS CA, clients cannot verify the certificate: ${add}. If it is a root that clients trust, add it too, to silence this warning`,
   };
 }
 
@@ -162,7 +162,7 @@ const contextOf = keptContext();
  * each time, because the operator may add one.
  * @param given further ones, in PEM
  */
-export async function knownAuthorities(given = ''): Promise<SecureContext> {
+export async function trustedCas(given = ''): Promise<SecureContext> {
   const ofSystem = await readFile(process.env.SSL_CERT_FILE ?? ofDebian, 'utf8').catch(() => '');
   return contextOf({ ca: [given, ofSystem, ...rootCertificates].join('\n') });
 }

@@ -22,7 +22,7 @@ async function judge(cert: string, key: string, tlsCa: string | null) {
     return await judgeServer({
       port: (server.address() as AddressInfo).port,
       names,
-      authority: tlsCa,
+      tlsCa,
     });
   } finally {
     server.close();

@@ -7,7 +7,7 @@ import { isSelfSigned, issuersOf, subjectName } from './describe-chain.ts';
 import {
   type ClientVerdict,
   judgeAsClient,
-  knownAuthorities,
+  trustedCas,
   verifyPair,
   verifyServer,
 } from './judge-as-client.ts';
@@ -52,7 +52,7 @@ export async function judgePair(
   try {
     const { fault, warning } = await judgeAsClient((view) => verifyPair(pair, view), {
       name: domains[0] ?? '',
-      trust: await knownAuthorities(),
+      trust: await trustedCas(),
       served,
     });
     return { faults: fault ? [fault] : [], warnings: warning ? [...warnings, warning] : warnings };
@@ -101,7 +101,7 @@ interface ServerToJudge {
   /** The names that clients use. */
   readonly names: readonly string[];
   /** PEM of the only authority that clients trust; null: those that clients usually know. */
-  readonly authority: string | null;
+  readonly tlsCa: string | null;
 }
 
 /**
@@ -109,13 +109,12 @@ interface ServerToJudge {
  * @throws Error if there is no handshake
  */
 export async function judgeServer(server: ServerToJudge): Promise<ClientVerdict> {
-  const { port, names, authority } = server;
-  const trust =
-    authority === null ? await knownAuthorities() : createSecureContext({ ca: authority });
+  const { port, names, tlsCa } = server;
+  const trust = tlsCa === null ? await trustedCas() : createSecureContext({ ca: tlsCa });
   const foreign = {
     fault: "is not from the cluster's own TLS CA, the only one that clients trust",
   };
-  const judgeEnd = authority === null ? {} : { judgeEnd: () => foreign };
+  const judgeEnd = tlsCa === null ? {} : { judgeEnd: () => foreign };
   const found = await Promise.all(
     names.map((name) =>
       judgeAsClient((view) => verifyServer(port, view), { name, trust, ...judgeEnd }),

@@ -11,7 +11,7 @@ let tlsCa: KeyPair;
 
 beforeAll(async () => {
   scratch = temporaryDirectory();
-  tlsCa = await opensslCertificates({ scratch }).authority('Krill Manager', 3650);
+  tlsCa = await opensslCertificates({ scratch }).issueCa('Krill Manager', 3650);
 });
 
 describe('the certificate of an agent', () => {

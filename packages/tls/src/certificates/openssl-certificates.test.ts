@@ -19,7 +19,7 @@ let server: KeyPair;
 beforeAll(async () => {
   scratch = temporaryDirectory();
   const certificates = opensslCertificates({ scratch });
-  tlsCa = await certificates.authority('Krill Manager cluster a/b=c', 3650);
+  tlsCa = await certificates.issueCa('Krill Manager cluster a/b=c', 3650);
   server = await certificates.server(tlsCa, names, 90);
 });
 
@@ -60,8 +60,8 @@ describe('opensslCertificates', () => {
 
   test('an authority that is renewed with its key still verifies the old certificates', async () => {
     const certificates = opensslCertificates({ scratch });
-    const old = await certificates.authority('Authority', 10);
-    const renewed = await certificates.authority('Authority', 3650, old.key);
+    const old = await certificates.issueCa('Authority', 10);
+    const renewed = await certificates.issueCa('Authority', 3650, old.key);
     const before = await certificates.server(old, names, 5);
     const after = await certificates.server(renewed, names, 90);
     const [ca, pem] = [join(scratch, 'either.pem'), join(scratch, 'signed.pem')];

@@ -41,8 +41,8 @@ export function opensslCertificates({
 }: OpensslOptions = {}): Certificates {
   const within = <T>(work: (scratch: Scratch) => Promise<T>) => inScratch(scratch, now(), work);
   return {
-    authority: (commonName, days, key) =>
-      within((at) => issue(at, null, { commonName, extensions: authorityExtensions, key }, days)),
+    issueCa: (commonName, days, key) =>
+      within((at) => issue(at, null, { commonName, extensions: caExtensions, key }, days)),
     server: async (tlsCa, names, days) => {
       const commonName = names.find((name) => name.length <= commonNameLength) ?? 'server';
       const request = { commonName, extensions: serverExtensions(names) };
@@ -118,7 +118,7 @@ async function signRequest(
     await writeFile(at('authority.pem'), tlsCa.certificate);
   }
   await writeFile(at('index'), '');
-  await writeFile(at('config'), authorityConfig(dir, extensions));
+  await writeFile(at('config'), caConfig(dir, extensions));
   const issuer = tlsCa === null ? ['-selfsign'] : ['-cert', at('authority.pem')];
   const from = generalizedTime(nowMs - backdatedMs);
   const validity = ['-startdate', from, '-enddate', generalizedTime(nowMs + days * dayMs)];
@@ -205,7 +205,7 @@ export interface CertificateRequest {
 const label = '[A-Za-z0-9_]([A-Za-z0-9_-]*[A-Za-z0-9_])?';
 const dnsName = new RegExp(`^(\\*\\.)?${label}(\\.${label})*$`);
 
-export const authorityExtensions = [
+export const caExtensions = [
   'basicConstraints = critical, CA:TRUE, pathlen:0',
   'keyUsage = critical, keyCertSign, cRLSign',
   'subjectKeyIdentifier = hash',
@@ -241,7 +241,7 @@ function alternativeName(name: string): string {
  * The configuration of `openssl ca` in this directory. Only this command of openssl can set the
  * start of a certificate's validity in all versions from 1.1.1 on.
  */
-const authorityConfig = (dir: string, extensions: readonly string[]): string => `
+const caConfig = (dir: string, extensions: readonly string[]): string => `
 [ca]
 default_ca = here
 [here]

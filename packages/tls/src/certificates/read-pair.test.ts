@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from '@jest/globals';
 import { type KeyPair, messageOf } from '@krillmanager/core';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
-import { authorityExtensions, serverExtensions } from './openssl-certificates.ts';
+import { caExtensions, serverExtensions } from './openssl-certificates.ts';
 import { readPair } from './read-pair.ts';
 import { type Chain, issueChain, publicPolicy } from './testing/issue-chain.ts';
 
@@ -52,7 +52,7 @@ const locked = ({ key }: KeyPair): string =>
 
 const expiredIntermediate = async (): Promise<string> => {
   const { root, intermediate, issue } = chain;
-  const request = { commonName: 'Try Intermediate', extensions: authorityExtensions };
+  const request = { commonName: 'Try Intermediate', extensions: caExtensions };
   const times = { days: 90, agoDays: 100 };
   return (await issue(root, { ...request, key: intermediate.key }, times)).certificate;
 };

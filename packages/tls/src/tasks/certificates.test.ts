@@ -29,8 +29,8 @@ let tlsCa: KeyPair;
 let operators: KeyPair;
 beforeAll(async () => {
   dir = temporaryDirectory();
-  tlsCa = await certificatesAt(0).authority('a test', 3650);
-  operators = await certificatesAt(0).authority('an operator', 3650);
+  tlsCa = await certificatesAt(0).issueCa('a test', 3650);
+  operators = await certificatesAt(0).issueCa('an operator', 3650);
 });
 
 const certificatesAt = (days: number): Certificates =>
@@ -46,15 +46,15 @@ const issuedByOther = async (daysAgo: number, days: number, of = names): Promise
 
 const krillNames = ['krill.krillmanager.internal'];
 const foreign = async (): Promise<KeyPair> =>
-  certificatesAt(0).server(await certificatesAt(0).authority('a test', 3650), krillNames, 3650);
+  certificatesAt(0).server(await certificatesAt(0).issueCa('a test', 3650), krillNames, 3650);
 
 let tree: Map<string, string>;
 let output: string[];
 let source: CertificateSource | null;
 beforeEach(() => {
   tree = new Map([
-    [onVolume.authority, tlsCa.certificate],
-    [onVolume.authorityKey, tlsCa.key.reveal()],
+    [onVolume.tlsCa, tlsCa.certificate],
+    [onVolume.tlsCaKey, tlsCa.key.reveal()],
   ]);
   output = [];
 });
@@ -148,13 +148,13 @@ describe('a private certificate', () => {
   });
 
   test('outlives its authority, which is renewed with the same key', async () => {
-    const old = await certificatesAt(-2500).authority('Krill Manager', 3650);
-    tree.set(onVolume.authority, old.certificate).set(onVolume.authorityKey, old.key.reveal());
+    const old = await certificatesAt(-2500).issueCa('Krill Manager', 3650);
+    tree.set(onVolume.tlsCa, old.certificate).set(onVolume.tlsCaKey, old.key.reveal());
     const before = await certificatesAt(0).server(old, names, 90);
     put(before);
     await keep(tls);
     expect(output).toEqual(["renewed: the cluster's TLS CA"]);
-    const renewed = tree.get(onVolume.authority) ?? '';
+    const renewed = tree.get(onVolume.tlsCa) ?? '';
     expect(renewed).not.toBe(old.certificate);
     for (const known of [old.certificate, renewed]) {
       expect(isSignedBy(known, before.certificate)).toBe(true);
@@ -164,7 +164,7 @@ describe('a private certificate', () => {
   });
 
   test('of another authority, as a backup may bring it, is renewed', async () => {
-    const other = await certificatesAt(0).authority('Krill Manager', 3650);
+    const other = await certificatesAt(0).issueCa('Krill Manager', 3650);
     put(await certificatesAt(0).server(other, names, 90));
     await keep(tls);
     expect(isSignedBy(tlsCa.certificate, served() ?? '')).toBe(true);

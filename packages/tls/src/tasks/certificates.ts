@@ -7,7 +7,7 @@ import {
   onVolume,
   readSettings,
 } from '@krillmanager/core';
-import { issueCertificate, issueKrillCertificate, renewAuthority } from '@krillmanager/plan';
+import { issueCertificate, issueKrillCertificate, renewTlsCa } from '@krillmanager/plan';
 import type { Task } from '@krillmanager/tasks';
 import { failsAs, publishedSettings } from '@krillmanager/tasks';
 import type { TlsTaskPorts } from './ports.ts';
@@ -68,9 +68,9 @@ async function dueRenewals(
 ): Promise<readonly Renewal[]> {
   const names = [...new Set(Object.values(domains))].sort();
   const due: Renewal[] = [];
-  const { server, authority: tlsCa } = certificateDays;
-  if (await isDue(ports, authorityPair, tlsCa)) {
-    due.push({ what: "the cluster's TLS CA", issue: () => renewAuthority(ports) });
+  const { server, tlsCa } = certificateDays;
+  if (await isDue(ports, tlsCaPair, tlsCa)) {
+    due.push({ what: "the cluster's TLS CA", issue: () => renewTlsCa(ports) });
   }
   const isPrivate = tls.mode === 'private' || (tls.mode === 'acme' && (await servesOwn(ports)));
   if (isPrivate && (await isDue(ports, serverPair, server))) {
@@ -89,11 +89,11 @@ async function dueRenewals(
 /** Until the ACME server has issued one, the certificate is from the cluster's own TLS CA. */
 async function servesOwn({ files, certificates }: TlsTaskPorts): Promise<boolean> {
   const served = await files.read(onVolume.certificate);
-  const tlsCa = await files.read(onVolume.authority);
+  const tlsCa = await files.read(onVolume.tlsCa);
   return served !== null && tlsCa !== null && certificates.isSignedBy(tlsCa, served);
 }
 
-const authorityPair = { certificate: onVolume.authority, key: onVolume.authorityKey };
+const tlsCaPair = { certificate: onVolume.tlsCa, key: onVolume.tlsCaKey };
 const serverPair = { certificate: onVolume.certificate, key: onVolume.certificateKey };
 const krillPair = { certificate: onVolume.krillCertificate, key: onVolume.krillKey };
 
@@ -109,7 +109,7 @@ async function isDue(
   const certificate = await files.read(pair.certificate);
   const key = await files.read(pair.key);
   if (certificate === null || key === null) return false;
-  const tlsCa = await files.read(onVolume.authority);
+  const tlsCa = await files.read(onVolume.tlsCa);
   const foreign = tlsCa !== null && !(await certificates.isSignedBy(tlsCa, certificate));
   if (foreign || !isPair(certificate, key)) return true;
   return !isLasting(await certificates.inspect(certificate), days, clock.now());

@@ -61,7 +61,7 @@ async function takeUpOwnFiles(
   const served = (await files.read(onVolume.certificate)) ?? '';
   // If two nodes published at the same moment, the files may be from different pairs.
   const isWhole = isPair(served, (await files.read(onVolume.certificateKey)) ?? '');
-  if (isWhole && !(await isBetter(given, served, await files.read(onVolume.authority)))) {
+  if (isWhole && !(await isBetter(given, served, await files.read(onVolume.tlsCa)))) {
     return 'kept';
   }
   const pair = await readPair(given, [...new Set(Object.values(domains))], served);

@@ -69,7 +69,7 @@ describe('the verdict of clients about the certificate of NGINX', () => {
     const { watch, asked } = watching([{}, {}]);
     await watch.poll(serving({ mode: 'private' }));
     await watch.poll(serving(own, 'other'));
-    expect(asked.map(({ authority }) => authority)).toEqual(['the authority', null]);
+    expect(asked.map(({ tlsCa }) => tlsCa)).toEqual(['the authority', null]);
   });
 
   test('is not reported if NGINX does not answer, which has its own message', async () => {

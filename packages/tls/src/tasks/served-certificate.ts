@@ -37,8 +37,8 @@ export function checkServedCertificate({ local, tls: { judgeServer: judge } }: T
     const isOwn =
       tls.mode === 'private' ||
       (tls.mode === 'acme' && isSignedBy(tlsCa ?? '', (await read('server.pem')) ?? ''));
-    if (!isOwn) return judge({ ...asked, authority: null });
-    return tlsCa === null ? {} : judge({ ...asked, authority: tlsCa });
+    if (!isOwn) return judge({ ...asked, tlsCa: null });
+    return tlsCa === null ? {} : judge({ ...asked, tlsCa });
   };
 
   return {

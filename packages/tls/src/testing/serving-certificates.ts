@@ -12,7 +12,7 @@ export interface ServingCertificates {
 /** Issues certificates for these names, like the cluster's own authority. */
 export async function servingCertificates(names: readonly string[]): Promise<ServingCertificates> {
   const certificates = opensslCertificates();
-  const tlsCa = await certificates.authority('Test', 10);
+  const tlsCa = await certificates.issueCa('Test', 10);
   const server = await certificates.server(tlsCa, names, 10);
   const krill = await certificates.server(tlsCa, [krillTlsName], 10);
   return {

@@ -13,7 +13,7 @@ let tlsCa: string;
 
 beforeAll(async () => {
   const certificates = opensslCertificates();
-  const issuer = await certificates.authority('metrics', 1);
+  const issuer = await certificates.issueCa('metrics', 1);
   const { certificate, key } = await certificates.server(issuer, [krillTlsName], 1);
   tlsCa = issuer.certificate;
   krill = createServer({ cert: certificate, key: key.reveal() }, ({ url }, answer) =>
@@ -47,7 +47,7 @@ test('if Krill runs nowhere, the answer says so', async () => {
 });
 
 test('another program in the place of Krill is not believed', async () => {
-  const { certificate } = await opensslCertificates().authority('other', 1);
+  const { certificate } = await opensslCertificates().issueCa('other', 1);
   const { port } = krill.address() as AddressInfo;
   expect(await ask(port, certificate)).toMatchObject({ status: 503 });
 });

@@ -1,4 +1,4 @@
-import { brickHealth, type CopyState, type NodeStatus } from '@krillmanager/core';
+import { brickHealth, type NodeStatus, type ReplicaState } from '@krillmanager/core';
 
 /**
  * A node's part in the volume. The manual sends `recover` to a "complete brick", so that name is
@@ -6,7 +6,7 @@ import { brickHealth, type CopyState, type NodeStatus } from '@krillmanager/core
  */
 export function brickCell(
   { storage, brick }: NodeStatus,
-  copy: CopyState | null,
+  copy: ReplicaState | null,
   isArbiter: boolean,
 ) {
   const name = isArbiter ? 'arbiter' : 'brick';

@@ -4,7 +4,7 @@ import {
   type Ip,
   isSameShutOut,
   type ShutOut,
-  type ShutOutMemory,
+  type ShutOutHistory,
 } from '@krillmanager/core';
 import { countsForQuorum, isCalm, votersOf, whyNotBegin, whyNotKeep } from './check-shut-out.ts';
 import { findCauses } from './find-causes.ts';
@@ -22,7 +22,7 @@ export interface Decision {
   readonly endsInMs: number;
   /** Krill must not run on these nodes. At least one other node can run it. */
   readonly unfit: readonly Ip[];
-  readonly memory: ShutOutMemory;
+  readonly memory: ShutOutHistory;
 }
 
 export const switchedOff = 'storage.shutOutDegraded is off';
@@ -33,7 +33,7 @@ export const switchedOff = 'storage.shutOutDegraded is off';
  */
 export function decideShutOut(
   picture: HealthPicture,
-  before: ShutOutMemory,
+  before: ShutOutHistory,
   nowMs: number,
 ): Decision {
   const causes = findCauses(picture, before.causes);
@@ -104,9 +104,9 @@ const covers = ({ kind, nodes }: ShutOut, cause: Cause): boolean =>
 function extendShutOut(
   picture: HealthPicture,
   causes: readonly Cause[],
-  before: ShutOutMemory,
+  before: ShutOutHistory,
   nowMs: number,
-): ShutOutMemory['held'] {
+): ShutOutHistory['held'] {
   if (before.held === null || !picture.isOn) return null;
   const { shutOut } = before.held;
   if (!causes.every((cause) => covers(shutOut, cause))) return null;

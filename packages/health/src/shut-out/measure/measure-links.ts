@@ -98,7 +98,7 @@ export function measureLinks(ports: LinkPorts, connect: Connect) {
       for (const [ip, link] of links) measure(ip, link, ownWriteMs);
       for (const { connection } of links.values()) connection.beat();
     },
-    strainedLinks: (): HealthReport['links'] =>
+    degradedLinks: (): HealthReport['links'] =>
       [...links].flatMap(([to, { state }]) => {
         const score = Math.max(state.strain, retransmissions.strain(to));
         return score > 0 ? [{ to, strain: score, isAnswering: state.strain < failingScore }] : [];

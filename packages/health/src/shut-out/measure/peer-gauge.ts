@@ -60,8 +60,8 @@ function holdsUpWrites({ callMs, roundTripMs, ...sample }: PeerSample): boolean 
 }
 
 export function peerGauge(pinger: BrickPinger, monotonicMs: () => number) {
-  let agentStrain = 0;
-  let brickStrain = 0;
+  let agentScore = 0;
+  let brickScore = 0;
   let lastPing: { readonly isAnswered: boolean; readonly ms: number } | null = null;
   let isDown = false;
   let outagesAtMs: readonly number[] = [];
@@ -98,28 +98,28 @@ export function peerGauge(pinger: BrickPinger, monotonicMs: () => number) {
       const hasNetwork = !isDown && !sample.isLossy;
       const limitMs = sample.roundTripMs + Math.max(slowPingMs, slowerTimes * sample.ownPingMs);
       const isLate = sample.unanswered > 0 || sample.answerMs > limitMs;
-      agentStrain = scoreAfter(agentStrain, hasNetwork && isLate);
+      agentScore = scoreAfter(agentScore, hasNetwork && isLate);
       // An agent that answers measures its brick itself.
-      const isPinging = hasNetwork && agentStrain > 0;
+      const isPinging = hasNetwork && agentScore > 0;
       if (isPinging) pings.tick();
       else lastPing = null;
       // TCP would repeat a lost ping long after the network is back.
       if (!hasNetwork) pinger.close();
       const pingMs = isPinging ? Math.max(pings.waitsMs(), lastPing?.ms ?? 0) : 0;
-      brickStrain = scoreAfter(
-        brickStrain,
+      brickScore = scoreAfter(
+        brickScore,
         pingMs > limitMs || (isPinging && isLate && holdsUpWrites(sample)),
       );
     },
     suspicion: (): Suspicion['is'] | null => {
       if (isFlapping()) return 'flapping';
-      if (agentStrain <= healthyScore) return null;
-      return brickStrain >= failingScore ? 'unresponsive' : 'late';
+      if (agentScore <= healthyScore) return null;
+      return brickScore >= failingScore ? 'unresponsive' : 'late';
     },
     isDown: (): boolean => isDown,
     isBrickRefusing: (): boolean => lastPing?.isAnswered === false,
     forgive: (): void => {
-      [agentStrain, brickStrain, outagesAtMs] = [0, 0, []];
+      [agentScore, brickScore, outagesAtMs] = [0, 0, []];
     },
     close: pinger.close,
   };

@@ -1,8 +1,8 @@
 import type { KeyPair } from '@krillmanager/core';
 import { dayMs } from '@krillmanager/core';
 import {
-  authorityExtensions,
   type CertificateRequest,
+  caExtensions,
   inScratch,
   issue,
   serverExtensions,
@@ -39,9 +39,9 @@ export const publicPolicy = 'certificatePolicies = 2.23.140.1.2.1';
 export async function issueChain(scratch: string, domains: readonly string[]): Promise<Chain> {
   const make: Chain['issue'] = (signer, request, { days = 90, agoDays = 0 } = {}) =>
     inScratch(scratch, Date.now() - agoDays * dayMs, (at) => issue(at, signer, request, days));
-  const ofRoot = ['basicConstraints = critical, CA:TRUE', ...authorityExtensions.slice(1)];
+  const ofRoot = ['basicConstraints = critical, CA:TRUE', ...caExtensions.slice(1)];
   const root = await make(null, { commonName: 'Try Root', extensions: ofRoot }, { days: 3650 });
-  const below = { commonName: 'Try Intermediate', extensions: authorityExtensions };
+  const below = { commonName: 'Try Intermediate', extensions: caExtensions };
   const intermediate = await make(root, below, { days: 1800 });
   const server: Chain['server'] = ({ names = domains, extensions = [], ...times } = {}) => {
     const all = [...serverExtensions(names), ...extensions];

@@ -29,7 +29,7 @@ interface Krill extends Pick<Supervision, 'paths' | 'api' | 'log'> {
 const lastingFailures = 12;
 
 /** Repairs from outside what our patches prevent, while a Krill without them runs. */
-export class StandIn {
+export class UnpatchedWorkarounds {
   readonly #krill: Krill;
   readonly #signal: AbortSignal;
   readonly #findRepeated: ReturnType<typeof followManifests>;
@@ -88,7 +88,7 @@ export class StandIn {
     this.#repeated.clear();
     // The task reads all CAs, and nothing is published meanwhile. It runs every five minutes anyway.
     if (cas.length === 0 || all.length > reissuePace.cas) return;
-    const wanted = AbortSignal.any([this.#signal, AbortSignal.timeout(minuteMs)]);
-    await runTasksNow(paths.data, [issuingTasks.cas], wanted);
+    const stopSignal = AbortSignal.any([this.#signal, AbortSignal.timeout(minuteMs)]);
+    await runTasksNow(paths.data, [issuingTasks.cas], stopSignal);
   }
 }

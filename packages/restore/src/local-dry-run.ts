@@ -58,7 +58,7 @@ export const tryKrillHere = (ports: Ports) => async (settings: ClusterSettings, 
  * @param work gets a copy for a while
  * @throws UserError that names the file, the key or the CA
  */
-export const dryRunHere =
+export const localDryRun =
   (ports: Ports & Pick<RestorePorts, 'currentData' | 'keys'>) =>
   async (backup: OpenedBackup, work: string, settings: ClusterSettings) => {
     const release = await loadedRelease(ports);
@@ -75,7 +75,7 @@ export const dryRunHere =
     const formerAddress = await moveService(data, domains, uris.rsyncModule);
     const copy = join(work, 'rehearsal');
     await copyForTrial(data, copy);
-    const { refusal, warnings } = await runDryRun(
+    const { refusal, warnings } = await tryDataInContainer(
       { ...backup, data: copy },
       settings,
       release,
@@ -98,7 +98,7 @@ export const dryRunHere =
   };
 
 /** @param how `exercise` also changes the data, and keeps Krill's rsync tree */
-export async function runDryRun(
+export async function tryDataInContainer(
   { data, trustAnchor }: OpenedBackup,
   settings: ClusterSettings,
   release: InstalledRelease,
