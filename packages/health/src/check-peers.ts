@@ -22,15 +22,7 @@ const servedFile = `${paths.heartbeats}/${agentReports.served}`;
 
 /** Compares this node with the others: their clusters, floating addresses and served versions. */
 export function checkPeers(ports: HealthTaskPorts & Writes<HealthState, 'peerVerdict'>): Task {
-  const {
-    served,
-    monotonicMs,
-    actions,
-    local,
-    clock,
-    state,
-    peers: { report: askPeer },
-  } = ports;
+  const { served, monotonicMs, actions, local, clock, state, peers } = ports;
   const { peerReports } = ports.state.peerTable;
   const trackLag = lagTracker();
   const keepLasting = lastingFaults();
@@ -45,7 +37,7 @@ export function checkPeers(ports: HealthTaskPorts & Writes<HealthState, 'peerVer
       const others = cluster === null || self === null ? [] : nodes.filter((ip) => ip !== self);
       const count = others.length + 1;
       peerReports.nodes = others;
-      await peerReports.poll(askPeer, monotonicMs());
+      await peerReports.poll(peers.report, monotonicMs());
       const [reports, claims] = [peerReports.authenticated(), peerReports.claims()];
       const allReports = [...reports.values(), ...claims.values()];
       const isOurs = (report: PeerReport | undefined) => report?.cluster?.id === cluster?.id;
@@ -54,7 +46,7 @@ export function checkPeers(ports: HealthTaskPorts & Writes<HealthState, 'peerVer
       actions.awaitPeers(false);
 
       const ownReport =
-        self && ours.some(([, { floating }]) => floating?.length) && (await askPeer(self));
+        self && ours.some(([, { floating }]) => floating?.length) && (await peers.report(self));
       const ownFloating = (ownReport && !isUnverified(ownReport) && ownReport.floating) || [];
       const peerFaults = others.flatMap((ip) => {
         const address = reports.get(ip)?.floating?.find((each) => ownFloating.includes(each));

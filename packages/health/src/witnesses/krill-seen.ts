@@ -58,7 +58,7 @@ export function recordKrillSeen(ports: HealthTaskPorts & WritesLastSeen): readon
     local,
     monotonicMs,
     network: { answers },
-    peers: { report: askPeer },
+    peers,
     state,
   } = ports;
   const hasSeenKrill = (): boolean => state.krillLastSeen.is === 'seen';
@@ -71,7 +71,9 @@ export function recordKrillSeen(ports: HealthTaskPorts & WritesLastSeen): readon
   /** It has not booted since it saw Krill, and its GlusterFS is not stopped. */
   const hasStayedUp = async (ip: Ip, { addresses }: NodeView): Promise<boolean> => {
     // Asked anew: the report in the table of the peers may be from before a reboot.
-    const report = addresses.includes(ip) ? { hasSeenKrill: hasSeenKrill() } : await askPeer(ip);
+    const report = addresses.includes(ip)
+      ? { hasSeenKrill: hasSeenKrill() }
+      : await peers.report(ip);
     if (report === null || isUnverified(report) || !report.hasSeenKrill) return false;
     return answers(ip, glusterdPort);
   };

@@ -17,7 +17,7 @@ export function absentBrickTasks(ports: StorageTaskPorts): readonly Task[] {
     log,
     state,
     storage: { backlog, setHealSweeps },
-    survivors: { find: findBricks },
+    survivors,
   } = ports;
   let absentIds: readonly string[] = [];
 
@@ -25,7 +25,7 @@ export function absentBrickTasks(ports: StorageTaskPorts): readonly Task[] {
     // glusterd may count a brick that is shut out as online.
     if (state.storage.allRun && !isDegraded()) return [];
     if (!(await backlog.hasAtLeast(largeBacklog))) return [];
-    const bricks = await findBricks();
+    const bricks = await survivors.find();
     // A client that does not answer tells nothing.
     return bricks.running.size === 0 ? absentIds : [...bricks.absent.values()];
   };

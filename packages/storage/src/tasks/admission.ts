@@ -3,12 +3,10 @@ import type { Task } from '@krillmanager/tasks';
 import type { StorageTaskPorts } from './ports.ts';
 
 /** Reports strangers and barred bricks. A timer finds them, and sets the firewall. */
-export const reportAdmission = ({
-  admission: { faults: admissionFaults },
-}: StorageTaskPorts): Task => ({
+export const reportAdmission = ({ admission }: StorageTaskPorts): Task => ({
   name: 'admission',
   roles: membersOnly,
   everyMs: 0,
   timeoutMs: minuteMs,
-  run: async () => ({ faults: admissionFaults() }),
+  run: async () => ({ faults: admission.faults() }),
 });

@@ -6,11 +6,11 @@ import type { StorageTaskPorts } from './ports.ts';
 /** An unpatched Krill never calls fsync. So the kernel syncs its writes on each brick (docs/adr/0031). */
 export function syncKrillWrites({
   release,
-  krill: { capabilities: krillCan },
+  krill,
   storage: { krillOnBrick },
 }: StorageTaskPorts): Task {
   const chooseChange = async (view: NodeView): Promise<'set' | 'clear' | null> => {
-    if (!(await krillCan()).syncsWrites) return 'set';
+    if (!(await krill.capabilities()).syncsWrites) return 'set';
     // During an upgrade, the Krill of the former release still runs.
     return settingsOf(view).release === release() ? 'clear' : null;
   };

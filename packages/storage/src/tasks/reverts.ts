@@ -8,7 +8,7 @@ export const revertTasks = ({
   served,
   local,
   link,
-  reverts: { check: checkReverts },
+  reverts,
 }: StorageTaskPorts): readonly Task[] => [
   {
     name: 'brick-stamps',
@@ -22,7 +22,7 @@ export const revertTasks = ({
         await served.rrdp(),
         Object.values(link.seen().nodes).map((node) => node && node.seenMs < heartbeatTimeoutMs),
       ]),
-    run: async () => void (await checkReverts()),
+    run: async () => void (await reverts.check()),
   },
   {
     name: 'outvoted-data',

@@ -9,7 +9,6 @@ import {
 import type { NodeView, SharedState, Task, Writes } from '@krillmanager/tasks';
 import { volumeFault } from '@krillmanager/tasks';
 import { isHealing } from './is-healing.ts';
-import type { StoragePorts } from './poll-storage.ts';
 import { pollStorage, storagePollMs } from './poll-storage.ts';
 import type { StorageTaskPorts } from './ports.ts';
 
@@ -33,7 +32,7 @@ const faultPollMs = storagePollMs / 6;
 
 /** Polls the state of the volume. */
 export function storageTasks(
-  ports: StoragePorts & StorageTaskPorts & Writes<SharedState, 'storage'>,
+  ports: StorageTaskPorts & Writes<SharedState, 'storage'>,
 ): readonly Task[] {
   const { isChosen, log, state } = ports;
   const healingText = healProgress(ports.monotonicMs);

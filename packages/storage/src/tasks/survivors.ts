@@ -35,12 +35,7 @@ const restAfter = (runMs: number): number => Math.min(hourMs, Math.max(minuteMs,
  * change, and every hour. Any node does so while it has a symptom.
  */
 export function keepSurvivorsEqual(ports: StorageTaskPorts): Task {
-  const {
-    actions,
-    jobs,
-    state,
-    survivors: { find: findBricks },
-  } = ports;
+  const { actions, jobs, state, survivors } = ports;
   let runningNodes: readonly string[] = [];
   let restMs = hourMs;
   const hasSymptom = (): boolean =>
@@ -50,7 +45,7 @@ export function keepSurvivorsEqual(ports: StorageTaskPorts): Task {
     const { allRun, health } = state.storage;
     // This spares a healthy cluster the question.
     if (!hasSettings(view) || (allRun && health !== 'down' && !ports.isDegraded())) return false;
-    const bricks = await findBricks();
+    const bricks = await survivors.find();
     const formerNodes = runningNodes;
     runningNodes = [...bricks.running.keys()];
     // After a change, the task begins anew.

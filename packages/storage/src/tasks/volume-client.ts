@@ -73,18 +73,12 @@ async function findObstacle({ agents, pool }: StorageTaskPorts, { nodes }: Clust
 }
 
 async function remount(ports: StorageTaskPorts, { nodes }: ClusterSettings): Promise<void> {
-  const {
-    mount,
-    containers,
-    agents,
-    clock,
-    krill: { stop: stopKrill },
-  } = ports;
+  const { mount, containers, agents, clock, krill } = ports;
   const stoppedIds: string[] = [];
   const stopKrillsBefore = async (atMs: number): Promise<void> => {
     for (const { name, id, running, startedAtMs } of await containers.singletons()) {
       if (name !== 'krill' || !running || startedAtMs >= atMs) continue;
-      await stopKrill(id);
+      await krill.stop(id);
       stoppedIds.push(id);
     }
   };

@@ -20,7 +20,7 @@ const confirmAfterMs = 5000;
  * Finds a firewall on this server that keeps clients out. The node's own requests and those of the other
  * nodes cannot show that, because such a firewall admits them. So this reads its rules.
  */
-export function checkBlockedClients({ firewall: { readForeign: readFirewalls } }: TaskPorts): Task {
+export function checkBlockedClients({ firewall }: TaskPorts): Task {
   let badChecks = 0;
   return {
     name: 'blocked-clients',
@@ -31,7 +31,7 @@ export function checkBlockedClients({ firewall: { readForeign: readFirewalls } }
     isNeeded: (view) =>
       hasSettings(view) && isRunning(view) && settingsOf(view).krill.mode !== 'third-party',
     run: async (view) => {
-      const findings = judgeFirewalls(await readFirewalls(), settingsOf(view));
+      const findings = judgeFirewalls(await firewall.readForeign(), settingsOf(view));
       badChecks = findings.faults?.length || findings.notes?.length ? badChecks + 1 : 0;
       return badChecks > 1 ? findings : {};
     },

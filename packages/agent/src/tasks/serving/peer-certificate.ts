@@ -11,12 +11,12 @@ import type { TaskPorts } from '../task-ports.ts';
 export function fetchPeerCertificate({
   log,
   state,
-  peers: { serverPair: askServerPair },
+  peers,
 }: TaskPorts & Writes<AgentState, 'peerCertificate'>): Task {
   const askOthers = async (view: NodeView): Promise<ServerPair | null> => {
     const others = (view.localState.settings?.nodes ?? []).filter((ip) => ip !== selfOf(view));
     for (const ip of others) {
-      const pair = await askServerPair(ip);
+      const pair = await peers.serverPair(ip);
       if (pair !== null) return pair;
     }
     return null;
