@@ -21,28 +21,28 @@ export const syncDirectory = (path: string): void => withFile(path, 'r', fsyncSy
 /**
  * Replaces a file atomically. After a crash at any point, it has the old or the new content.
  *
- * @param temporary a path in the same file system; an existing file there is overwritten.
- * @param mtime in seconds since 1970, if not the present time.
+ * @param temporaryPath a path in the same file system; an existing file there is overwritten.
+ * @param mtime in seconds since 1970, by default the current time.
  */
 export function replaceFile(
   path: string,
   content: Buffer | string,
-  temporary = join(dirname(path), `.${basename(path)}.new`),
+  temporaryPath = join(dirname(path), `.${basename(path)}.new`),
   mtime?: number,
 ): void {
-  withFile(temporary, 'w', (fd) => {
+  withFile(temporaryPath, 'w', (fd) => {
     writeFileSync(fd, content);
     fchmodSync(fd, 0o644);
     if (mtime !== undefined) futimesSync(fd, mtime, mtime);
     fsyncSync(fd);
   });
-  renameSync(temporary, path);
+  renameSync(temporaryPath, path);
   syncDirectory(dirname(path));
 }
 
 /** Creates missing directories and syncs their parents. */
 export function makeDirectories(path: string): void {
-  const above = dirname(path);
+  const parent = dirname(path);
   try {
     mkdirSync(path, 0o755);
   } catch (error) {
@@ -50,12 +50,12 @@ export function makeDirectories(path: string): void {
     if (code === 'EEXIST' && isDirectory(path)) return;
     // The system may report ENOENT although all parents exist, e.g. in /proc and below some
     // automatic mounts. Node's recursive mkdir then loops forever.
-    if (code !== 'ENOENT' || isDirectory(above)) throw error;
-    makeDirectories(above);
+    if (code !== 'ENOENT' || isDirectory(parent)) throw error;
+    makeDirectories(parent);
     makeDirectories(path);
     return;
   }
-  syncDirectory(above);
+  syncDirectory(parent);
 }
 
 const isDirectory = (path: string): boolean =>

@@ -3,7 +3,10 @@ import { elementsMaxCount } from '@krillmanager/rrdp/limits';
 // The parser has further limits.
 export const notificationMaxBytes = 16 * 1024 * 1024;
 
-/** The largest real repositories have more objects than directories. */
+/**
+ * A tree may have this many directories, plus `directoriesMaxRatio` per object. Real repositories have
+ * far fewer.
+ */
 export const directoriesFreeCount = 1000;
 export const directoriesMaxRatio = 4;
 /** With a time further in the future, from a wrong clock, clients would miss later updates. */
@@ -22,7 +25,7 @@ export const sourceLimits = {
 };
 export type SourceLimits = Readonly<typeof sourceLimits>;
 
-/** When work is divided among threads. To start them takes some hundredths of a second. */
+/** The sizes from which work is divided among threads. Starting them takes some hundredths of a second. */
 export const threadLimits = {
   count: 2,
   /** The number of threads if no snapshot is written. A daemon uses fewer: one takes 10 MB. */
@@ -62,12 +65,12 @@ export const validatorMaxBytes = 256;
 export const gzipMaxRatio = 100;
 export const gzipFreeBytes = 1024 * 1024;
 export const originsLimits = {
-  /** Of one name. */
+  /** The maximum number of addresses of one host name. */
   addresses: 16,
   resolveEveryMs: 60_000,
-  /** How long the others may take after the first one has answered. */
+  /** How long to wait for the other origins after the first one has answered. */
   graceMs: 250,
-  /** After this time it is a fault that no origin has the newest notification any more. */
+  /** It is an error if no origin has offered the newest known notification for this long. */
   keptMs: 60_000,
   /** How long others are preferred to an origin that has failed to give a file. */
   avoidedMs: 10 * 60_000,
@@ -77,7 +80,10 @@ export const followLimits = {
   report: { totalMs: 5000, attemptsMaxCount: 1 },
   file: { connectMs: 5000, idleMs: 10_000, attemptsMaxCount: 2 },
   maxReportBytes: 1024 * 1024,
-  /** A peer has the volume if it has read it within this time. It does not during an update. */
+  /**
+   * A peer counts as having the volume if it has polled it within this time. It does not poll during an
+   * update.
+   */
   maxSourceAgeMs: 2 * healthFreshMs,
   maxAheadSeconds: 600,
   /** `--hold-peer` waits this long for silent peers. `init` gives a node twice that time to serve. */

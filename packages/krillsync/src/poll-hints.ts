@@ -1,9 +1,9 @@
 /*
  * A hint is a local file in which another program counts the changes of something on a shared file
- * system. While the count stands still, krillsync polls that rarely.
+ * system. While the count does not change, krillsync polls the shared file system rarely.
  *
- * Invariant: a hint only decides when to poll. One that is missing, empty or not renewed counts as a
- * change. A wrong one delays a poll, by 15 s at most.
+ * Invariant: a hint only decides when to poll. A hint that is missing, empty or not renewed counts as a
+ * change. A wrong hint delays a poll, by 15 s at most.
  */
 import { readFileSync, statSync } from 'node:fs';
 import { peerListFreshMs } from './limits.ts';
@@ -37,20 +37,23 @@ export function readHint(file: string): number | undefined {
 
 /** Decides whether a poll is due. Times are monotonic milliseconds. */
 export function hintedPolls() {
-  let last: { readonly hint: number | undefined; readonly sinceMs: number } | undefined;
+  let lastHint: { readonly hint: number | undefined; readonly sinceMs: number } | undefined;
   /** The last poll that has seen all changes up to its hint. */
-  let settled: { readonly hint: number; readonly atMs: number } | undefined;
+  let settledPoll: { readonly hint: number; readonly atMs: number } | undefined;
   return {
     isDue: (hint: number | undefined, nowMs: number): boolean =>
-      settled === undefined || settled.hint !== hint || nowMs - settled.atMs >= quietPollMs,
-    /** @param hasNews whether this poll has found something else than the one before */
+      settledPoll === undefined ||
+      settledPoll.hint !== hint ||
+      nowMs - settledPoll.atMs >= quietPollMs,
+    /** @param hasNews whether this poll has found a change */
     polled: (hint: number | undefined, atMs: number, hasNews = false): void => {
-      if (last === undefined || last.hint !== hint) last = { hint, sinceMs: atMs };
-      const hasSeenTheChange = hasNews && settled !== undefined && hint === settled.hint + 1;
+      if (lastHint === undefined || lastHint.hint !== hint) lastHint = { hint, sinceMs: atMs };
+      const hasSeenTheChange =
+        hasNews && settledPoll !== undefined && hint === settledPoll.hint + 1;
       const isSettled =
-        hasSeenTheChange || settled?.hint === hint || atMs - last.sinceMs >= settleMs;
-      if (hint === undefined || (hasNews && !isSettled)) settled = undefined;
-      else if (isSettled) settled = { hint, atMs };
+        hasSeenTheChange || settledPoll?.hint === hint || atMs - lastHint.sinceMs >= settleMs;
+      if (hint === undefined || (hasNews && !isSettled)) settledPoll = undefined;
+      else if (isSettled) settledPoll = { hint, atMs };
     },
   };
 }

@@ -45,7 +45,7 @@ export interface Setup {
   readonly gates?: readonly Gate[] | undefined;
   /** An update that removes more than this is held. */
   readonly maxRemoval?: RemovalRule | undefined;
-  /** They give a node without content the version against which `maxRemoval` is measured. */
+  /** The peers that give a node without content the version against which `maxRemoval` is measured. */
   readonly holdPeers?: HoldPeers | undefined;
   /** Called before an update of a cluster's node that has no content to compare it with. */
   readonly onEmpty?: (() => void) | undefined;

@@ -12,8 +12,8 @@ import { parseNotificationUri } from './uri.ts';
  * @throws SourceError if no notification can have this URI.
  */
 export function notificationReader(uri: string): (bytes: Buffer) => Notification {
-  const parsed = parseNotificationUri(uri);
-  return (bytes) => parseNotification('the answer', bytes, parsed);
+  const notificationUri = parseNotificationUri(uri);
+  return (bytes) => parseNotification('the answer', bytes, notificationUri);
 }
 
 export interface Manifest extends ManifestTimes {
@@ -21,13 +21,13 @@ export interface Manifest extends ManifestTimes {
 }
 
 /**
- * Reads the manifests in a snapshot, but no more than its first `most` bytes.
+ * Reads the manifests in a snapshot, but no more than its first `maxBytes`.
  * @throws SourceError if relying parties would refuse the snapshot.
  */
 export async function readManifests(
   chunks: AsyncIterable<Buffer>,
   { session, serial, snapshot }: Version & { readonly snapshot: { readonly hash: string } },
-  most: number,
+  maxBytes: number,
 ): Promise<{ readonly isComplete: boolean; readonly manifests: readonly Manifest[] }> {
   const manifests: Manifest[] = [];
   const handler = objectHandler(
@@ -47,7 +47,7 @@ export async function readManifests(
   let size = 0;
   for await (const chunk of chunks) {
     size += chunk.length;
-    if (size > most) return { isComplete: false, manifests };
+    if (size > maxBytes) return { isComplete: false, manifests };
     hash.update(chunk);
     scanner.write(chunk);
   }

@@ -41,10 +41,14 @@ export function parseNotification(what: string, bytes: Buffer, uri: Notification
       if (!isDelta && name !== 'snapshot') throw refuse(`${what}: unknown element <${name}>`);
       if (!isDelta && found.snapshot) throw refuse(`${what}: more than one snapshot`);
       const names = isDelta ? ['uri', 'hash', 'serial'] : ['uri', 'hash'];
-      const of = `${what}: ${name}`;
-      const [text = '', hash = '', serial = ''] = exactAttributes(of, attributes, ...names);
-      const file = { uri: text, path: relativePath(text, uri), hash: parseHash(of, hash) };
-      if (isDelta) deltas.push({ serial: parseSerial(of, serial), ...file });
+      const elementName = `${what}: ${name}`;
+      const [text = '', hash = '', serial = ''] = exactAttributes(
+        elementName,
+        attributes,
+        ...names,
+      );
+      const file = { uri: text, path: relativePath(text, uri), hash: parseHash(elementName, hash) };
+      if (isDelta) deltas.push({ serial: parseSerial(elementName, serial), ...file });
       else found.snapshot = file;
       if (deltas.length > deltasMaxCount)
         throw refuse(`${what}: more than ${deltasMaxCount} deltas`);
@@ -66,13 +70,13 @@ export function parseNotification(what: string, bytes: Buffer, uri: Notification
 
 /** Each file needs its own path, and no path may be a directory of another. */
 function requireDistinct(files: readonly FileReference[], notificationName: string): void {
-  const taken = new Set([notificationName]);
+  const takenPaths = new Set([notificationName]);
   for (const { path, uri } of files) {
-    if (taken.has(path)) throw refuse(`URI ${showUri(uri)} is named twice`);
-    taken.add(path);
+    if (takenPaths.has(path)) throw refuse(`URI ${showUri(uri)} is named twice`);
+    takenPaths.add(path);
   }
   for (const { path, uri } of files) {
-    const isDirectory = parents(path).some((parent) => taken.has(parent));
+    const isDirectory = parents(path).some((parent) => takenPaths.has(parent));
     if (isDirectory) throw refuse(`URI ${showUri(uri)} is below the path of another file`);
   }
 }
@@ -103,16 +107,16 @@ export interface Offer {
   readonly bytes: Buffer;
 }
 
-/** The offer with at most its newest `most` deltas. */
-export function trimDeltas<T extends Offer>(offer: T, most: number | undefined): T {
+/** The offer with at most its newest `maxCount` deltas. */
+export function trimDeltas<T extends Offer>(offer: T, maxCount: number | undefined): T {
   const { notification } = offer;
-  if (most === undefined || notification.deltas.length <= most) return offer;
-  const trimmed = { ...notification, deltas: notification.deltas.slice(0, most) };
+  if (maxCount === undefined || notification.deltas.length <= maxCount) return offer;
+  const trimmed = { ...notification, deltas: notification.deltas.slice(0, maxCount) };
   return { ...offer, notification: trimmed, bytes: formatNotification(trimmed) };
 }
 
 /** The offer with only the deltas that are newer than the newest refused one (by SHA-256). */
 export function withoutRefused<T extends Offer>(offer: T, refused: ReadonlyMap<string, string>): T {
-  const first = offer.notification.deltas.findIndex(({ hash }) => refused.has(hash));
-  return first < 0 ? offer : trimDeltas(offer, first);
+  const refusedIndex = offer.notification.deltas.findIndex(({ hash }) => refused.has(hash));
+  return refusedIndex < 0 ? offer : trimDeltas(offer, refusedIndex);
 }

@@ -30,16 +30,16 @@ export class Cutter {
   }
 
   /** Reports the beginning of an element. Positions must grow. */
-  mark(at: number): void {
+  mark(position: number): void {
     const last = this.#cuts.at(-1) ?? 0;
-    if (at - last >= this.#pieceBytes) this.#cuts.push(at);
+    if (position - last >= this.#pieceBytes) this.#cuts.push(position);
   }
 
   /** Returns the complete pieces up to this position, each once. The last piece is still open. */
   take(upTo: number): readonly [from: number, to: number][] {
-    const open = this.#cuts.findLastIndex((cut) => cut <= upTo);
-    const done = this.#cuts.splice(0, open);
-    return done.map((from, i) => [from, done[i + 1] ?? this.rest]);
+    const openIndex = this.#cuts.findLastIndex((cut) => cut <= upTo);
+    const starts = this.#cuts.splice(0, openIndex);
+    return starts.map((from, i) => [from, starts[i + 1] ?? this.rest]);
   }
 
   get rest(): number {
@@ -57,12 +57,12 @@ export class PieceReader {
     const within = from === 0 ? undefined : { root: kind, before: from };
     const scanner = new RrdpScanner(what, handler, within);
     withFile(file, 'r', (fd) => {
-      for (let at = from; at < to;) {
-        const space = this.#space(to - at);
-        const size = readSync(fd, space, 0, space.length, at);
+      for (let position = from; position < to;) {
+        const space = this.#space(to - position);
+        const size = readSync(fd, space, 0, space.length, position);
         if (size === 0) break;
         scanner.write(space.subarray(0, size));
-        at += size;
+        position += size;
       }
     });
     scanner.end(!isLast);
@@ -70,8 +70,8 @@ export class PieceReader {
 
   /** The buffer holds a whole piece unless it is unusually long, so no parts are joined. */
   #space(size: number): Buffer {
-    const wanted = Math.min(size, 2 * chunkBytes);
-    if (this.#buffer.length < wanted) this.#buffer = Buffer.allocUnsafe(wanted);
-    return this.#buffer.subarray(0, wanted);
+    const wantedBytes = Math.min(size, 2 * chunkBytes);
+    if (this.#buffer.length < wantedBytes) this.#buffer = Buffer.allocUnsafe(wantedBytes);
+    return this.#buffer.subarray(0, wantedBytes);
   }
 }

@@ -3,7 +3,7 @@ const tag = Buffer.from('<publish');
 /** Finds the beginnings of publish elements in a stream. Similar text in comments counts too. */
 export class PublishFinder {
   readonly #onPublish: ((at: number) => void) | undefined;
-  /** The last bytes of the stream, one fewer than the tag has, because it may go on. */
+  /** The last bytes of the stream, one fewer than the tag has, because a tag may span two chunks. */
   #tail: Buffer = Buffer.alloc(0);
   #offset = 0;
   count = 0;

@@ -28,7 +28,7 @@ const usualEnd = Buffer.from('</publish>');
 const greaterThan = 0x3e;
 const attribute = /([A-Za-z_][\w:.-]*)\s*=\s*(?:"([^"]*)"|'([^']*)')/g;
 
-type Where = 'prolog' | 'root' | 'element' | 'skipped' | 'epilog';
+type ScannerState = 'prolog' | 'root' | 'element' | 'skipped' | 'epilog';
 
 /**
  * Streaming scanner for the small part of XML that RRDP uses (RFC 8182, 3.5). There is one root.
@@ -41,14 +41,14 @@ type Where = 'prolog' | 'root' | 'element' | 'skipped' | 'epilog';
 export class RrdpScanner {
   readonly #what: string;
   readonly #handler: RrdpHandler;
-  /** The incomplete rest of the last chunk. It lies in `#room`. */
+  /** The incomplete rest of the last chunk. It lies in `#buffer`. */
   #pending: Buffer = empty;
   /** Reused for all chunks of a large object. New buffers would take many times its size. */
-  #room: Buffer = empty;
-  /** The number of bytes in the document before the present data. */
-  #before = 0;
+  #buffer: Buffer = empty;
+  /** The number of bytes in the document before the current data. */
+  #offset = 0;
   #at = 0;
-  #where: Where = 'prolog';
+  #state: ScannerState = 'prolog';
   #rootName = '';
   #elementName = '';
   #attributes: Attributes = new Map();
@@ -63,14 +63,14 @@ export class RrdpScanner {
     this.#what = what;
     this.#handler = handler;
     if (!within) return;
-    this.#where = 'root';
+    this.#state = 'root';
     this.#rootName = within.root;
-    this.#before = within.before;
+    this.#offset = within.before;
   }
 
   /** Scans the next chunk. The caller may reuse the buffer afterwards. */
   write(chunk: Buffer): void {
-    if (!isAscii(chunk)) throw this.#fault('a byte that is not US-ASCII');
+    if (!isAscii(chunk)) throw this.#syntaxError('a byte that is not US-ASCII');
     const data = this.#pending.length > 0 ? this.#join(chunk) : chunk;
     this.#at = 0;
     for (;;) {
@@ -86,8 +86,8 @@ export class RrdpScanner {
    * @throws SourceError if the data does not end there.
    */
   end(isPiece = false): void {
-    if (this.#where === (isPiece ? 'root' : 'epilog') && isBlank(this.#pending)) return;
-    throw this.#fault(
+    if (this.#state === (isPiece ? 'root' : 'epilog') && isBlank(this.#pending)) return;
+    throw this.#syntaxError(
       isPiece
         ? 'the end of a piece, inside an element'
         : 'the end, before the document was complete',
@@ -96,24 +96,24 @@ export class RrdpScanner {
 
   #join(chunk: Buffer): Buffer {
     const size = this.#pending.length + chunk.length;
-    if (size > this.#room.length) {
-      this.#room = Buffer.allocUnsafe(2 * size);
-      this.#pending.copy(this.#room);
+    if (size > this.#buffer.length) {
+      this.#buffer = Buffer.allocUnsafe(2 * size);
+      this.#pending.copy(this.#buffer);
     }
-    chunk.copy(this.#room, this.#pending.length);
-    return this.#room.subarray(0, size);
+    chunk.copy(this.#buffer, this.#pending.length);
+    return this.#buffer.subarray(0, size);
   }
 
   #keep(data: Buffer): void {
     const rest = data.subarray(this.#at);
-    const limit = this.#where === 'element' ? bodyMaxBytes : tagMaxBytes;
-    if (rest.length > limit) throw this.#fault(`more than ${limit} bytes without an end`);
+    const limit = this.#state === 'element' ? bodyMaxBytes : tagMaxBytes;
+    if (rest.length > limit) throw this.#syntaxError(`more than ${limit} bytes without an end`);
     // The closing tag comes with the next chunk, which overwrites these buffers.
     if (this.#body.length > 0) this.#body = Buffer.from(this.#body);
-    if (rest.length > this.#room.length) this.#room = Buffer.allocUnsafe(rest.length);
-    rest.copy(this.#room);
-    this.#pending = this.#room.subarray(0, rest.length);
-    this.#before += this.#at;
+    if (rest.length > this.#buffer.length) this.#buffer = Buffer.allocUnsafe(rest.length);
+    rest.copy(this.#buffer);
+    this.#pending = this.#buffer.subarray(0, rest.length);
+    this.#offset += this.#at;
     this.#at = 0;
   }
 
@@ -121,13 +121,13 @@ export class RrdpScanner {
   #token(data: Buffer): number | undefined {
     const at = this.#at;
     if (at === data.length) return undefined;
-    if (this.#where === 'skipped') return this.#skipRest(data);
+    if (this.#state === 'skipped') return this.#skipRest(data);
     if (data[at] !== lessThan) return this.#text(data);
     // Four bytes distinguish a tag from a comment and a declaration.
     if (data.length - at < 4) return undefined;
     const second = data[at + 1];
-    if (second === 0x70 && this.#where === 'root')
-      return this.#usualElement(data) ?? this.#skipLongTag(data) ?? this.#tag(data);
+    if (second === 0x70 && this.#state === 'root')
+      return this.#fastPublish(data) ?? this.#skipLongTag(data) ?? this.#tag(data);
     if (second === 0x21) return this.#comment(data);
     if (second === 0x3f) return this.#declaration(data);
     return this.#tag(data);
@@ -136,24 +136,25 @@ export class RrdpScanner {
   #text(data: Buffer): number | undefined {
     const end = data.indexOf(lessThan, this.#at);
     const size = (end < 0 ? data.length : end) - this.#at;
-    if (size > bodyMaxBytes && this.#where === 'element' && this.#handler.skip) {
+    if (size > bodyMaxBytes && this.#state === 'element' && this.#handler.skip) {
       const uri = showUri(this.#attributes.get('uri') ?? '');
       return this.#skip(`${uri} with more than ${objectMaxBytes} bytes`);
     }
     if (end < 0) return undefined;
     const text = data.subarray(this.#at, end);
-    if (this.#where !== 'element') {
-      if (!isBlank(text)) throw this.#fault('text outside an element');
+    if (this.#state !== 'element') {
+      if (!isBlank(text)) throw this.#syntaxError('text outside an element');
       return end;
     }
-    if (text.length > bodyMaxBytes) throw this.#fault(`an element above ${bodyMaxBytes} bytes`);
+    if (text.length > bodyMaxBytes)
+      throw this.#syntaxError(`an element above ${bodyMaxBytes} bytes`);
     this.#body = text;
     return end;
   }
 
   #skip(found: string): number {
-    this.#handler.skip?.(this.#fault(found));
-    this.#where = 'skipped';
+    this.#handler.skip?.(this.#syntaxError(found));
+    this.#state = 'skipped';
     return this.#at + 1;
   }
 
@@ -162,7 +163,7 @@ export class RrdpScanner {
     const next = data.indexOf(lessThan, this.#at);
     if (next !== this.#at) return next < 0 ? data.length : next;
     if (data.length - next < usualEnd.length) return undefined;
-    this.#where = 'root';
+    this.#state = 'root';
     return endsAt(data, next) ? next + usualEnd.length : next;
   }
 
@@ -176,38 +177,38 @@ export class RrdpScanner {
   #comment(data: Buffer): number | undefined {
     const at = this.#at;
     if (data.toString('latin1', at, at + 4) !== '<!--') {
-      throw this.#fault('a document type, CDATA section or entity');
+      throw this.#syntaxError('a document type, CDATA section or entity');
     }
-    if (this.#where === 'element') throw this.#fault('a comment inside an element');
-    return this.#closing(data, '-->', at + 4);
+    if (this.#state === 'element') throw this.#syntaxError('a comment inside an element');
+    return this.#findEnd(data, '-->', at + 4);
   }
 
   #declaration(data: Buffer): number | undefined {
-    if (this.#before + this.#at !== 0) throw this.#fault('a processing instruction');
-    const end = this.#closing(data, '?>', 2);
+    if (this.#offset + this.#at !== 0) throw this.#syntaxError('a processing instruction');
+    const end = this.#findEnd(data, '?>', 2);
     if (end !== undefined && !declaration.test(data.toString('latin1', 0, end))) {
-      throw this.#fault('an XML declaration that is not valid');
+      throw this.#syntaxError('an XML declaration that is not valid');
     }
     return end;
   }
 
-  #closing(data: Buffer, mark: string, from: number): number | undefined {
+  #findEnd(data: Buffer, mark: string, from: number): number | undefined {
     const found = data.indexOf(mark, from, 'latin1');
     if (found < 0) return undefined;
     const end = found + mark.length;
-    if (end - this.#at > tagMaxBytes) throw this.#fault(`markup above ${tagMaxBytes} bytes`);
+    if (end - this.#at > tagMaxBytes) throw this.#syntaxError(`markup above ${tagMaxBytes} bytes`);
     return end;
   }
 
   #tag(data: Buffer): number | undefined {
-    const end = this.#closing(data, '>', this.#at + 1);
+    const end = this.#findEnd(data, '>', this.#at + 1);
     if (end === undefined) return undefined;
     const text = data.toString('latin1', this.#at, end);
     const match = tag.exec(text);
-    if (!match) throw this.#fault('a tag that is not valid');
-    const [, closes, name = '', attributes = '', isEmpty] = match;
-    if (closes && (attributes || isEmpty)) throw this.#fault('a tag that is not valid');
-    if (closes) this.#close(name);
+    if (!match) throw this.#syntaxError('a tag that is not valid');
+    const [, closingSlash, name = '', attributes = '', isEmpty] = match;
+    if (closingSlash && (attributes || isEmpty)) throw this.#syntaxError('a tag that is not valid');
+    if (closingSlash) this.#close(name);
     else this.#open(name, this.#parseAttributes(attributes), Boolean(isEmpty));
     return end;
   }
@@ -216,7 +217,7 @@ export class RrdpScanner {
    * A fast path for the form that nearly all elements of a snapshot have. The outcome is the same
    * as with the grammar. Undefined for all other elements, and for an incomplete one.
    */
-  #usualElement(data: Buffer): number | undefined {
+  #fastPublish(data: Buffer): number | undefined {
     const publish = this.#handler.publish;
     const tagEnd = data.indexOf(greaterThan, this.#at) + 1;
     if (!publish || tagEnd === 0 || tagEnd - this.#at > tagMaxBytes) return undefined;
@@ -231,9 +232,9 @@ export class RrdpScanner {
 
   #parseAttributes(text: string): Attributes {
     const attributes = new Map<string, string>();
-    for (const [, name = '', double, single] of text.matchAll(attribute)) {
-      if (attributes.has(name)) throw this.#fault(`the attribute "${name}" twice`);
-      attributes.set(name, this.#resolve(double ?? single ?? ''));
+    for (const [, name = '', doubleQuoted, singleQuoted] of text.matchAll(attribute)) {
+      if (attributes.has(name)) throw this.#syntaxError(`the attribute "${name}" twice`);
+      attributes.set(name, this.#resolve(doubleQuoted ?? singleQuoted ?? ''));
     }
     return attributes;
   }
@@ -242,54 +243,54 @@ export class RrdpScanner {
   #resolve(text: string): string {
     return text.replace(/&([^&;]*;?)/g, (all, reference) => {
       const character = characterOf(reference);
-      if (character === undefined) throw this.#fault(`the entity ${JSON.stringify(all)}`);
+      if (character === undefined) throw this.#syntaxError(`the entity ${JSON.stringify(all)}`);
       return character;
     });
   }
 
   #open(name: string, attributes: Attributes, isEmpty: boolean): void {
-    if (this.#where === 'prolog') {
+    if (this.#state === 'prolog') {
       this.#handler.root(name, attributes);
       this.#rootName = name;
-      this.#where = isEmpty ? 'epilog' : 'root';
+      this.#state = isEmpty ? 'epilog' : 'root';
       return;
     }
-    if (this.#where !== 'root') throw this.#fault(`<${name}> where it cannot stand`);
+    if (this.#state !== 'root') throw this.#syntaxError(`<${name}> where it cannot stand`);
     this.#countElement();
     if (isEmpty) this.#handler.element(name, attributes, empty);
     else {
       this.#elementName = name;
       this.#attributes = attributes;
       this.#body = empty;
-      this.#where = 'element';
+      this.#state = 'element';
     }
   }
 
   #countElement(): void {
     this.#elements += 1;
     if (this.#elements > elementsMaxCount) {
-      throw this.#fault(`more than ${elementsMaxCount} elements`);
+      throw this.#syntaxError(`more than ${elementsMaxCount} elements`);
     }
   }
 
   #close(name: string): void {
-    const expected = this.#where === 'element' ? this.#elementName : this.#rootName;
-    const open = this.#where === 'element' || this.#where === 'root';
-    if (!open || name !== expected) throw this.#fault(`</${name}> where it cannot stand`);
-    if (this.#where === 'root') this.#where = 'epilog';
+    const expected = this.#state === 'element' ? this.#elementName : this.#rootName;
+    const open = this.#state === 'element' || this.#state === 'root';
+    if (!open || name !== expected) throw this.#syntaxError(`</${name}> where it cannot stand`);
+    if (this.#state === 'root') this.#state = 'epilog';
     else {
-      this.#where = 'root';
+      this.#state = 'root';
       this.#handler.element(name, this.#attributes, this.#body);
       this.#body = empty;
     }
   }
 
-  #fault(found: string) {
-    return refuse(`${this.#what}: ${found} at byte ${this.#before + this.#at}`);
+  #syntaxError(found: string) {
+    return refuse(`${this.#what}: ${found} at byte ${this.#offset + this.#at}`);
   }
 }
 
-const named = new Map([
+const namedEntities = new Map([
   ['amp;', '&'],
   ['lt;', '<'],
   ['gt;', '>'],
@@ -300,7 +301,7 @@ const named = new Map([
 /** The references that XML itself defines (4.1 and 4.6): five names, and numbers. */
 function characterOf(reference: string): string | undefined {
   const [, decimal, hex] = /^#(?:(\d{1,7})|x([\da-fA-F]{1,6}));$/.exec(reference) ?? [];
-  if (decimal === undefined && hex === undefined) return named.get(reference);
+  if (decimal === undefined && hex === undefined) return namedEntities.get(reference);
   const code = decimal === undefined ? Number.parseInt(hex ?? '', 16) : Number(decimal);
   return code < 128 ? String.fromCharCode(code) : undefined;
 }

@@ -6,7 +6,7 @@ import { namingFile, refuse } from './source-error.ts';
 import { withFile } from './with-file.ts';
 import { yieldToEvents } from './yield-to-events.ts';
 
-/** A path, or the descriptor of an open file. That one is read from its start, and stays open. */
+/** A path, or the descriptor of an open file. An open file is read from its start, and stays open. */
 export type PathOrFd = string | number;
 
 /** Reads a file. A chunk is valid until the next one is requested. */
@@ -44,20 +44,20 @@ export async function scanFile(
 /**
  * Reports the URIs in a snapshot without decoding its objects. It skips those that are too large.
  *
- * @param tell gets the object's base64 as written in the file; it is valid only during the call.
+ * @param visit gets the object's base64 as written in the file; it is valid only during the call.
  */
 export function eachObject(
   file: PathOrFd,
   what: string,
   stop: AbortSignal,
-  tell: (uri: string, body: Buffer) => void,
+  visit: (uri: string, body: Buffer) => void,
   skip: () => void = () => {},
 ): Promise<void> {
   const element = (_: string, attributes: Attributes, body: Buffer) => {
     const uri = attributes.get('uri');
-    if (uri !== undefined) tell(uri, body);
+    if (uri !== undefined) visit(uri, body);
   };
-  return scanFile(file, what, { root() {}, element, publish: tell, skip }, stop);
+  return scanFile(file, what, { root() {}, element, publish: visit, skip }, stop);
 }
 
 /** Counts the beginnings of publish elements in a file. Similar text in comments counts too. */
@@ -83,17 +83,17 @@ export function requireEnds(path: string, handler: RrdpHandler, what: string): v
 }
 
 function readRoot(head: Buffer, handler: RrdpHandler, what: string): void {
-  let isSeen = false;
+  let hasRoot = false;
   const root = (name: string, attributes: Attributes) => {
     handler.root(name, attributes);
-    isSeen = true;
+    hasRoot = true;
   };
   const scanner = new RrdpScanner(what, { root, element() {} });
   // Stops after the root element, because the last element in the buffer may be incomplete.
-  for (let at = 0; at < head.length && !isSeen;) {
+  for (let at = 0; at < head.length && !hasRoot;) {
     const end = head.indexOf('>', at) + 1 || head.length;
     scanner.write(head.subarray(at, end));
     at = end;
   }
-  if (!isSeen) throw refuse(`${what}: no root element at its beginning`);
+  if (!hasRoot) throw refuse(`${what}: no root element at its beginning`);
 }

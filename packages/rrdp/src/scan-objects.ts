@@ -16,15 +16,16 @@ export interface ObjectSink {
 export const ignoreObjects: ObjectSink = { publish: () => {}, withdraw: () => {} };
 
 /**
- * Reads the objects of a snapshot or delta (RFC 8182, 3.5.2 and 3.5.3) into `sink`, one at a time.
- * The session and serial must match the notification.
+ * Reads the objects of a snapshot or delta (RFC 8182, 3.5.2 and 3.5.3) into `sink`, one at a time. The
+ * session and serial must match the notification.
  *
- * @param skip gets the faults of single objects: of URI, size or place. Without it they are thrown.
+ * @param skip gets the errors of single objects: a bad URI, too large a size, or a path that is taken.
+ * Without it they are thrown.
  */
 export function objectHandler(
   kind: 'snapshot' | 'delta',
   what: string,
-  promised: Version,
+  expectedVersion: Version,
   sink: ObjectSink,
   skip?: RrdpHandler['skip'],
 ): RrdpHandler {
@@ -48,9 +49,9 @@ export function objectHandler(
   return {
     root(name, attributes) {
       const { session, serial } = parseRoot(what, kind, name, attributes);
-      if (session !== promised.session || serial !== promised.serial) {
+      if (session !== expectedVersion.session || serial !== expectedVersion.serial) {
         throw refuse(
-          `${what}: is of session ${session} serial ${serial}, promised were ${promised.session} and ${promised.serial}`,
+          `${what}: is of session ${session} serial ${serial}, promised were ${expectedVersion.session} and ${expectedVersion.serial}`,
         );
       }
     },

@@ -20,7 +20,7 @@ const portMax = 65_535;
 const segmentPattern = /^[A-Za-z0-9._~!$&'()*+,;=:@%-]+$/;
 
 /** Why a path segment cannot be a file name. Undefined if it can. */
-function segmentFault(segment: string): string | undefined {
+function segmentProblem(segment: string): string | undefined {
   if (segment === '') return 'has an empty path segment';
   if (segment === '.' || segment === '..') return `has the path segment "${segment}"`;
   if (segment.length > segmentMaxBytes) return `has a name longer than ${segmentMaxBytes} bytes`;
@@ -32,29 +32,29 @@ function segmentFault(segment: string): string | undefined {
 export const showUri = (text: string): string =>
   JSON.stringify(text.length > 300 ? `${text.slice(0, 300)}…` : text);
 
-const bad = (text: string, why: string): Error => refuse(`URI ${showUri(text)} ${why}`);
+const uriError = (text: string, why: string): Error => refuse(`URI ${showUri(text)} ${why}`);
 
 export const withoutCredentials = (uri: string): string =>
   uri.replace(/^([a-z]+:\/\/)[^/?#]*@/i, '$1');
 
 /** @returns the authority in lower case, and the path's segments. */
 function parseUri(text: string, scheme: 'rsync' | 'https'): [string, readonly string[]] {
-  if (text.length > uriMaxBytes) throw bad(text, `is longer than ${uriMaxBytes} bytes`);
+  if (text.length > uriMaxBytes) throw uriError(text, `is longer than ${uriMaxBytes} bytes`);
   const start = scheme.length + 3;
   if (text.slice(0, start).toLowerCase() !== `${scheme}://`) {
-    throw bad(text, `does not start with ${scheme}://`);
+    throw uriError(text, `does not start with ${scheme}://`);
   }
   const [host = '', ...segments] = text.slice(start).split('/');
   const authority = host.toLowerCase();
-  if (!authorityPattern.test(authority)) throw bad(text, 'has no valid host name');
+  if (!authorityPattern.test(authority)) throw uriError(text, 'has no valid host name');
   const port = Number(authority.split(':')[1] ?? 0);
-  if (port > portMax) throw bad(text, `has a port above ${portMax}`);
+  if (port > portMax) throw uriError(text, `has a port above ${portMax}`);
   if (segments.length > segmentsMaxCount) {
-    throw bad(text, `has more than ${segmentsMaxCount} path segments`);
+    throw uriError(text, `has more than ${segmentsMaxCount} path segments`);
   }
   for (const segment of segments.length > 0 ? segments : ['']) {
-    const fault = segmentFault(segment);
-    if (fault) throw bad(text, fault);
+    const problem = segmentProblem(segment);
+    if (problem) throw uriError(text, problem);
   }
   return [authority, segments];
 }
@@ -62,7 +62,7 @@ function parseUri(text: string, scheme: 'rsync' | 'https'): [string, readonly st
 /** @throws SourceError with the URI and the reason if it does not have this form. */
 export function parseRsyncUri(text: string): RsyncUri {
   const [authority, [module = '', ...path]] = parseUri(text, 'rsync');
-  if (path.length === 0) throw bad(text, 'does not name a file in a module');
+  if (path.length === 0) throw uriError(text, 'does not name a file in a module');
   return { text, authority, module, path: path.join('/') };
 }
 
@@ -74,25 +74,26 @@ export class RsyncUris {
   /** Gives the same result as `parseRsyncUri`. */
   parse(text: string): RsyncUri {
     const slash = text.lastIndexOf('/') + 1;
-    const known = this.#directories.get(text.slice(0, slash));
+    const knownDirectory = this.#directories.get(text.slice(0, slash));
     const name = text.slice(slash);
-    if (!known || text.length > uriMaxBytes || !isUsualName(name)) return this.#remember(text);
-    const { authority, module, path } = known;
+    if (!knownDirectory || text.length > uriMaxBytes || !isUsualName(name))
+      return this.#parseAndCache(text);
+    const { authority, module, path } = knownDirectory;
     return { text, authority, module, path: path + name };
   }
 
-  #remember(text: string): RsyncUri {
+  #parseAndCache(text: string): RsyncUri {
     const uri = parseRsyncUri(text);
-    if (this.#directories.size >= rememberedMaxCount) this.#directories.clear();
+    if (this.#directories.size >= maxCachedDirectories) this.#directories.clear();
     const { authority, module, path } = uri;
     const directory = path.slice(0, path.lastIndexOf('/') + 1);
-    const before = text.slice(0, text.lastIndexOf('/') + 1);
-    this.#directories.set(before, { authority, module, path: directory });
+    const directoryUri = text.slice(0, text.lastIndexOf('/') + 1);
+    this.#directories.set(directoryUri, { authority, module, path: directory });
     return uri;
   }
 }
 
-const rememberedMaxCount = 2000;
+const maxCachedDirectories = 2000;
 const isUsualName = (name: string): boolean =>
   name.length <= segmentMaxBytes && name !== '..' && name !== '.' && segmentPattern.test(name);
 
@@ -121,14 +122,14 @@ export function parseNotificationUri(text: string): NotificationUri {
  * serve only that. The names of compressed copies are reserved for us.
  */
 export function relativePath(text: string, { origin, base }: NotificationUri): string {
-  const [ours, segments] = parseHttpsUri(text);
-  if (ours !== origin) throw bad(text, `is not of the notification's origin ${origin}`);
+  const [fileOrigin, segments] = parseHttpsUri(text);
+  if (fileOrigin !== origin) throw uriError(text, `is not of the notification's origin ${origin}`);
   if (segments.length <= base.length || base.some((segment, i) => segments[i] !== segment)) {
-    throw bad(text, "is not below the notification's directory");
+    throw uriError(text, "is not below the notification's directory");
   }
   const path = segments.slice(base.length);
   if (path.some((segment) => segment.endsWith(compressedSuffix))) {
-    throw bad(text, `has a name that ends in ${compressedSuffix}`);
+    throw uriError(text, `has a name that ends in ${compressedSuffix}`);
   }
   return path.join('/');
 }
@@ -140,7 +141,7 @@ export function relativePath(text: string, { origin, base }: NotificationUri): s
 function parseHttpsUri(text: string): [origin: string, segments: readonly string[]] {
   const [authority, segments] = parseUri(text, 'https');
   if (segments.some((segment) => segment.includes('%') || segment.startsWith('.'))) {
-    throw bad(text, 'has a percent sign or a leading dot in its path');
+    throw uriError(text, 'has a percent sign or a leading dot in its path');
   }
   return [`https://${authority.replace(/:443$/, '')}`, segments];
 }

@@ -10,7 +10,7 @@ export interface Proposal extends Version {
 
 export interface Wait {
   readonly stop: AbortSignal;
-  /** Whether the source now offers another version. */
+  /** Whether the source offers another version by now. */
   readonly hasMoved: () => Promise<boolean>;
   /** The lowest time for a notification that is shown at this moment, in seconds since 1970. */
   readonly earliest: () => number;
@@ -63,8 +63,8 @@ export function fixedDelay(seconds: number): Barrier {
       if (earliest() === 0) return time;
       // cron starts all servers in the same second, and the source may change between their checks.
       // Two serials in a row must not get the same time, so even serials get even seconds.
-      const shownAt = Math.max(time, earliest());
-      return shownAt + ((shownAt + serial) % 2);
+      const notificationTime = Math.max(time, earliest());
+      return notificationTime + ((notificationTime + serial) % 2);
     },
   };
 }

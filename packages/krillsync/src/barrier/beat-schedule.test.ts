@@ -32,7 +32,7 @@ function restingCluster() {
         const { name, serial, isWaiting, board } = node;
         const marker = { name, staged: { session, serial }, time: 1 };
         const { markers, listed } = node.exchange({ marker, isWaiting }, node.listed, now);
-        board.saw(
+        board.observe(
           markers.filter((each) => each.name !== name),
           now,
           listed,

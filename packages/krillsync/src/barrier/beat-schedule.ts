@@ -2,8 +2,8 @@
  * A beat is a change of a marker's counter that only shows that its node is alive. A peer list, from
  * another program, shows the same without a write to the shared directory.
  *
- * Invariant: each node learns of every other live node, from its list or from beats. A node that
- * doubts its list asks for beats, and all nodes beat while one asks. So a missing or incomplete list
+ * Invariant: each node learns of every other live node, from its list or from beats. A node whose list
+ * may be incomplete asks for beats, and all nodes beat while one asks. So a missing or incomplete list
  * costs writes, but no node is overlooked. Earlier releases have no list, and always ask.
  */
 import { peerBeatMs, peerLiveMs } from '../limits.ts';
@@ -26,10 +26,10 @@ export type BeatMode = 'ask' | 'answer' | 'rest';
 
 /** Long enough for a busy node to see the question, and for its answer to be seen. */
 const askMs = 2 * peerLiveMs;
-/** After a heal, an old name may hide the present marker of a node until its next change. */
+/** After a heal, an old name may hide the current marker of a node until its next change. */
 const longWaitMs = 2 * peerBeatMs;
 
-/** Call the result after each listing of the directory, with milliseconds of a monotonic clock. */
+/** Call the returned function after each listing of the directory, with milliseconds of a monotonic clock. */
 export function beatSchedule() {
   const peers = new Map<string, { readonly marker: Marker; readonly aliveAt: number }>();
   let listedAt = -Infinity;
@@ -48,8 +48,8 @@ export function beatSchedule() {
     // Beats reveal another server with our name.
     if (listed === undefined || listed.includes(name)) return 'ask';
     if (now - joinedAt < askMs || now - idleAt > longWaitMs) return 'ask';
-    const recent = [...peers.values()].filter(({ aliveAt }) => now - aliveAt < askMs);
-    if (recent.some(({ marker }) => !listed.includes(marker.name))) return 'ask';
-    return recent.every(({ marker }) => marker.needsNoBeats) ? 'rest' : 'answer';
+    const recentPeers = [...peers.values()].filter(({ aliveAt }) => now - aliveAt < askMs);
+    if (recentPeers.some(({ marker }) => !listed.includes(marker.name))) return 'ask';
+    return recentPeers.every(({ marker }) => marker.needsNoBeats) ? 'rest' : 'answer';
   };
 }

@@ -7,7 +7,7 @@ import { type BeatMode, beatSchedule, readPeerList } from './beat-schedule.ts';
 import { type Marker, MarkerDirectory, type Scan } from './marker-directory.ts';
 
 /** A line to the child: the content of our marker, and whether a version waits for other nodes. */
-export interface Order {
+export interface MarkerRequest {
   readonly marker: Omit<Marker, 'counter'>;
   readonly isWaiting: boolean;
 }
@@ -15,23 +15,27 @@ export interface Order {
 /** A line from the child after each check of the directory. */
 export type Report = Scan | { readonly failed: string };
 
-/** Gives a function that writes our marker if that is due, and reads all. `now` is monotonic. */
+/**
+ * Returns a function that writes our marker if a write is due, and then reads all markers. `now` is
+ * monotonic.
+ */
 export function markerKeeper(dir: string) {
   const directory = new MarkerDirectory(dir);
   const schedule = beatSchedule();
   let counter = Math.floor(Math.random() * 1_000_000_000);
   let mode: BeatMode = 'ask';
-  let written = { content: '', at: -Infinity };
+  let lastWrite = { content: '', at: -Infinity };
   const polls = hintedPolls();
   let lastScan: Scan | undefined;
-  const writeIfDue = (marker: Order['marker'], now: number): void => {
+  const writeIfDue = (marker: MarkerRequest['marker'], now: number): void => {
     const content = JSON.stringify([marker, mode === 'ask']);
-    const beats = mode !== 'rest' || !directory.hasOwn();
-    if (content === written.content && !(beats && now - written.at >= peerBeatMs * 0.9)) return;
+    const isBeating = mode !== 'rest' || !directory.hasOwn();
+    if (content === lastWrite.content && !(isBeating && now - lastWrite.at >= peerBeatMs * 0.9))
+      return;
     counter += 1;
     lastScan = undefined;
     directory.write({ ...marker, counter, ...(mode !== 'ask' && { needsNoBeats: true }) });
-    written = { content, at: now };
+    lastWrite = { content, at: now };
   };
   const read = (listed: Scan['listed'], now: number, hint: number | undefined): Scan => {
     lastScan = undefined;
@@ -40,18 +44,18 @@ export function markerKeeper(dir: string) {
     return lastScan;
   };
   return (
-    { marker, isWaiting }: Order,
+    { marker, isWaiting }: MarkerRequest,
     listed: Scan['listed'],
     now: number,
     hint?: number,
   ): Scan => {
     writeIfDue(marker, now);
     const isQuiet = mode === 'rest' && !isWaiting && !polls.isDue(hint, now);
-    const poll = (isQuiet && lastScan) || read(listed, now, hint);
-    mode = schedule({ name: marker.name, markers: poll.markers, listed, isWaiting }, now);
-    // A question and its answer both have to arrive while this node still counts as alive.
+    const scan = (isQuiet && lastScan) || read(listed, now, hint);
+    mode = schedule({ name: marker.name, markers: scan.markers, listed, isWaiting }, now);
+    // A request for beats and its answer both have to arrive while this node still counts as alive.
     writeIfDue(marker, now);
-    return { ...poll, listed };
+    return { ...scan, listed };
   };
 }
 
@@ -68,25 +72,25 @@ export async function runMarkerChild(
   hintFile?: string,
 ) {
   const exchange = markerKeeper(dir);
-  const tell = (report: Report) => output.write(`${JSON.stringify(report)}\n`);
+  const send = (report: Report) => output.write(`${JSON.stringify(report)}\n`);
   let timer: NodeJS.Timeout | undefined;
-  let orderedAt = 0;
-  const poll = (order: Order) => {
+  let requestedAt = 0;
+  const scanDirectory = (request: MarkerRequest) => {
     clearTimeout(timer);
     try {
       const listed = peersFile === undefined ? undefined : readPeerList(peersFile);
       const hint = hintFile === undefined ? undefined : readHint(hintFile);
-      tell(exchange(order, listed, performance.now(), hint));
+      send(exchange(request, listed, performance.now(), hint));
     } catch (error) {
-      tell({ failed: messageOf(error) });
+      send({ failed: messageOf(error) });
     }
     // Healthy nodes have a small serial almost at the same time.
-    const waitingMs = performance.now() - orderedAt < peerBeatMs ? peerEagerPollMs : peerPollMs;
-    timer = setTimeout(poll, order.isWaiting ? waitingMs : peerBeatMs, order);
+    const waitingMs = performance.now() - requestedAt < peerBeatMs ? peerEagerPollMs : peerPollMs;
+    timer = setTimeout(scanDirectory, request.isWaiting ? waitingMs : peerBeatMs, request);
   };
   for await (const line of createInterface({ input })) {
-    orderedAt = performance.now();
-    poll(JSON.parse(line));
+    requestedAt = performance.now();
+    scanDirectory(JSON.parse(line));
   }
   clearTimeout(timer);
 }

@@ -53,7 +53,7 @@ export function parseMarkerFile(file: string): Marker | undefined {
   return { ...seen, staged: { session, serial: Number(serial) }, time: Number(time) };
 }
 
-/** The note that accepts a held version for all nodes (see hold.ts). */
+/** The record that accepts a held version for all nodes (see hold.ts). */
 const acceptedFile = 'accepted.json';
 const acceptedMaxBytes = 64 * 1024;
 
@@ -75,10 +75,10 @@ export interface Scan {
 }
 
 /**
- * When GlusterFS mends a directory, a file may get its earlier names back. Each name takes an extended
- * attribute. On ext4, about 30 leave no room for those of the mending, which then never ends.
+ * When GlusterFS heals a directory, a file may get its earlier names back. Each name takes an extended
+ * attribute. On ext4, about 30 of them leave no room for the heal's own attributes, and the heal never ends.
  */
-const namesOfOneFile = 10;
+const maxNamesPerFile = 10;
 
 /** What follows the counter in a marker's name. */
 const versionIn = (file: string): string => file.split('~').slice(2).join('~');
@@ -87,11 +87,13 @@ const versionIn = (file: string): string => file.split('~').slice(2).join('~');
 export class MarkerDirectory {
   readonly #dir: string;
   /** Our marker's file. */
-  #own: string | undefined;
+  #ownFile: string | undefined;
   #hasOwn = false;
-  /** The names that it has had. Those of an earlier process are not known. */
-  #names = namesOfOneFile;
-  readonly #namesakes = new NamesakeWatch();
+  /**
+   * How many names that file has had. The count of an earlier process is unknown, so it starts at the limit.
+   */
+  #nameCount = maxNamesPerFile;
+  readonly #nameConflicts = new NameConflictWatch();
   readonly #seenAt = new Map<string, number>();
 
   constructor(dir: string) {
@@ -101,13 +103,13 @@ export class MarkerDirectory {
   /** The file is not synced to disk, because it is written again if it is missing. */
   write(marker: Marker): void {
     const file = markerFile(marker);
-    this.#own ??= this.#adopt(marker.name);
-    const before = this.#own;
-    if (before === undefined) this.#create(file);
-    else if (!this.#renew(before, file) && !this.#rename(before, file)) this.#create(file);
-    this.#own = file;
+    this.#ownFile ??= this.#adopt(marker.name);
+    const formerFile = this.#ownFile;
+    if (formerFile === undefined) this.#create(file);
+    else if (!this.#renew(formerFile, file) && !this.#rename(formerFile, file)) this.#create(file);
+    this.#ownFile = file;
     this.#hasOwn = true;
-    this.#names += 1;
+    this.#nameCount += 1;
   }
 
   /**
@@ -118,28 +120,31 @@ export class MarkerDirectory {
    */
   read(now: number, listed: readonly string[] = []): Scan {
     const files = readdirSync(this.#dir);
-    this.#see(files, now);
-    this.#hasOwn = files.includes(this.#own ?? '');
+    this.#recordFiles(files, now);
+    this.#hasOwn = files.includes(this.#ownFile ?? '');
     const accepted = files.includes(acceptedFile) ? this.#readAccepted() : undefined;
     const [awaited] = files.flatMap((file) => parseAwaited(file) ?? []);
     const markers = new Map<string, Marker>();
-    const own = parseMarkerFile(this.#own ?? '');
-    const all = files.flatMap((file) => parseMarkerFile(file) ?? []);
-    const isShared = own !== undefined && this.#namesakes.isThere(own, all);
+    const ownMarker = parseMarkerFile(this.#ownFile ?? '');
+    const allMarkers = files.flatMap((file) => parseMarkerFile(file) ?? []);
+    const isShared = ownMarker !== undefined && this.#nameConflicts.isThere(ownMarker, allMarkers);
     for (const [file] of [...this.#seenAt].sort(([, one], [, other]) => one - other)) {
       const marker = parseMarkerFile(file);
       if (marker) markers.set(marker.name, marker);
     }
-    const kept = [this.#own, ...listed.flatMap((name) => markers.get(name) ?? []).map(markerFile)];
+    const keptFiles = [
+      this.#ownFile,
+      ...listed.flatMap((name) => markers.get(name) ?? []).map(markerFile),
+    ];
     for (const [file, at] of this.#seenAt) {
-      if (now - at > markerStaleMs && parseMarkerFile(file) && !kept.includes(file))
+      if (now - at > markerStaleMs && parseMarkerFile(file) && !keptFiles.includes(file))
         this.#remove(file);
     }
     return {
       markers: [...markers.values()],
       ...(accepted ? { accepted } : {}),
       ...(awaited ? { awaited } : {}),
-      ...(isShared ? { sharedName: own.name } : {}),
+      ...(isShared ? { sharedName: ownMarker.name } : {}),
     };
   }
 
@@ -171,22 +176,22 @@ export class MarkerDirectory {
 
   #create(file: string): void {
     writeFileSync(join(this.#dir, file), '');
-    this.#names = 0;
+    this.#nameCount = 0;
   }
 
-  /** @returns whether a new file has taken the place of the former one */
+  /** Replaces the marker's file by a new one, if a rename is not advisable. @returns whether it has done so */
   #renew(from: string, to: string): boolean {
     // Beats come every second, and GlusterFS's client leaks memory at each rename while a brick is down.
     const isBeat = versionIn(from) === versionIn(to);
-    if ((this.#names < namesOfOneFile && !isBeat) || from === to) return false;
+    if ((this.#nameCount < maxNamesPerFile && !isBeat) || from === to) return false;
     // A full disk may still allow a rename.
     unlessCode(['ENOSPC'], () => this.#create(to));
-    if (this.#names > 0) return false;
+    if (this.#nameCount > 0) return false;
     this.#remove(from);
     return true;
   }
 
-  /** @returns whether the file existed. Another node removes it if it takes us for dead. */
+  /** @returns whether the file existed. Another node removes it if it considers us dead. */
   #rename(from: string, to: string): boolean {
     const isThere = unlessCode(['ENOENT'], () => {
       renameSync(join(this.#dir, from), join(this.#dir, to));
@@ -199,9 +204,9 @@ export class MarkerDirectory {
     rmSync(join(this.#dir, file), { force: true });
   }
 
-  #see(files: readonly string[], now: number): void {
-    const there = new Set(files);
-    for (const file of this.#seenAt.keys()) if (!there.has(file)) this.#seenAt.delete(file);
+  #recordFiles(files: readonly string[], now: number): void {
+    const currentFiles = new Set(files);
+    for (const file of this.#seenAt.keys()) if (!currentFiles.has(file)) this.#seenAt.delete(file);
     for (const file of files) if (!this.#seenAt.has(file)) this.#seenAt.set(file, now);
   }
 }
@@ -210,31 +215,32 @@ export class MarkerDirectory {
  * A killed process may leave one file, and a network file system may show another old one again. So
  * fewer changes prove nothing.
  */
-const movesMinCount = 3;
+const minChanges = 3;
 
 /**
  * Detects another server with our name, e.g. after a copy of the state directory. Its marker
  * changes, and its counter has values that ours never had.
  */
-class NamesakeWatch {
+class NameConflictWatch {
   #first: Marker | undefined;
   #highest = -1;
-  #moves = 0;
+  #changes = 0;
 
-  /** @param all every marker in the directory, even several of one name. */
-  isThere(own: Marker, all: readonly Marker[]): boolean {
-    if (this.#first?.name !== own.name) {
-      [this.#first, this.#highest, this.#moves] = [own, -1, 0];
+  /** @param allMarkers every marker in the directory, even several of one name. */
+  isThere(ownMarker: Marker, allMarkers: readonly Marker[]): boolean {
+    if (this.#first?.name !== ownMarker.name) {
+      [this.#first, this.#highest, this.#changes] = [ownMarker, -1, 0];
     }
     const { counter: first } = this.#first;
-    const theirs = all
+    const foreignCounters = allMarkers
       .filter(
-        ({ name, counter }) => name === own.name && !(first <= counter && counter <= own.counter),
+        ({ name, counter }) =>
+          name === ownMarker.name && !(first <= counter && counter <= ownMarker.counter),
       )
       .map(({ counter }) => counter);
-    const highest = Math.max(-1, ...theirs);
-    if (highest > this.#highest) this.#moves += 1;
+    const highest = Math.max(-1, ...foreignCounters);
+    if (highest > this.#highest) this.#changes += 1;
     this.#highest = Math.max(highest, this.#highest);
-    return this.#moves >= movesMinCount;
+    return this.#changes >= minChanges;
   }
 }

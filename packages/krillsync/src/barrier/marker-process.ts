@@ -7,16 +7,16 @@ import type { Version } from '@krillmanager/rrdp/rrdp-root';
 import type { HeldVersion } from '../checks/hold-record.ts';
 import type { Log } from '../command/log.ts';
 import { markersHangMs, markersHungMaxCount, markersStartMs } from '../limits.ts';
-import type { Order, Report } from './marker-child.ts';
+import type { MarkerRequest, Report } from './marker-child.ts';
 import type { MarkerExchange } from './peer-barrier.ts';
 
 export interface MarkerProcessOptions {
   readonly dir: string;
   readonly peersFile?: string | undefined;
-  /** It counts only with `peersFile`, because markers change every second without that. */
+  /** Used only with `peersFile`. Without a peer list, markers change every second anyway. */
   readonly hintFile?: string | undefined;
   readonly log: Log;
-  /** For tests: a program that takes orders and returns reports, with its arguments. */
+  /** For tests: a program that takes requests and returns reports, with its arguments. */
   readonly argv?: readonly [string, ...string[]];
 }
 
@@ -26,15 +26,15 @@ export interface MarkerProcessOptions {
  * the same time.
  */
 export class MarkerProcess implements MarkerExchange {
-  heard: MarkerExchange['heard'] = () => {};
+  onScan: MarkerExchange['onScan'] = () => {};
   accepted: HeldVersion | undefined;
   awaited: Version | undefined;
   readonly #options: MarkerProcessOptions;
   readonly #hung = new Set<ChildProcess>();
   readonly #watchdog: NodeJS.Timeout;
   #child: ChildProcess | undefined;
-  #order: Order | undefined;
-  /** When the child hangs unless it has reported again. */
+  #request: MarkerRequest | undefined;
+  /** The child counts as hung if it has not reported again by this time. */
   #reportDueAt = 0;
   #failure: string | undefined;
 
@@ -44,13 +44,13 @@ export class MarkerProcess implements MarkerExchange {
     this.#start();
   }
 
-  announce(marker: Order['marker']): void {
-    this.#give({ marker, isWaiting: this.#order?.isWaiting ?? false });
+  announce(marker: MarkerRequest['marker']): void {
+    this.#send({ marker, isWaiting: this.#request?.isWaiting ?? false });
   }
 
-  hurry(isWaiting: boolean): void {
-    if (this.#order && this.#order.isWaiting !== isWaiting)
-      this.#give({ ...this.#order, isWaiting });
+  setWaiting(isWaiting: boolean): void {
+    if (this.#request && this.#request.isWaiting !== isWaiting)
+      this.#send({ ...this.#request, isWaiting });
   }
 
   close(): void {
@@ -59,13 +59,13 @@ export class MarkerProcess implements MarkerExchange {
     this.#child = undefined;
   }
 
-  #give(order: Order): void {
-    this.#order = order;
-    this.#child?.stdin?.write(`${JSON.stringify(order)}\n`);
+  #send(request: MarkerRequest): void {
+    this.#request = request;
+    this.#child?.stdin?.write(`${JSON.stringify(request)}\n`);
   }
 
   #start(): void {
-    const [program, ...args] = this.#options.argv ?? this.#own();
+    const [program, ...args] = this.#options.argv ?? this.#ownCommand();
     const child = spawn(program, args, {
       argv0: 'krillsync',
       cwd: '/',
@@ -79,14 +79,14 @@ export class MarkerProcess implements MarkerExchange {
     });
     child.once('error', (error) => this.#reportFailure(error.message));
     child.stdin.on('error', () => {});
-    createInterface({ input: child.stdout }).on('line', (line) => this.#take(child, line));
+    createInterface({ input: child.stdout }).on('line', (line) => this.#onLine(child, line));
     child.unref();
     for (const stream of [child.stdin, child.stdout]) (stream as unknown as Socket).unref();
-    if (this.#order) this.#give(this.#order);
+    if (this.#request) this.#send(this.#request);
   }
 
   /** Starts this program again. A single executable knows its commands by its name. */
-  #own(): readonly [string, ...string[]] {
+  #ownCommand(): readonly [string, ...string[]] {
     const { dir, peersFile, hintFile = [] } = this.#options;
     const call = [
       'marker-child',
@@ -97,7 +97,7 @@ export class MarkerProcess implements MarkerExchange {
     return [process.execPath, fileURLToPath(new URL('../main.ts', import.meta.url)), ...call];
   }
 
-  #take(child: ChildProcess, line: string): void {
+  #onLine(child: ChildProcess, line: string): void {
     if (child !== this.#child) return;
     let report: Report;
     try {
@@ -105,7 +105,7 @@ export class MarkerProcess implements MarkerExchange {
     } catch {
       // readline also returns the last part of a killed child's output.
       this.#reportFailure('its process broke off in the middle of a report');
-      this.#leave(child);
+      this.#abandon(child);
       return;
     }
     this.#reportDueAt = performance.now() + markersHangMs;
@@ -117,7 +117,7 @@ export class MarkerProcess implements MarkerExchange {
     this.#failure = undefined;
     this.accepted = report.accepted;
     this.awaited = report.awaited;
-    this.heard(report.markers, report.sharedName, report.listed);
+    this.onScan(report.markers, report.sharedName, report.listed);
   }
 
   #reportFailure(message: string): void {
@@ -126,16 +126,16 @@ export class MarkerProcess implements MarkerExchange {
   }
 
   /** The process may hang in the kernel, so SIGKILL may not end it. */
-  #leave(child: ChildProcess): void {
+  #abandon(child: ChildProcess): void {
     if (child.exitCode === null && child.signalCode === null) this.#hung.add(child);
     child.kill('SIGKILL');
     this.#child = undefined;
   }
 
   #watch(): void {
-    if (this.#child && this.#order && performance.now() > this.#reportDueAt) {
+    if (this.#child && this.#request && performance.now() > this.#reportDueAt) {
       this.#reportFailure('does not answer');
-      this.#leave(this.#child);
+      this.#abandon(this.#child);
     }
     if (!this.#child && this.#hung.size < markersHungMaxCount) this.#start();
   }

@@ -7,13 +7,13 @@ import type { Barrier, BarrierReport, Proposal, Wait } from './barrier.ts';
 import type { Marker, Scan } from './marker-directory.ts';
 import { peerBoard } from './peer-board.ts';
 
-/** Exchanges markers: each node writes its own and reads all. It may be silent for any time. */
+/** Exchanges markers: each node writes its own and reads all. An exchange may hang for any time. */
 export interface MarkerExchange {
   announce(marker: Omit<Marker, 'counter'>): void;
-  /** Looks more often while a version waits. */
-  hurry(isWaiting: boolean): void;
+  /** Polls more often while a version waits. */
+  setWaiting(isWaiting: boolean): void;
   /** Called after each check. `sharedName` is our name if another server also uses it. */
-  heard: (markers: readonly Marker[], sharedName?: string, listed?: Scan['listed']) => void;
+  onScan: (markers: readonly Marker[], sharedName?: string, listed?: Scan['listed']) => void;
   /** The accepted version of the last check. */
   readonly accepted?: HeldVersion | undefined;
   /** The awaited version of the last check. */
@@ -47,40 +47,40 @@ export class PeerBarrier implements Barrier {
   readonly #options: PeerBarrierOptions;
   readonly #board = peerBoard(peerLiveMs);
   #announced: Omit<Marker, 'counter'>;
-  #heardAt = -Infinity;
-  #alone = 0;
-  #superseded = 0;
-  #waited = 0;
+  #scannedAt = -Infinity;
+  #aloneCount = 0;
+  #supersededCount = 0;
+  #waitedSeconds = 0;
   /** When the wait began. A version that replaces a dropped one does not extend the wait. */
-  #since = -Infinity;
+  #waitBeganAt = -Infinity;
 
   constructor(options: PeerBarrierOptions) {
     this.#options = options;
     const { exchange, name, clock } = options;
-    exchange.heard = (markers, sharedName, listed) => {
-      this.#heardAt = clock.now();
+    exchange.onScan = (markers, sharedName, listed) => {
+      this.#scannedAt = clock.now();
       if (sharedName === this.#announced.name) this.#rename();
       const others = markers.filter((marker) => marker.name !== this.#announced.name);
-      this.#board.saw(others, clock.now(), listed);
+      this.#board.observe(others, clock.now(), listed);
     };
     this.#announced = { name, staged: null, time: 0 };
     exchange.announce(this.#announced);
   }
 
-  async staged(ours: Proposal, wait: Wait): Promise<number> {
+  async staged(ownProposal: Proposal, wait: Wait): Promise<number> {
     const { exchange, clock, timeoutMs } = this.#options;
     // One more second, so that the time still holds when all nodes have heard of it.
-    const proposal = { ...ours, time: Math.max(ours.time, wait.earliest() + 1) };
+    const proposal = { ...ownProposal, time: Math.max(ownProposal.time, wait.earliest() + 1) };
     this.#announce(proposal);
-    if (clock.now() - this.#since >= 2 * timeoutMs) this.#since = clock.now();
-    exchange.hurry(true);
+    if (clock.now() - this.#waitBeganAt >= 2 * timeoutMs) this.#waitBeganAt = clock.now();
+    exchange.setWaiting(true);
     try {
-      await this.#allHaveIt(proposal, wait, this.#since + timeoutMs);
+      await this.#waitForPeers(proposal, wait, this.#waitBeganAt + timeoutMs);
     } finally {
-      exchange.hurry(false);
+      exchange.setWaiting(false);
     }
-    this.#waited = (clock.now() - this.#since) / 1000;
-    this.#since = -Infinity;
+    this.#waitedSeconds = (clock.now() - this.#waitBeganAt) / 1000;
+    this.#waitBeganAt = -Infinity;
     this.#countAlone(proposal);
     return Math.max(this.agreedTime(proposal), wait.earliest());
   }
@@ -95,8 +95,14 @@ export class PeerBarrier implements Barrier {
 
   report(): BarrierReport {
     const peers = this.#board.live(this.#options.clock.now()).length;
-    const name = this.#isDeaf() ? undefined : this.#announced.name;
-    return { name, peers, alone: this.#alone, superseded: this.#superseded, waited: this.#waited };
+    const name = this.#isScanStale() ? undefined : this.#announced.name;
+    return {
+      name,
+      peers,
+      alone: this.#aloneCount,
+      superseded: this.#supersededCount,
+      waited: this.#waitedSeconds,
+    };
   }
 
   accepted(): HeldVersion | undefined {
@@ -117,18 +123,22 @@ export class PeerBarrier implements Barrier {
     this.#options.exchange.close();
   }
 
-  async #allHaveIt(proposal: Proposal, { stop, hasMoved }: Wait, until: number): Promise<void> {
+  async #waitForPeers(
+    proposal: Proposal,
+    { stop, hasMoved }: Wait,
+    deadlineMs: number,
+  ): Promise<void> {
     const { clock, log } = this.#options;
     for (;;) {
       const { newer, missing } = this.#board.compare(proposal, clock.now());
-      const hasHeard = this.#heardAt > -Infinity;
-      if (hasHeard && !newer && missing.length === 0) return;
-      if (clock.now() >= until) {
+      const hasScanned = this.#scannedAt > -Infinity;
+      if (hasScanned && !newer && missing.length === 0) return;
+      if (clock.now() >= deadlineMs) {
         if (!newer) this.#board.leave(missing);
         return;
       }
-      if (newer && (await withTimeout(hasMoved(), until - clock.now(), clock, stop))) {
-        this.#superseded += 1;
+      if (newer && (await withTimeout(hasMoved(), deadlineMs - clock.now(), clock, stop))) {
+        this.#supersededCount += 1;
         const { session, serial } = proposal;
         log.debug('dropped for a newer version', { session, serial, newer: newer.serial });
         throw new Superseded(`another node has serial ${newer.serial} already`);
@@ -148,23 +158,25 @@ export class PeerBarrier implements Barrier {
     const { exchange, log, newName } = this.#options;
     const { name: shared } = this.#announced;
     const name = newName();
-    const copied = 'after a copy of the state directory, or with the same --barrier-name';
-    log.warn(`another server has the name ${shared} at the barrier, ${copied}`, { newName: name });
+    const likelyCause = 'after a copy of the state directory, or with the same --barrier-name';
+    log.warn(`another server has the name ${shared} at the barrier, ${likelyCause}`, {
+      newName: name,
+    });
     this.#announced = { ...this.#announced, name };
     exchange.announce(this.#announced);
   }
 
   /** If no marker was read for some time, no other node is known to be alive. */
-  #isDeaf(): boolean {
-    return this.#options.clock.now() - this.#heardAt >= peerLiveMs;
+  #isScanStale(): boolean {
+    return this.#options.clock.now() - this.#scannedAt >= peerLiveMs;
   }
 
   #countAlone(proposal: Proposal): void {
     const { clock, log } = this.#options;
-    const without = this.#isDeaf() ? ['all'] : this.#board.lacking(proposal, clock.now());
-    if (without.length === 0) return;
-    this.#alone += 1;
-    log.warn('going on without other nodes', { serial: proposal.serial, without });
+    const laggingNodes = this.#isScanStale() ? ['all'] : this.#board.lacking(proposal, clock.now());
+    if (laggingNodes.length === 0) return;
+    this.#aloneCount += 1;
+    log.warn('going on without other nodes', { serial: proposal.serial, without: laggingNodes });
   }
 }
 
@@ -177,9 +189,9 @@ async function withTimeout(
 ): Promise<boolean> {
   const stopper = new AbortController();
   const signal = AbortSignal.any([stop, stopper.signal]);
-  const late = clock.sleep(ms, signal).then(() => false);
+  const timeout = clock.sleep(ms, signal).then(() => false);
   try {
-    return await Promise.race([answer, late]);
+    return await Promise.race([answer, timeout]);
   } catch {
     return false;
   } finally {

@@ -30,7 +30,7 @@ export interface KrillsyncIo extends Screen {
  */
 export async function runKrillsync(argv: readonly string[], io: KrillsyncIo): Promise<number> {
   const [first, dir, peersFile, hintFile] = argv;
-  const faultOfStdout = watchErrors(io.stdout);
+  const stdoutError = watchErrors(io.stdout);
   // If the log cannot be written, e.g. on a full disk, the command must continue.
   watchErrors(io.stderr);
   try {
@@ -40,7 +40,7 @@ export async function runKrillsync(argv: readonly string[], io: KrillsyncIo): Pr
       return 0;
     }
     const code = await dispatch(parseOptions(argv, io), io);
-    await requireOutputWritten(faultOfStdout);
+    await requireOutputWritten(stdoutError);
     return code;
   } catch (error) {
     textLog(io.stderr, 'error').error(messageOf(error));
@@ -58,23 +58,23 @@ const failure = (error: unknown) => ({
 
 /** @returns a function that gives the last error of this output. */
 function watchErrors(output: TextOutput): () => Error | undefined {
-  let fault: Error | undefined;
+  let lastError: Error | undefined;
   if (output instanceof EventEmitter) {
     output.on('error', (error) => {
-      fault = error;
+      lastError = error;
     });
   }
-  return () => fault;
+  return () => lastError;
 }
 
 /** If the result cannot be written, the command must fail. */
-async function requireOutputWritten(faultOfStdout: () => Error | undefined): Promise<void> {
+async function requireOutputWritten(stdoutError: () => Error | undefined): Promise<void> {
   await settled();
-  const fault = faultOfStdout();
-  if (fault) throw new KrillsyncError('local', `cannot write to stdout: ${fault.message}`);
+  const lastError = stdoutError();
+  if (lastError) throw new KrillsyncError('local', `cannot write to stdout: ${lastError.message}`);
 }
 
-type OfStateDir = Extract<Invocation, { stateDir: string }>;
+type StateDirInvocation = Extract<Invocation, { stateDir: string }>;
 
 async function dispatch(invocation: Invocation, io: KrillsyncIo): Promise<number> {
   switch (invocation.do) {
@@ -93,7 +93,10 @@ async function dispatch(invocation: Invocation, io: KrillsyncIo): Promise<number
   }
 }
 
-function printHealth({ stateDir, json }: OfStateDir, { stdout, stderr }: KrillsyncIo): number {
+function printHealth(
+  { stateDir, json }: StateDirInvocation,
+  { stdout, stderr }: KrillsyncIo,
+): number {
   const problem = whyUnhealthy(stateDir, Date.now());
   if (problem !== undefined) stderr.write(`krillsync: ${problem}\n`);
   const isHealthy = problem === undefined;
@@ -101,7 +104,7 @@ function printHealth({ stateDir, json }: OfStateDir, { stdout, stderr }: Krillsy
   return isHealthy ? 0 : 1;
 }
 
-function acceptHeld({ stateDir, json }: OfStateDir, { stdout }: KrillsyncIo): number {
+function acceptHeld({ stateDir, json }: StateDirInvocation, { stdout }: KrillsyncIo): number {
   const version = accept(stateDir);
   if (!version) throw new KrillsyncError('usage', `nothing is held in ${stateDir}`);
   if (json) printJson(stdout, { result: 'accepted', ...version });

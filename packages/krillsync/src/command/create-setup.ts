@@ -76,7 +76,7 @@ async function openSource(options: Options, userAgent: string): Promise<Source> 
     return hintedSource(directory, join(pollHints, hintNames.notification));
   }
   const { httpsSource, sourceCache } = await import('../source/https-source.ts');
-  const common = {
+  const commonOptions = {
     insecure,
     caFile,
     notification: notification.fileName,
@@ -85,7 +85,7 @@ async function openSource(options: Options, userAgent: string): Promise<Source> 
   };
   if (source.kind === 'https') {
     const { base, auth } = source;
-    return httpsSource({ ...common, base, auth, memory: sourceCache(stateDir, dryRun) });
+    return httpsSource({ ...commonOptions, base, auth, cache: sourceCache(stateDir, dryRun) });
   }
   const { severalOrigins } = await import('../source/several-origins.ts');
   // A server that is named by its address is asked for the name in the repository's URIs.
@@ -98,11 +98,11 @@ async function openSource(options: Options, userAgent: string): Promise<Source> 
     check: (bytes) => parseNotification(notification.text, bytes, notification),
     open: (base, address) =>
       httpsSource({
-        ...common,
+        ...commonOptions,
         base,
         address,
         name: nameFor(base),
-        memory: sourceCache(stateDir, true),
+        cache: sourceCache(stateDir, true),
       }),
   });
 }

@@ -14,7 +14,7 @@ export interface Screen {
 }
 
 export function defineOptions({ stdout, stderr, version }: Screen) {
-  // Only the types differ: these ones know the options.
+  // The casts only add the types of the options. The object stays the same.
   const untyped: unknown = new Command('krillsync');
   const command = (untyped as TypedCommand<[], Flags>)
     .description('Keeps local copies of an RPKI repository, for an HTTPS server and for rsyncd.')
@@ -40,28 +40,36 @@ const addCopyOptions = (command: TypedCommand) =>
     .option(
       '--source-uri-base <base>',
       'read the RRDP files from this directory, or from this https URI, which must end in a slash',
-      given,
+      nonEmpty,
     )
     .option(
       '--origin <uri>',
       'instead of --source-uri-base: poll all addresses of this https URI, and take the newest version; may be repeated',
-      givenToo,
+      appendNonEmpty,
     )
-    .option('--origin-name <name>', 'host name to send to the origins, instead of their own', given)
+    .option(
+      '--origin-name <name>',
+      'host name to send to the origins, instead of their own',
+      nonEmpty,
+    )
     .option(
       '--peer <address>',
       'in a cluster: fetch --source-uri-base from the node with this address; may be repeated',
-      givenToo,
+      appendNonEmpty,
     )
     .option('--insecure', 'do not verify TLS certificates, for the source and for --tal')
     .option(
       '--ca-file <file>',
       'also trust the TLS CAs in this PEM file, for the source and for --tal',
-      given,
+      nonEmpty,
     )
-    .option('-s, --state-dir <dir>', 'state directory', given, '/var/lib/krill-sync')
-    .option('--rrdp-dir <dir>', 'RRDP files for the HTTPS server (default: STATE-DIR/rrdp)', given)
-    .option('--rsync-dir <dir>', 'trees for rsyncd (default: STATE-DIR/rsync)', given)
+    .option('-s, --state-dir <dir>', 'state directory', nonEmpty, '/var/lib/krill-sync')
+    .option(
+      '--rrdp-dir <dir>',
+      'RRDP files for the HTTPS server (default: STATE-DIR/rrdp)',
+      nonEmpty,
+    )
+    .option('--rsync-dir <dir>', 'trees for rsyncd (default: STATE-DIR/rsync)', nonEmpty)
     .option('--rsync-disable', 'write no rsync trees')
     .option('--rsync-include-host', 'put host and module into the paths below current/')
     .option(
@@ -83,7 +91,7 @@ const addCopyOptions = (command: TypedCommand) =>
     .option(
       '--barrier-dir <dir>',
       'with --watch: publish an update only when all nodes that share this directory have it',
-      given,
+      nonEmpty,
     )
     .option(
       '--barrier-name <name>',
@@ -97,7 +105,7 @@ const addCopyOptions = (command: TypedCommand) =>
     .option(
       '--barrier-peers <file>',
       'file that lists the other live nodes, which another program updates every second; saves writes to --barrier-dir',
-      given,
+      nonEmpty,
     )
     .option('--rrdp-max-deltas <n>', 'offer the newest n deltas only', wholeNumber(1))
     .option('--gzip', 'put compressed copies beside snapshots and deltas, for NGINX (gzip_static)')
@@ -121,7 +129,7 @@ const addCopyOptions = (command: TypedCommand) =>
     .option(
       '--tal <file...>',
       'validate each update with rpki-client and these trust anchors',
-      givenToo,
+      appendNonEmpty,
     )
     .option(
       '--tal-reject-invalid',
@@ -131,7 +139,7 @@ const addCopyOptions = (command: TypedCommand) =>
     .option(
       '--pre-validate <script>',
       'run this script before publishing, with the new files in STATE-DIR/pre-validate-staging; warn if it fails',
-      givenToo,
+      appendNonEmpty,
     )
     .option(
       '--max-removal <percent>',
@@ -164,12 +172,12 @@ const addCopyOptions = (command: TypedCommand) =>
     .option(
       '--hold-peer <address>',
       'in a cluster: if nothing is served, begin with the content and the hold of the node with this address; may be repeated',
-      givenToo,
+      appendNonEmpty,
     )
     .option(
       '--hold-peer-uri <base>',
       "with --hold-peer: https URI of the nodes' RRDP files, which must end in a slash",
-      given,
+      nonEmpty,
     );
 
 const addRunOptions = (command: TypedCommand) =>
@@ -195,12 +203,12 @@ const addRunOptions = (command: TypedCommand) =>
     .option(
       '--health <dir>',
       'exit 0 if krillsync --watch with this state directory is healthy',
-      given,
+      nonEmpty,
     )
     .option(
       '--accept <dir>',
       'accept the update that --max-removal holds in this state directory',
-      given,
+      nonEmpty,
     )
     .option('--json', 'print one JSON object: the result; with --watch, one for each update')
     .option('-v, --verbose', 'print more; may be repeated', count, 0)
@@ -226,23 +234,23 @@ with the directory of -s.
 The exit code is 0 if the update is done or there is nothing new, and 1 otherwise.
 `;
 
-const count = (_: string, before: number): number => before + 1;
+const count = (_: string, previous: number): number => previous + 1;
 
 /** An empty value usually comes from an unset variable, and would mean the current directory. */
-function given(text: string): string {
+function nonEmpty(text: string): string {
   if (text === '') throw new InvalidArgumentError('it must not be empty');
   return text;
 }
 
-const givenToo = (text: string, before: readonly string[] = []): readonly string[] => [
-  ...before,
-  given(text),
+const appendNonEmpty = (text: string, previous: readonly string[] = []): readonly string[] => [
+  ...previous,
+  nonEmpty(text),
 ];
 
 const wholeNumber =
-  (least: number, most = 999_999_999) =>
+  (min: number, max = 999_999_999) =>
   (text: string) => {
     const value = Number(text);
-    if (/^\d{1,9}$/.test(text) && value >= least && value <= most) return value;
-    throw new InvalidArgumentError(`a whole number from ${least} to ${most} is needed`);
+    if (/^\d{1,9}$/.test(text) && value >= min && value <= max) return value;
+    throw new InvalidArgumentError(`a whole number from ${min} to ${max} is needed`);
   };

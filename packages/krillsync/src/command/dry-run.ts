@@ -16,13 +16,15 @@ export async function dryRun(setup: Setup) {
   const { notification } = withoutRefused(trimmed, state.refused);
   const served = readServed(setup.rrdpDir, setup.notification, setup.log)?.notification;
   const plan = await findPlan(setup, served, notification, state);
-  const missing = filesOf(notification).filter((file) => !isPlaced(setup.rrdpDir, file, state));
+  const missingFiles = filesOf(notification).filter(
+    (file) => !isPlaced(setup.rrdpDir, file, state),
+  );
   const { session, serial } = notification;
   const modules = setup.listsModules ? { modules: await offeredModules(setup) } : {};
-  const told = { session, serial, files: missing.length, ...modules };
-  const held = served && plan.do === 'update' && whyHeld(setup, [served, notification]);
-  if (held) return { plan: 'held', because: held, ...told };
-  return { plan: plan.do, because: plan.because, ...told };
+  const summary = { session, serial, files: missingFiles.length, ...modules };
+  const holdReason = served && plan.do === 'update' && whyHeld(setup, [served, notification]);
+  if (holdReason) return { plan: 'held', because: holdReason, ...summary };
+  return { plan: plan.do, because: plan.because, ...summary };
 }
 
 /** A busy source may delete its snapshot before it is read. */

@@ -22,12 +22,17 @@ export const levelOf = (verbosity: number): Level =>
  * terminal.
  */
 export function textLog(output: TextOutput, level: Level): Log {
-  const shown = levels.indexOf(level === 'silent' ? 'error' : level);
-  const at = (mine: (typeof levels)[number]) => (message: string) => {
-    const isShown = level !== 'silent' && levels.indexOf(mine) <= shown;
-    if (isShown) output.write(`krillsync: ${mine}: ${message.replace(/\p{Cc}+/gu, ' ')}\n`);
+  const maxLevel = levels.indexOf(level === 'silent' ? 'error' : level);
+  const writerFor = (messageLevel: (typeof levels)[number]) => (message: string) => {
+    const isShown = level !== 'silent' && levels.indexOf(messageLevel) <= maxLevel;
+    if (isShown) output.write(`krillsync: ${messageLevel}: ${message.replace(/\p{Cc}+/gu, ' ')}\n`);
   };
-  return { error: at('error'), warn: at('warn'), info: at('info'), debug: at('debug') };
+  return {
+    error: writerFor('error'),
+    warn: writerFor('warn'),
+    info: writerFor('info'),
+    debug: writerFor('debug'),
+  };
 }
 
 const quietMs = 1000;

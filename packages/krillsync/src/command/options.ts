@@ -79,7 +79,7 @@ export function parseOptions(argv: readonly string[], screen: Screen): Invocatio
   if (word === 'accept' && others.length === 0) {
     return { do: 'accept', stateDir: resolve(flags.stateDir), json };
   }
-  // The commands stand before the URI and cannot be confused with one.
+  // A subcommand comes before the URI, and cannot be mistaken for one.
   const [uri, ...extraArgs] = word === 'verify' ? others : args;
   if (uri === undefined) throw usage('the URI of the notification file is missing');
   if (extraArgs.length > 0) throw usage(`too many arguments: ${extraArgs.join(' ')}`);
@@ -121,7 +121,7 @@ function deriveOptions(uri: string, flags: Flags): Options {
   const options = {
     ...flags,
     notification,
-    source: openSource(notification, flags),
+    source: sourceChoiceOf(notification, flags),
     stateDir,
     rrdpDir: resolve(flags.rrdpDir ?? join(stateDir, 'rrdp')),
     rsyncDir: resolve(flags.rsyncDir ?? join(stateDir, 'rsync')),
@@ -133,7 +133,7 @@ function deriveOptions(uri: string, flags: Flags): Options {
   return {
     ...options,
     rsyncInterval: flags.rsyncInterval ?? (flags.watch ? 30 : 0),
-    barrier: createBarrier(flags),
+    barrier: barrierChoiceOf(flags),
     tals: talsOf(flags),
     removalRule: removalRuleOf(flags),
     metricsAt: flags.metrics === undefined ? undefined : addressOf(flags.metrics),
@@ -174,7 +174,7 @@ function requireAddresses(option: string, words: readonly string[]): void {
   if (badAddress !== undefined) throw usage(`${option} takes an IP address, not ${badAddress}`);
 }
 
-function createBarrier(flags: Flags): BarrierChoice | undefined {
+function barrierChoiceOf(flags: Flags): BarrierChoice | undefined {
   const { barrierDir, barrierName, barrierDeadline, barrierPeers, rrdpNotifyDelay, watch } = flags;
   if (barrierDir === undefined) {
     if (barrierPeers !== undefined) throw usage('--barrier-peers needs --barrier-dir');
@@ -238,7 +238,7 @@ function notificationOf(uri: string): NotificationUri {
   }
 }
 
-function openSource(notification: NotificationUri, flags: Flags): SourceChoice {
+function sourceChoiceOf(notification: NotificationUri, flags: Flags): SourceChoice {
   const { sourceUriBase: location, origin: origins } = flags;
   if (origins !== undefined) return originsOf(notification, origins, flags);
   if (flags.originName !== undefined) throw usage('--origin-name needs --origin');
@@ -261,7 +261,7 @@ function originsOf(uri: NotificationUri, uris: readonly string[], flags: Flags):
   }
   const origins = uris.map((sourceUriBase) => {
     const { origin: _, originName: __, ...others } = flags;
-    const source = openSource(uri, { ...others, sourceUriBase });
+    const source = sourceChoiceOf(uri, { ...others, sourceUriBase });
     if (source.kind === 'https' && source.auth === undefined) return source.base;
     throw usage(
       `--origin takes an https URI without a user, not ${withoutCredentials(sourceUriBase)}`,

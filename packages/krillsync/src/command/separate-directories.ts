@@ -4,36 +4,39 @@ import type { Options } from './options.ts';
 
 type Directories = Pick<Options, 'source' | 'stateDir' | 'rrdpDir' | 'rsyncDir' | 'rsyncDisable'>;
 
-interface Place {
+interface Directory {
   readonly name: string;
   readonly path: string;
 }
 
 /**
  * A directory whose file names come from the source must contain no other files. They could be
- * overwritten, or removed because the notification does not name them. The served directories may
- * lie below the state directory, because its own files have names that cannot collide.
+ * overwritten, or removed because the notification does not name them. The served directories may lie
+ * below the state directory, because its own files have names that cannot collide.
  *
- * @returns which two directories overlap, for people; undefined if none do.
+ * @returns which two directories overlap, as a message; undefined if none do.
  */
 export function overlapOf(directories: Directories): string | undefined {
   const { source, stateDir, rrdpDir, rsyncDir, rsyncDisable } = directories;
-  const state = placeOf('state', stateDir);
-  const served = [placeOf('RRDP', rrdpDir), ...(rsyncDisable ? [] : [placeOf('rsync', rsyncDir)])];
-  const origin = source.kind === 'directory' ? [placeOf('source', source.dir)] : [];
-  const apart = [...served, ...origin];
+  const state = directoryOf('state', stateDir);
+  const servedDirs = [
+    directoryOf('RRDP', rrdpDir),
+    ...(rsyncDisable ? [] : [directoryOf('rsync', rsyncDir)]),
+  ];
+  const sourceDirs = source.kind === 'directory' ? [directoryOf('source', source.dir)] : [];
+  const exclusiveDirs = [...servedDirs, ...sourceDirs];
   const overlap =
-    apart
-      .flatMap((a, i) => apart.slice(i + 1).map((b) => [a, b] as const))
+    exclusiveDirs
+      .flatMap((a, i) => exclusiveDirs.slice(i + 1).map((b) => [a, b] as const))
       .find(([a, b]) => isWithin(a, b) || isWithin(b, a)) ??
-    served.map((one) => [state, one] as const).find(([a, b]) => isWithin(a, b)) ??
-    origin.map((one) => [state, one] as const).find(([a, b]) => a.path === b.path);
+    servedDirs.map((dir) => [state, dir] as const).find(([a, b]) => isWithin(a, b)) ??
+    sourceDirs.map((dir) => [state, dir] as const).find(([a, b]) => a.path === b.path);
   if (!overlap) return undefined;
   const [a, b] = overlap;
   return `the ${a.name} directory ${a.path} and the ${b.name} directory ${b.path} overlap`;
 }
 
-const placeOf = (name: string, path: string): Place => ({ name, path: realPath(path) });
+const directoryOf = (name: string, path: string): Directory => ({ name, path: realPath(path) });
 
 /** Also works for a path that does not exist yet: it resolves the nearest existing parent. */
 function realPath(path: string): string {
@@ -45,5 +48,5 @@ function realPath(path: string): string {
   }
 }
 
-const isWithin = (inner: Place, outer: Place): boolean =>
+const isWithin = (inner: Directory, outer: Directory): boolean =>
   inner.path === outer.path || inner.path.startsWith(join(outer.path, '/'));

@@ -12,28 +12,27 @@ import { type CompressedFile, writeGzip } from './write-gzip.ts';
 
 type CompressSetup = Pick<Setup, 'rrdpDir' | 'notification' | 'log' | 'stop'>;
 
-interface Memory {
+interface SnapshotCache {
   previous?: CompressedFile;
 }
 
 /**
- * Makes a compressed copy of each served snapshot and delta, with the same time. This happens
- * after clients have the new version. The notification has no
- * copy, because both could not be replaced at the same instant.
+ * Makes a compressed copy of each served snapshot and delta, with the same mtime. This happens after clients
+ * have the new version. The notification has no copy, because both could not be replaced at the same instant.
  *
- * @param memory keeps the last snapshot from one call to the next.
+ * @param cache keeps the last snapshot from one call to the next.
  * @throws KrillsyncError (local) if a copy cannot be written.
  */
-export async function compressServed(setup: CompressSetup, memory: Memory = {}) {
+export async function compressServed(setup: CompressSetup, cache: SnapshotCache = {}) {
   const { rrdpDir, notification, log, stop } = setup;
-  const served = readServed(rrdpDir, notification, log)?.notification;
+  const servedNotification = readServed(rrdpDir, notification, log)?.notification;
   let [files, bytes] = [0, 0];
-  for (const { path } of served ? filesOf(served) : []) {
+  for (const { path } of servedNotification ? filesOf(servedNotification) : []) {
     if (stop.aborted) break;
     const size = await compressFile(
       rrdpDir,
       path,
-      path === served?.snapshot.path ? memory : {},
+      path === servedNotification?.snapshot.path ? cache : {},
       stop,
     );
     if (size !== undefined) files += 1;
@@ -44,7 +43,12 @@ export async function compressServed(setup: CompressSetup, memory: Memory = {}) 
 }
 
 /** @returns the size of the new copy; undefined if it exists already or the original is gone. */
-async function compressFile(rrdpDir: string, path: string, memory: Memory, stop: AbortSignal) {
+async function compressFile(
+  rrdpDir: string,
+  path: string,
+  cache: SnapshotCache,
+  stop: AbortSignal,
+) {
   const [source, target] = [join(rrdpDir, path), join(rrdpDir, path + compressedSuffix)];
   const stats = statSync(source, { throwIfNoEntry: false });
   if (!stats || statSync(target, { throwIfNoEntry: false })?.mtimeMs === stats.mtimeMs) {
@@ -55,7 +59,7 @@ async function compressFile(rrdpDir: string, path: string, memory: Memory, stop:
   const tempFile = join(workDir, 'copy');
   await using input = await open(source);
   await using output = await open(tempFile, 'w', 0o644);
-  const segments = await writeGzip(input, output, memory.previous, stop).catch((cause: unknown) => {
+  const segments = await writeGzip(input, output, cache.previous, stop).catch((cause: unknown) => {
     throw new KrillsyncError('local', `${path} cannot be compressed: ${messageOf(cause)}`, {
       cause,
     });
@@ -64,7 +68,7 @@ async function compressFile(rrdpDir: string, path: string, memory: Memory, stop:
   await output.sync();
   renameSync(tempFile, target);
   syncDirectory(dirname(target));
-  memory.previous = { source, target, segments };
+  cache.previous = { source, target, segments };
   return statSync(target).size;
 }
 
@@ -73,16 +77,16 @@ export class Compressor {
   /** Totals since the start. The seconds are elapsed time, not processor time. */
   readonly counts = { files: 0, bytes: 0, seconds: 0 };
   readonly #setup: CompressSetup;
-  readonly #memory: Memory = {};
+  readonly #cache: SnapshotCache = {};
   #currentRun: Promise<void> | undefined;
-  #isAskedAgain = false;
+  #isRequested = false;
 
   constructor(setup: CompressSetup) {
     this.#setup = setup;
   }
 
   ask(): void {
-    this.#isAskedAgain = true;
+    this.#isRequested = true;
     this.#currentRun ??= this.#run().finally(() => {
       this.#currentRun = undefined;
     });
@@ -94,11 +98,11 @@ export class Compressor {
 
   async #run(): Promise<void> {
     const { log, stop } = this.#setup;
-    while (this.#isAskedAgain && !stop.aborted) {
-      this.#isAskedAgain = false;
+    while (this.#isRequested && !stop.aborted) {
+      this.#isRequested = false;
       const beganMs = performance.now();
       try {
-        const { files, bytes } = await compressServed(this.#setup, this.#memory);
+        const { files, bytes } = await compressServed(this.#setup, this.#cache);
         this.counts.files += files;
         this.counts.bytes += bytes;
       } catch (error) {

@@ -16,7 +16,7 @@ import { watch } from './watch.ts';
 export async function daemon(options: Options, io: KrillsyncIo): Promise<number> {
   // A daemon logs each version that it serves, so its default level is one higher.
   const log = jsonLog(io.stderr, levelOf(options.verbosity + 1));
-  // A fault of these directories ends the start. Later faults do not end the daemon.
+  // If these directories cannot be made, the start fails. Later errors do not stop the daemon.
   makeDirectories(options.rrdpDir);
   if (!options.rsyncDisable) makeDirectories(options.rsyncDir);
   const barrier = options.barrier && peerBarrier(options.barrier, options.stateDir, log);
@@ -85,21 +85,21 @@ function jsonLog(output: TextOutput, level: Level): Log {
 const notifier = 'systemd-notify';
 
 /** Shows the daemon's status in `systemctl status`, if systemd started it with `Type=notify`. */
-function systemdStatus(log: Log): (text: string, ...more: readonly string[]) => void {
-  let shown = '';
-  let told = Promise.resolve();
+function systemdStatus(log: Log): (text: string, ...flags: readonly string[]) => void {
+  let lastStatus = '';
+  let queue = Promise.resolve();
   /** Node has no Unix datagram sockets, so systemd's own program sends the message. */
-  const tell = (args: readonly string[]) =>
+  const notify = (args: readonly string[]) =>
     new Promise<void>((resolve) => {
       execFile(notifier, args, (error) => {
         if (error) log.warn(`cannot tell systemd: ${error.message}`);
         resolve();
       });
     });
-  return (text, ...more) => {
-    if (process.env.NOTIFY_SOCKET === undefined || text === shown) return;
-    shown = text;
+  return (text, ...flags) => {
+    if (process.env.NOTIFY_SOCKET === undefined || text === lastStatus) return;
+    lastStatus = text;
     // One at a time. Otherwise an older status could arrive last.
-    told = told.then(() => tell([...more, `--status=${text.replace(/\p{Cc}+/gu, ' ')}`]));
+    queue = queue.then(() => notify([...flags, `--status=${text.replace(/\p{Cc}+/gu, ' ')}`]));
   };
 }

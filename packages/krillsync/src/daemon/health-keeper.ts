@@ -16,16 +16,16 @@ export type HealthKeeper = ReturnType<typeof healthKeeper>;
 export function healthKeeper(setup: Setup) {
   const { notification, stateDir, rsync, barrier, log, stop, now } = setup;
   const isoNow = (): string => isoTime(now());
-  const served = readServed(setup.rrdpDir, notification, log)?.notification;
+  const servedNotification = readServed(setup.rrdpDir, notification, log)?.notification;
   const rangesWith = (ranges: Health['servedRanges'], version: Version | undefined) =>
     setup.maxRemoval && version ? withServedVersion(ranges, version) : [];
   const { servedRanges: formerRanges, emptyAt } = readLastingHealth(stateDir);
   let health: Omit<Health, 'at' | 'barrier'> = {
     ok: true,
-    session: served?.session ?? null,
-    serial: served?.serial ?? null,
-    since: served ? isoNow() : null,
-    servedRanges: rangesWith(formerRanges, served),
+    session: servedNotification?.session ?? null,
+    serial: servedNotification?.serial ?? null,
+    since: servedNotification ? isoNow() : null,
+    servedRanges: rangesWith(formerRanges, servedNotification),
     emptyAt,
     error: null,
     fault: null,
@@ -39,10 +39,10 @@ export function healthKeeper(setup: Setup) {
 
   const report = (): void => {
     // Without this, the last report would look healthy for a while.
-    const end = stop.aborted ? { ok: false, error: 'stopped', errorSince: null } : {};
+    const stoppedFields = stop.aborted ? { ok: false, error: 'stopped', errorSince: null } : {};
     try {
       const report = barrier.report?.() ?? null;
-      writeHealth(stateDir, { ...health, ...end, barrier: report, at: isoNow() });
+      writeHealth(stateDir, { ...health, ...stoppedFields, barrier: report, at: isoNow() });
       healthError = undefined;
     } catch (error) {
       const message = messageOf(error);

@@ -8,7 +8,7 @@ import { isServedRange, type ServedRange } from './served-ranges.ts';
 
 /** The health of a running `krillsync --watch`. Times are ISO 8601. */
 export interface Health {
-  /** False after the end, or if this machine has a fault. The source does not count. */
+  /** False after the daemon has stopped, or during a local failure. A failure of the source does not count. */
   readonly ok: boolean;
   readonly session: string | null;
   readonly serial: number | null;
@@ -22,7 +22,7 @@ export interface Health {
   readonly emptyAt?: string | undefined;
   readonly error: string | null;
   readonly fault: ErrorKind | null;
-  /** The beginning of the present series of errors. */
+  /** The beginning of the current series of errors. */
   readonly errorSince: string | null;
   readonly sourceSeenAt: string | null;
   /** Set with `--peer`. Then no other node copies from this one. */

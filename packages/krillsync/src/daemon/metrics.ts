@@ -15,32 +15,32 @@ export function daemonMetrics(setup: Setup, compressor: Compressor | undefined) 
   let [updates, snapshots, bytes, seconds] = [0, 0, 0, 0];
   let [successAt, changeAt, seenAt] = [0, 0, 0];
   let validity: Validity | undefined;
-  let last: UpdateResult | undefined;
+  let lastResult: UpdateResult | undefined;
   const now = (): number => setup.now() / 1000;
   return {
-    validityFound(found: Validity | undefined): void {
-      validity = found;
+    validityFound(newValidity: Validity | undefined): void {
+      validity = newValidity;
     },
     seen(): void {
       seenAt = now();
     },
-    updated(result: UpdateResult, took: number): void {
-      last = result;
+    updated(result: UpdateResult, durationSeconds: number): void {
+      lastResult = result;
       successAt = now();
       if (result.result === 'unchanged') return;
       updates += 1;
       if (result.tree === 'snapshot') snapshots += 1;
       bytes += result.bytes;
-      seconds = took;
+      seconds = durationSeconds;
       changeAt = now();
     },
     failed(fault: ErrorKind): void {
       if (fault !== 'usage') failures[fault] += 1;
     },
     text(): string {
-      const { serial, rsyncSerial, objects, deltas, shortage } = last ?? {};
-      const copies = compressor?.counts;
-      const nodes = barrier.report?.();
+      const { serial, rsyncSerial, objects, deltas, shortage } = lastResult ?? {};
+      const compression = compressor?.counts;
+      const barrierReport = barrier.report?.();
       const trees = rsync ? treesIn(rsync.dir).length : 0;
       // Without a value, a metric is left out. Manifests are read only in a tree.
       const metrics: readonly Metric[] = [
@@ -57,22 +57,22 @@ export function daemonMetrics(setup: Setup, compressor: Compressor | undefined) 
         ['source_seen_timestamp_seconds', 'Last answer of the source.', seenAt],
         ['valid_until_timestamp_seconds', 'Earliest nextUpdate to come.', validity?.until],
         ['expired_manifests', 'Manifests whose nextUpdate has passed.', validity?.expired],
-        ['compressed_files_total', 'Compressed copies made.', copies?.files],
-        ['compressed_bytes_total', 'Bytes of compressed copies.', copies?.bytes],
-        ['compression_seconds_total', 'Time spent on compression.', copies?.seconds],
-        ['barrier_peers', 'Other nodes that run.', nodes?.peers],
-        ['barrier_alone_total', 'Published while a running node lacked it.', nodes?.alone],
-        ['barrier_superseded_total', 'Dropped for a newer version.', nodes?.superseded],
-        ['barrier_wait_seconds', 'Wait of the last version.', nodes?.waited],
+        ['compressed_files_total', 'Compressed copies made.', compression?.files],
+        ['compressed_bytes_total', 'Bytes of compressed copies.', compression?.bytes],
+        ['compression_seconds_total', 'Time spent on compression.', compression?.seconds],
+        ['barrier_peers', 'Other nodes that run.', barrierReport?.peers],
+        ['barrier_alone_total', 'Published while a running node lacked it.', barrierReport?.alone],
+        ['barrier_superseded_total', 'Dropped for a newer version.', barrierReport?.superseded],
+        ['barrier_wait_seconds', 'Wait of the last version.', barrierReport?.waited],
         ['held', '1 while an update waits for --accept.', Number(isHeld(stateDir))],
         ['short_of_room', '1 while old files are removed early.', Number(Boolean(shortage))],
         ['trees', 'rsync trees on disk.', trees],
       ];
-      const failed = Object.entries(failures).map(
+      const failureLines = Object.entries(failures).map(
         ([fault, count]) => `krillsync_failures_total{fault="${fault}"} ${count}\n`,
       );
       const help = headOf('failures_total', 'Updates that failed, by where the fault was.');
-      return [...metrics.map(textOf), help, ...failed].join('');
+      return [...metrics.map(textOf), help, ...failureLines].join('');
     },
   };
 }

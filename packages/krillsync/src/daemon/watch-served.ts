@@ -13,7 +13,7 @@ interface ServedOptions {
   validityFound?(validity: Validity | undefined): void;
 }
 
-/** What is read from the served files for health.json. Each function does nothing until it is due. */
+/** The checks that read the served files for health.json. Each one does nothing until it is due. */
 export function servedChecks(setup: Setup, options: ServedOptions, health: HealthKeeper) {
   const { notification, rsync, log, stop, now } = setup;
   const { monotonicMs } = options;
@@ -36,7 +36,7 @@ export function servedChecks(setup: Setup, options: ServedOptions, health: Healt
     options.validityFound?.(validity);
   };
 
-  /** This reads the whole snapshot, so it gets a hundredth of the time at most. */
+  /** This reads the whole snapshot, so it may run for 1 % of the time at most. */
   const findModules = async (): Promise<void> => {
     const { session, serial } = health.current();
     const [version, beganMs] = [`${session} ${serial}`, monotonicMs()];

@@ -16,12 +16,12 @@ interface SourceOptions {
   seen?(): void;
 }
 
-/** Decides when an update is due: at a change of the source, and ever more rarely after a failure. */
+/** Decides when an update is due: at a change of the source, and with exponential back-off after a failure. */
 export function sourceChecks(setup: Setup, options: SourceOptions, health: HealthKeeper) {
   const { source, notification, stateDir, rsync, barrier, now } = setup;
   const { pollMs, monotonicMs, onOtherVersion } = options;
-  let isFirst = true;
-  let isAskedAgain = false;
+  let needsFullCheck = true;
+  let isFullCheckRequested = false;
   /** The stamp of the source's notification when the last update began. */
   let lastStamp: string | undefined;
   /** Milliseconds of the monotonic clock, as in catchUpAt. */
@@ -30,7 +30,7 @@ export function sourceChecks(setup: Setup, options: SourceOptions, health: Healt
   let catchUpAt = 0;
   let countAt = 0;
 
-  const restAfter = ({ serial, rsyncSerial }: UpdateResult): void => {
+  const scheduleNext = ({ serial, rsyncSerial }: UpdateResult): void => {
     const isTreePostponed = rsync && rsyncSerial !== serial;
     const treeDueInMs = isTreePostponed ? switchDueAt(setup, rsync) - now() : Infinity;
     notBefore = monotonicMs() + Math.min(verifyEveryMs, treeDueInMs);
@@ -38,9 +38,9 @@ export function sourceChecks(setup: Setup, options: SourceOptions, health: Healt
   };
 
   const checkSource = async (): Promise<void> => {
-    if (isAskedAgain) {
-      isAskedAgain = false;
-      isFirst = true;
+    if (isFullCheckRequested) {
+      isFullCheckRequested = false;
+      needsFullCheck = true;
       lastStamp = undefined;
     }
     const sourceStamp = await source.stamp(notification.fileName);
@@ -53,10 +53,10 @@ export function sourceChecks(setup: Setup, options: SourceOptions, health: Healt
     lastStamp = stamp;
     notBefore = monotonicMs() + backOffMs;
     backOffMs = Math.min(backOffMs * 2, Math.max(backOffMaxMs, pollMs));
-    const start = performance.now();
+    const startMs = performance.now();
     const attempt = update({
       ...setup,
-      thorough: isFirst,
+      thorough: needsFullCheck,
       countsTree,
       onOtherVersion,
       onEmpty: health.noteEmpty,
@@ -68,15 +68,16 @@ export function sourceChecks(setup: Setup, options: SourceOptions, health: Healt
         throw error;
       })
       .finally(() => {
-        // Each attempt builds a tree, and an acceptance would wait for its end.
-        const restMs = Math.min(backOffMaxMs, 5 * (performance.now() - start));
-        if (isHeld(stateDir)) notBefore = Math.max(notBefore, monotonicMs() + restMs);
+        // Each attempt builds a tree, and an acceptance would have to wait for that. So a hold is
+        // retried less often.
+        const pauseMs = Math.min(backOffMaxMs, 5 * (performance.now() - startMs));
+        if (isHeld(stateDir)) notBefore = Math.max(notBefore, monotonicMs() + pauseMs);
       });
-    isFirst = false;
-    // A large tree is counted for a hundredth of the time at most.
-    if (countsTree) countAt = monotonicMs() + 100 * (performance.now() - start);
-    options.updated?.(result, (performance.now() - start) / 1000);
-    restAfter(result);
+    needsFullCheck = false;
+    // A large tree is counted for 1 % of the time at most.
+    if (countsTree) countAt = monotonicMs() + 100 * (performance.now() - startMs);
+    options.updated?.(result, (performance.now() - startMs) / 1000);
+    scheduleNext(result);
     health.noteUpdate(result);
   };
 
@@ -90,7 +91,7 @@ export function sourceChecks(setup: Setup, options: SourceOptions, health: Healt
     catchUp,
     /** Makes the next check a complete one. */
     askAgain: (): void => {
-      isAskedAgain = true;
+      isFullCheckRequested = true;
     },
   };
 }

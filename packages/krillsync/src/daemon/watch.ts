@@ -38,7 +38,7 @@ export async function watch(setup: Setup, options: WatchOptions): Promise<void> 
   setup.source.onChange?.(watcher.endPause);
   const heartbeat = setInterval(watcher.reportHealth, healthEveryMs);
   try {
-    // A hanging read from a network file system must not prevent the end.
+    // A hanging read from a network file system must not prevent the exit.
     await Promise.race([watcher.run(), once(setup.stop, 'abort')]);
   } finally {
     clearInterval(heartbeat);
@@ -79,15 +79,15 @@ function createWatcher(setup: Setup, options: WatchOptions) {
         // Created before the check, so that a request during the check skips the next pause.
         pause = new AbortController();
         // The validity is checked even without updates, because the served objects grow older.
-        for (const part of [
+        for (const check of [
           source.checkSource,
           source.catchUp,
           served.findModules,
           served.findValidity,
         ]) {
-          await part().catch((error) => stop.aborted || onFailure(error));
+          await check().catch((error) => stop.aborted || onFailure(error));
         }
-        // Random pauses, so that the nodes of a cluster do not read the disk at the same instant.
+        // Jitter, so that the nodes of a cluster do not read the disk at the same instant.
         const ms = pollMs * (1 + (Math.random() * 2 - 1) * pollJitter);
         const { signal } = pause;
         await sleep(Math.min(ms, timerMaxSeconds * 1000), undefined, { signal }).catch(() => {});

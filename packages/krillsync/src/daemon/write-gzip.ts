@@ -1,7 +1,7 @@
 /**
- * Compresses a snapshot mostly by copying from the previous one, because a serial changes little.
- * A file is cut into segments at places that its content chooses, so a change moves no other cut. Each
- * segment is deflated by itself. Together they are one ordinary gzip member, as pigz writes it.
+ * Compresses a snapshot mostly by copying from the previous one, because a serial changes little. A
+ * file is cut into segments at content-defined boundaries, so a change moves no other cut. Each segment
+ * is deflated by itself. Together they are one ordinary gzip member, as pigz writes it.
  *
  * Invariant: the result depends only on the file, so that all nodes have equal copies.
  */
@@ -23,7 +23,7 @@ export interface CompressedFile {
   readonly segments: ReadonlyMap<string, Segment>;
 }
 
-/** Without name and time. */
+/** A gzip header without file name and mtime. */
 const header = Buffer.from('1f8b0800000000000003', 'hex');
 const emptyLastBlock = Buffer.from('0300', 'hex');
 const maxSegmentBytes = 2 * 1024 * 1024;
@@ -77,7 +77,7 @@ export async function writeGzip(
   return segments;
 }
 
-/** It ends at a byte boundary, and leaves the stream open. */
+/** The output ends at a byte boundary, and leaves the stream open. */
 const deflate = (bytes: Buffer): Promise<Buffer> =>
   promisify(deflateRaw)(bytes, { finishFlush: constants.Z_SYNC_FLUSH, chunkSize: 128 * 1024 });
 

@@ -1,9 +1,9 @@
 /*
- * In the deltas that we offer, no path is both a file and a directory. A client that would need
- * such deltas gets the snapshot instead.
+ * Invariant: in the deltas that we offer, no path is both a file and a directory. A client that would
+ * need such deltas gets the snapshot instead.
  *
  * Only reading all deltas shows such a path. But a usual file has the extension of an RPKI object, and
- * a usual directory has none. So they are read only while one of them has an unusual path.
+ * a usual directory has none. So the deltas are read only while one of them has an unusual path.
  */
 import { clashTest, directoryOf } from '@krillmanager/core/validator-limits';
 import type { DeltaReference } from '@krillmanager/rrdp/notification';

@@ -28,8 +28,9 @@ export function planUpdate(served: Notification | undefined, offered: Notificati
     const because = `the source went back from serial ${served.serial} to ${offered.serial} in session ${served.session}`;
     return { do: 'refuse', because, trustsDeltas: false };
   }
-  const mutated = mutatedDelta(served, offered);
-  if (mutated) return update(`the hash of delta ${mutated.serial} changed (RFC 9697)`, false);
+  const changedDelta = mutatedDelta(served, offered);
+  if (changedDelta)
+    return update(`the hash of delta ${changedDelta.serial} changed (RFC 9697)`, false);
   if (offered.serial > served.serial) {
     return update(`serial ${offered.serial} follows ${served.serial}`, true);
   }
@@ -54,16 +55,16 @@ export function chainFrom(
   from: Version,
   offered: Pick<Notification, 'session' | 'serial' | 'deltas'>,
 ): readonly DeltaReference[] | undefined {
-  const lacking = offered.serial - from.serial;
-  if (from.session !== offered.session || lacking < 0) return undefined;
-  return lacking > offered.deltas.length
+  const missingCount = offered.serial - from.serial;
+  if (from.session !== offered.session || missingCount < 0) return undefined;
+  return missingCount > offered.deltas.length
     ? undefined
-    : offered.deltas.slice(0, lacking).toReversed();
+    : offered.deltas.slice(0, missingCount).toReversed();
 }
 
 function mutatedDelta(served: Notification, offered: Notification): DeltaReference | undefined {
-  const known = new Map(served.deltas.map(({ serial, hash }) => [serial, hash]));
-  return offered.deltas.find(({ serial, hash }) => (known.get(serial) ?? hash) !== hash);
+  const hashBySerial = new Map(served.deltas.map(({ serial, hash }) => [serial, hash]));
+  return offered.deltas.find(({ serial, hash }) => (hashBySerial.get(serial) ?? hash) !== hash);
 }
 
 const nameWithHash = ({ path, hash }: FileReference): string => `${path} ${hash}`;

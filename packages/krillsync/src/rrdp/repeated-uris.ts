@@ -16,10 +16,10 @@ export async function findRepeated(
   what: string,
   stop: AbortSignal,
 ): Promise<RepeatedUris> {
-  const seen = new KeyTable();
+  const seenUris = new KeyTable();
   const repeated = new Map<string, number>();
   await eachObject(path, what, stop, (uri) => {
-    if (seen.set(uri)) return;
+    if (seenUris.set(uri)) return;
     repeated.set(uri, (repeated.get(uri) ?? 0) + 1);
     if (repeated.size > repeatedMaxCount) {
       throw refuse(`${what}: lists more than ${repeatedMaxCount} URIs more than once`);
@@ -30,12 +30,12 @@ export async function findRepeated(
 
 /** Passes only the last entry of each URI. RRDP clients that accept such a snapshot do the same. */
 export function lastEntries(sink: ObjectSink, repeated: RepeatedUris): ObjectSink {
-  const before = new Map(repeated);
+  const entriesToSkip = new Map(repeated);
   return {
     publish: (uri, ...object) => {
-      const more = before.get(uri.text) ?? 0;
-      if (more === 0) sink.publish(uri, ...object);
-      else before.set(uri.text, more - 1);
+      const skipCount = entriesToSkip.get(uri.text) ?? 0;
+      if (skipCount === 0) sink.publish(uri, ...object);
+      else entriesToSkip.set(uri.text, skipCount - 1);
     },
     withdraw: (...object) => sink.withdraw(...object),
   };

@@ -15,7 +15,7 @@ export interface PeerOptions extends Pick<HttpsOptions, 'caFile' | 'userAgent' |
   readonly base: string;
   readonly notification: NotificationUri;
   readonly stateDir: string;
-  /** Also takes the answer of a peer that does not read the volume. */
+  /** Also accepts the answer of a peer that does not read the volume. */
   readonly acceptsAny?: boolean;
 }
 
@@ -29,21 +29,21 @@ export interface PeerOffer extends PeerState {
 export function peerClient(address: string, options: PeerOptions): () => Promise<PeerOffer> {
   const { base, notification, stateDir, caFile, userAgent, localAddress } = options;
   // Without the environment, because no proxy is between the nodes.
-  const access = { address, localAddress, caFile, userAgent, trustsOnlyCaFile: true, env: {} };
-  const reports = httpsFetcher({ ...access, limits: followLimits.report });
+  const connection = { address, localAddress, caFile, userAgent, trustsOnlyCaFile: true, env: {} };
+  const reportFetcher = httpsFetcher({ ...connection, limits: followLimits.report });
   const source = httpsSource({
-    ...access,
+    ...connection,
     base,
     limits: followLimits.file,
     notification: notification.fileName,
-    memory: sourceCache(stateDir, true),
+    cache: sourceCache(stateDir, true),
   });
   const healthUrl = new URL('/krillsync/health.json', base);
   const heldUrl = new URL('/krillsync/held.json', base);
 
-  /** @returns the peer's time. Only its own clock is compared with its report. */
+  /** @returns the peer's time. The age of its report is measured by that clock, not by ours. */
   const requireVolume = async (): Promise<number> => {
-    const response = await reports.get(healthUrl, {});
+    const response = await reportFetcher.get(healthUrl, {});
     const body = await wholeBody(healthUrl, response, followLimits.maxReportBytes);
     const health: Partial<Health> = JSON.parse(body.toString());
     const nowMs = Date.parse(response.headers.date ?? '');
@@ -53,15 +53,15 @@ export function peerClient(address: string, options: PeerOptions): () => Promise
   };
 
   const fetchHeld = async (): Promise<PeerState['held']> => {
-    const response = await reports.get(heldUrl, {}).catch((error: unknown) => {
+    const response = await reportFetcher.get(heldUrl, {}).catch((error: unknown) => {
       // Only 404 says that nothing is held.
       if (!(error instanceof SourceMoved)) throw error;
     });
     if (!response) return undefined;
     const body = await wholeBody(heldUrl, response, followLimits.maxReportBytes);
-    const note = parseHoldRecord(body.toString());
-    if (note === undefined) throw refuse('its held.json cannot be read');
-    return note;
+    const holdRecord = parseHoldRecord(body.toString());
+    if (holdRecord === undefined) throw refuse('its held.json cannot be read');
+    return holdRecord;
   };
 
   return async () => {
@@ -70,8 +70,8 @@ export function peerClient(address: string, options: PeerOptions): () => Promise
     const chunks: Buffer[] = [];
     for await (const chunk of file.chunks()) chunks.push(Buffer.from(chunk));
     const body = Buffer.concat(chunks);
-    const { session, serial } = parseNotification(file.place, body, notification);
-    // Asked last, because a peer writes the note of an interim session before it serves it.
+    const { session, serial } = parseNotification(file.location, body, notification);
+    // Asked last, because a peer writes the hold record of an interim session before it serves it.
     const held = await fetchHeld();
     return { address, source, body, session, serial, time: file.mtime ?? 0, held, now };
   };

@@ -1,10 +1,10 @@
 /*
- * A follower is a node without the volume. It has no hold of its own, so this choice is all that
- * protects its clients:
+ * A follower is a node without the volume. It has no hold of its own, so this choice is all that protects its
+ * clients:
  * - It copies only a peer that reads the volume. Followers would pass an old session to each other.
  * - It never goes back: not to a lower serial, and not to a session with an earlier notification.
- * - While peers hold an update, it copies the one that has let least pass. A node that had
- *   nothing to compare with may serve the held update.
+ * - While peers hold an update, it copies the holding peer with the oldest version. A node that had nothing
+ *   to compare with may serve the held update.
  *
  * A node that has the volume but no content makes the same choice once, among all peers (hold-peers.ts).
  */
@@ -44,11 +44,16 @@ function isBehind(peer: PeerState, other: Served): boolean {
 
 /** @returns a function that throws a SourceError if no peer may be followed. */
 export function peerChooser() {
-  /** Silence does not end a hold. One of these has to answer without it. */
+  /**
+   * The peers that were seen to hold an update. Their silence does not end the hold: one of them has to
+   * answer without a hold.
+   */
   let holders: readonly string[] = [];
-  return <Peer extends PeerState>(peers: readonly Peer[], own: Served | undefined): Peer => {
-    // A peer that was away may hold what this node serves already. It waits for the majority.
-    const currentPeers = peers.filter((peer) => own === undefined || !isBehind(peer, own));
+  return <Peer extends PeerState>(peers: readonly Peer[], ownVersion: Served | undefined): Peer => {
+    // A peer that was away may hold an update that this node serves already. Such a peer is ignored.
+    const currentPeers = peers.filter(
+      (peer) => ownVersion === undefined || !isBehind(peer, ownVersion),
+    );
     if (currentPeers.length === 0)
       throw refuse('all peers that have the volume are behind this node');
     const holdingPeers = currentPeers.filter(({ held }) => held !== undefined);
@@ -63,8 +68,8 @@ export function peerChooser() {
     const strictestPeer = holdingPeers.reduce((oldest, peer) =>
       isBehind(peer, oldest) ? peer : oldest,
     );
-    const equals = holdingPeers.filter((peer) => !isBehind(strictestPeer, peer));
-    holders = [...new Set([...holders, ...equals.map(({ address }) => address)])];
+    const equalPeers = holdingPeers.filter((peer) => !isBehind(strictestPeer, peer));
+    holders = [...new Set([...holders, ...equalPeers.map(({ address }) => address)])];
     return strictestPeer;
   };
 }

@@ -20,8 +20,8 @@ export function directorySource(directory: string, pollsWithoutListing = false):
     name: directory,
     async open(path) {
       const file = join(directory, path);
-      if (!path.includes('/')) await refresh(directory);
-      const handle = await sourceCall(file, () =>
+      if (!path.includes('/')) await refreshCache(directory);
+      const handle = await withSourceErrors(file, () =>
         // Without O_NONBLOCK, opening a named pipe would wait for a writer forever.
         open(file, constants.O_RDONLY | constants.O_NONBLOCK),
       );
@@ -34,8 +34,10 @@ export function directorySource(directory: string, pollsWithoutListing = false):
     },
     async stamp(path) {
       const file = join(directory, path);
-      if (!pollsWithoutListing) await refresh(directory);
-      const { mtimeNs, size, ino } = await sourceCall(file, () => stat(file, { bigint: true }));
+      if (!pollsWithoutListing) await refreshCache(directory);
+      const { mtimeNs, size, ino } = await withSourceErrors(file, () =>
+        stat(file, { bigint: true }),
+      );
       return `${mtimeNs} ${size} ${ino}`;
     },
   };
@@ -46,20 +48,21 @@ export function directorySource(directory: string, pollsWithoutListing = false):
  * refreshes the cache, if listings carry attributes (docs/adr/0022). Errors are ignored, because the
  * next call reports them.
  */
-const refresh = (directory: string): Promise<unknown> => readdir(directory).catch(() => undefined);
+const refreshCache = (directory: string): Promise<unknown> =>
+  readdir(directory).catch(() => undefined);
 
 async function openedFile(
   directory: string,
   file: string,
   handle: FileHandle,
 ): Promise<SourceFile> {
-  const found = await sourceCall(file, () => handle.stat());
-  if (!found.isFile()) throw refuse(`${file} is not a regular file`);
+  const stats = await withSourceErrors(file, () => handle.stat());
+  if (!stats.isFile()) throw refuse(`${file} is not a regular file`);
   await requireInside(directory, file, handle);
   return {
-    place: file,
-    mtime: Math.floor(found.mtimeMs / 1000),
-    chunks: () => chunks(file, handle, found.size),
+    location: file,
+    mtime: Math.floor(stats.mtimeMs / 1000),
+    chunks: () => chunks(file, handle, stats.size),
     [Symbol.asyncDispose]: () => closeRead(handle),
   };
 }
@@ -73,9 +76,9 @@ const closeRead = (handle: FileHandle): Promise<void> => handle.close().catch(()
 
 /** A symbolic link in the source must not make us publish files from elsewhere. */
 async function requireInside(directory: string, file: string, handle: FileHandle): Promise<void> {
-  const base = await sourceCall(file, () => realpath(directory));
-  const opened = await readlink(`/proc/self/fd/${handle.fd}`);
-  if (!opened.startsWith(base === '/' ? base : `${base}/`)) {
+  const base = await withSourceErrors(file, () => realpath(directory));
+  const openedPath = await readlink(`/proc/self/fd/${handle.fd}`);
+  if (!openedPath.startsWith(base === '/' ? base : `${base}/`)) {
     throw refuse(`${file} is a link that leads out of ${directory}`);
   }
 }
@@ -88,23 +91,23 @@ async function* chunks(file: string, handle: FileHandle, size: number): AsyncGen
   // outdated.
   const bytes = Math.min(Math.max(size + 1, minChunkBytes), chunkBytes);
   const read = (buffer: Buffer) => {
-    const reading = sourceCall(file, () => handle.read(buffer, 0, bytes, null));
+    const reading = withSourceErrors(file, () => handle.read(buffer, 0, bytes, null));
     // If the caller stops early, an error of this read must not count as unhandled.
     reading.catch(() => {});
     return reading;
   };
-  let [now, next] = [Buffer.allocUnsafe(bytes), Buffer.allocUnsafe(bytes)];
-  let reading = read(now);
+  let [currentBuffer, nextBuffer] = [Buffer.allocUnsafe(bytes), Buffer.allocUnsafe(bytes)];
+  let reading = read(currentBuffer);
   for (;;) {
     const { bytesRead } = await reading;
     if (bytesRead === 0) return;
-    reading = read(next);
-    yield now.subarray(0, bytesRead);
-    [now, next] = [next, now];
+    reading = read(nextBuffer);
+    yield currentBuffer.subarray(0, bytesRead);
+    [currentBuffer, nextBuffer] = [nextBuffer, currentBuffer];
   }
 }
 
-async function sourceCall<T>(file: string, call: () => Promise<T>): Promise<T> {
+async function withSourceErrors<T>(file: string, call: () => Promise<T>): Promise<T> {
   try {
     return await call();
   } catch (cause) {

@@ -36,7 +36,7 @@ export function followPeers(addresses: readonly string[], options: FollowOptions
 
   const poll = async (): Promise<PeerOffer> => {
     unreadOffer = undefined;
-    // It waits for all, because the slowest peer may be the one that holds an update.
+    // Waits for all peers, because the slowest peer may be the one that holds an update.
     const answers = await Promise.allSettled(clients.map((ask) => ask()));
     offers = answers.flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []));
     if (offers.length === 0) {
@@ -48,7 +48,7 @@ export function followPeers(addresses: readonly string[], options: FollowOptions
     return chosenOffer;
   };
 
-  /** The notification has the hash of each file, so any peer may give it. */
+  /** The notification has the hash of each file, so any peer may serve the file. */
   const tryEach = async <T>(read: (peer: Source) => Promise<T>): Promise<T> => {
     const failures: SourceError[] = [];
     for (const { source } of new Set([chosenOffer ?? (await poll()), ...offers])) {
@@ -79,7 +79,7 @@ export function followPeers(addresses: readonly string[], options: FollowOptions
       const { address, time, body } = unreadOffer ?? (await poll());
       unreadOffer = undefined;
       return {
-        place: address,
+        location: address,
         mtime: time,
         async *chunks() {
           yield body;
@@ -96,7 +96,10 @@ export function followPeers(addresses: readonly string[], options: FollowOptions
   };
 }
 
-/** Peers admit only the nodes' addresses. It is read anew, because a link that is down lists none. */
+/**
+ * Peers admit only the nodes' addresses. Our own address is read each time, because a link that is down
+ * lists none.
+ */
 const ownAddressFor = (peer: string, nodes: readonly string[]): string | undefined =>
   Object.values(os.networkInterfaces())
     .flatMap((entries = []) =>
@@ -116,7 +119,7 @@ function adoptFrom(peer: () => Served | undefined, stateDir: string): Barrier {
   return {
     agreedTime,
     async staged(proposal) {
-      // Also after a crash, an interim session is never served without its note.
+      // Also after a crash, an interim session is never served without its hold record.
       const held = peer()?.held;
       if (held) writeParkedHold(stateDir, held);
       return agreedTime(proposal);

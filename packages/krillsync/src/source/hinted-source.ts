@@ -2,7 +2,7 @@ import { type FSWatcher, watch } from 'node:fs';
 import { hintedPolls, readHint } from '../poll-hints.ts';
 import type { Source } from './source.ts';
 
-/** A source whose notification is polled rarely while its hint stands still (see poll-hints.ts). */
+/** A source whose notification is polled rarely while its hint does not change (see poll-hints.ts). */
 export function hintedSource(source: Source, hintFile: string, now = () => performance.now()) {
   const polls = hintedPolls();
   let lastStamp: string | undefined;

@@ -83,7 +83,10 @@ function removeDamagedSnapshot({ rrdpDir, notification, log }: Setup): void {
   if (snapshot) rmSync(join(rrdpDir, snapshot.path), { force: true });
 }
 
-/** Time without attempts is no silence: the peers may return together with the source. */
+/**
+ * Measures how long the peers have been silent. Time without attempts does not count: the peers may
+ * return together with the source.
+ */
 function silenceTimer(monotonicMs: () => number) {
   let [sinceMs, lastMs] = [0, -Infinity];
   return {

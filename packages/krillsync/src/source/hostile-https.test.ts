@@ -181,7 +181,7 @@ describe('a hostile https source', () => {
     const path = join(node.root, 'state/source');
     expect(readFileSync(path, 'utf8')).toContain('"etag"');
     origin.answers.length = 0;
-    const memory = sourceCache(join(node.root, 'nowhere'));
-    expect(memory.recall('https://localhost/')).toBeUndefined();
+    const cache = sourceCache(join(node.root, 'nowhere'));
+    expect(cache.load('https://localhost/')).toBeUndefined();
   });
 });

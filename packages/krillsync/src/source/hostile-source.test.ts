@@ -68,13 +68,13 @@ describe('a notification', () => {
 
 describe('a snapshot whose place', () => {
   const served = () => repository.paths[0] ?? '';
-  test.each<{ what: string; place: (served: string) => string }>`
-    what                         | place
+  test.each<{ what: string; location: (served: string) => string }>`
+    what                         | location
     ${'is below a served file'}  | ${(path: string) => `${path}/x.xml`}
     ${'is a served directory'}   | ${(path: string) => path.replace(/\/.*/, '')}
     ${'has a name without room'} | ${() => 'x'.repeat(255)}
-  `('$what is refused, by its URI', async ({ place }) => {
-    const path = place(served());
+  `('$what is refused, by its URI', async ({ location }) => {
+    const path = location(served());
     repository.publish(good, 'other').commit();
     const snapshot = readFileSync(join(scene.sourceDir, served()));
     renameSync(scene.sourceDir, `${scene.sourceDir}.away`);

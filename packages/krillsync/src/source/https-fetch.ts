@@ -29,17 +29,17 @@ export interface HttpsOptions {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly limits?: Partial<HttpsLimits>;
   readonly userAgent: string;
-  /** Connects to this address, whatever the host's name leads to. */
+  /** Connects to this address, whatever the host's name resolves to. */
   readonly address?: string | undefined;
   /** The source of connections to `address`. Without one, the route decides. */
   readonly localAddress?: (() => string | undefined) | undefined;
-  /** Asks for this name in place of the URI's host. The certificate may be for either. */
+  /** Sends this name (Host and SNI) instead of the URI's host. The certificate may be for either. */
   readonly name?: string | undefined;
 }
 
 const proxyNames = ['https_proxy', 'HTTPS_PROXY', 'no_proxy', 'NO_PROXY'];
 const minVersion = 'TLSv1.2';
-/** OpenSSL's error codes for a chain without a trusted authority. */
+/** OpenSSL's error codes for a chain without a trusted TLS CA. */
 const untrustedCodes = [
   'UNABLE_TO_GET_ISSUER_CERT',
   'UNABLE_TO_GET_ISSUER_CERT_LOCALLY',
@@ -51,7 +51,7 @@ const redirects = [301, 302, 303, 307, 308];
 
 export type HttpsFetcher = ReturnType<typeof httpsFetcher>;
 
-/** Has limits on every step. @throws KrillsyncError (usage) if the CA file cannot be read. */
+/** An HTTPS client with a limit on every step. @throws KrillsyncError (usage) if the CA file cannot be read. */
 export function httpsFetcher(httpsOptions: HttpsOptions) {
   const { auth, caFile, insecure, env, limits, userAgent, trustsOnlyCaFile } = httpsOptions;
   const { connectMs, idleMs, totalMs, ...retryLimits } = { ...httpsLimits, ...limits };
@@ -64,14 +64,14 @@ export function httpsFetcher(httpsOptions: HttpsOptions) {
   };
   const agentTrusting = (extraCas: readonly string[]): Agent => {
     const ca = [...new Set([...(trustsOnlyCaFile ? [] : getCACertificates()), ...extraCas])];
-    // Created once, because each connection would otherwise parse hundreds of authorities.
+    // Created once, because each connection would otherwise parse hundreds of CA certificates.
     return new Agent({ ...options, secureContext: createSecureContext({ ca, minVersion }) });
   };
   const ownCas = caFile === undefined ? [] : [readCaFile(caFile)];
   let agent = ownCas.length > 0 ? agentTrusting(ownCas) : new Agent(options);
   let trustsSystem = false;
 
-  /** Adds the system's authorities only if needed, because reading them is slow. False if done. */
+  /** Adds the system's TLS CAs, which are slow to read, on demand. Returns false if there are none to add. */
   const trustSystem = (): boolean => {
     if (trustsSystem || trustsOnlyCaFile) return false;
     trustsSystem = true;
@@ -83,28 +83,28 @@ export function httpsFetcher(httpsOptions: HttpsOptions) {
   const requestOnce = (url: URL, headers: Headers) =>
     new Promise<IncomingMessage>((resolve, reject) => {
       const baseHeaders = { 'user-agent': userAgent, 'accept-encoding': 'gzip' };
-      const call = request(url, {
+      const clientRequest = request(url, {
         agent,
         auth,
         ...connectOptions(url, httpsOptions, { ...baseHeaders, ...headers }),
       });
-      const end = (why: string) => call.destroy(new Error(why));
-      const totalTimer = setTimeout(end, totalMs, `took over ${totalMs} ms`).unref();
-      call.setTimeout(idleMs, () => end(`nothing came for ${idleMs} ms`));
-      call.once('socket', (socket) => {
+      const abort = (why: string) => clientRequest.destroy(new Error(why));
+      const totalTimer = setTimeout(abort, totalMs, `took over ${totalMs} ms`).unref();
+      clientRequest.setTimeout(idleMs, () => abort(`nothing came for ${idleMs} ms`));
+      clientRequest.once('socket', (socket) => {
         if (!socket.connecting) return;
-        const timer = setTimeout(end, connectMs, `no connection in ${connectMs} ms`);
+        const timer = setTimeout(abort, connectMs, `no connection in ${connectMs} ms`);
         const done = () => clearTimeout(timer);
         socket.once('secureConnect', done).once('close', done);
       });
-      call.on('close', () => {
+      clientRequest.on('close', () => {
         clearTimeout(totalTimer);
         // Has no effect after an answer or an error. Status 101 causes neither.
         reject(new Error('the connection ended without an answer'));
       });
-      call.on('error', reject);
-      call.on('response', resolve);
-      call.end();
+      clientRequest.on('error', reject);
+      clientRequest.on('response', resolve);
+      clientRequest.end();
     });
 
   /** Repeats a request after a temporary failure (no connection, 5xx, 429), with growing pauses. */
@@ -133,14 +133,14 @@ export function httpsFetcher(httpsOptions: HttpsOptions) {
   return {
     /** Follows redirects within the origin. @throws SourceError for all but 200 and 304. */
     get: async (url: URL, headers: Headers): Promise<IncomingMessage> => {
-      let at = url;
+      let currentUrl = url;
       for (let hop = 0; hop <= retryLimits.redirectsMaxCount; hop += 1) {
-        const response = await requestWithRetries(at, headers);
+        const response = await requestWithRetries(currentUrl, headers);
         const { statusCode = 0 } = response;
         if (statusCode === 200 || statusCode === 304) return response;
         response.destroy();
-        if (!redirects.includes(statusCode)) throw statusError(at, statusCode);
-        at = sameOrigin(at, response.headers.location);
+        if (!redirects.includes(statusCode)) throw statusError(currentUrl, statusCode);
+        currentUrl = sameOrigin(currentUrl, response.headers.location);
       }
       throw refuse(`${url.href} redirects more than ${retryLimits.redirectsMaxCount} times`);
     },
@@ -156,7 +156,8 @@ function connectOptions(
   headers: Headers,
 ): RequestOptions {
   const family = isIP(address);
-  // Later, as a resolver would: a connection without a route fails before TLS has set up its socket.
+  // Answers asynchronously, as a resolver would: a connection without a route fails before TLS has set
+  // up its socket.
   const lookup: LookupFunction = (_host, { all }, done) =>
     setImmediate(() => done(null, all ? [{ address, family }] : address, family));
   const lookupOptions = address ? { lookup, localAddress: localAddress?.() } : {};
@@ -218,8 +219,8 @@ export class GrowsTooMuch extends SourceMoved {}
 function statusError(url: URL, status: number): SourceError {
   const message = `${url.href} answers ${status}`;
   if (status === 404 || status === 410) return new SourceMoved(message, { status });
-  const isOfRequest = status === 400 || status === 412 || status === 431;
-  return isOfRequest ? new RequestRefused(message, { status }) : refuse(message, { status });
+  const isRequestError = status === 400 || status === 412 || status === 431;
+  return isRequestError ? new RequestRefused(message, { status }) : refuse(message, { status });
 }
 
 export async function wholeBody(
@@ -227,9 +228,9 @@ export async function wholeBody(
   response: IncomingMessage,
   maxBytes: number,
 ): Promise<Buffer> {
-  const parts: Buffer[] = [];
-  for await (const chunk of bodyOf(url, response, maxBytes)) parts.push(chunk);
-  return Buffer.concat(parts);
+  const chunks: Buffer[] = [];
+  for await (const chunk of bodyOf(url, response, maxBytes)) chunks.push(chunk);
+  return Buffer.concat(chunks);
 }
 
 /** Reads a body in chunks. Limits the announced and the real size, before and after unpacking. */

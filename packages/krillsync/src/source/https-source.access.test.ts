@@ -51,8 +51,8 @@ describe('an https source', () => {
       return false;
     };
     const { base, caFile } = origin;
-    const memory = sourceCache(join(node.root, 'state'));
-    const options = { base, caFile, name, memory, insecure: false, env: {}, userAgent: 'test' };
+    const cache = sourceCache(join(node.root, 'state'));
+    const options = { base, caFile, name, cache, insecure: false, env: {}, userAgent: 'test' };
     await node.update({ source: httpsSource({ ...options, notification: 'notification.xml' }) });
     expectServes(node, repository);
     expect([...hosts]).toEqual([name]);

@@ -20,17 +20,17 @@ interface HttpsSourceOptions extends HttpsOptions {
   readonly base: string;
   /** The notification's name. Only this file is requested conditionally (RFC 9110, 13). */
   readonly notification: string;
-  readonly memory: SourceCache;
+  readonly cache: SourceCache;
 }
 
 export function httpsSource(options: HttpsSourceOptions): Source {
-  const { memory, notification } = options;
+  const { cache, notification } = options;
   const fetcher = httpsFetcher(options);
   const openFile = fileOpener(fetcher);
   const base = new URL(options.base);
   const url = new URL(notification, base);
   /** The notification, if it was fetched for a stamp and not opened since. */
-  let unread: RememberedAnswer | undefined;
+  let unreadAnswer: CachedAnswer | undefined;
 
   /** Drops conditions that the source refuses. Otherwise every later request would fail too. */
   const request = async (asked: Record<string, string>): Promise<IncomingMessage> => {
@@ -38,33 +38,33 @@ export function httpsSource(options: HttpsSourceOptions): Source {
       return await fetcher.get(url, asked);
     } catch (error) {
       if (!(error instanceof RequestRefused) || Object.keys(asked).length === 0) throw error;
-      memory.forget();
+      cache.forget();
       return fetcher.get(url, {});
     }
   };
 
   /** The notification is transferred only if it has changed. */
-  const ask = async (): Promise<RememberedAnswer> => {
-    const known = memory.recall(url.href);
-    const response = await request(conditions(known));
+  const fetchNotification = async (): Promise<CachedAnswer> => {
+    const cachedAnswer = cache.load(url.href);
+    const response = await request(conditions(cachedAnswer));
     if (response.statusCode === 304) {
       response.resume();
-      if (known) return known;
+      if (cachedAnswer) return cachedAnswer;
       throw refuse(`${url.href} answers 304 to a request without conditions`);
     }
     const { etag, 'last-modified': lastModified } = response.headers;
     const body = await wholeBody(url, response, notificationMaxBytes);
-    return memory.keep({ url: url.href, etag, lastModified, body });
+    return cache.keep({ url: url.href, etag, lastModified, body });
   };
 
   return {
     name: options.base,
     async open(path) {
       if (path !== notification) return openFile(new URL(path, base));
-      const { lastModified, body } = unread ?? (await ask());
-      unread = undefined;
+      const { lastModified, body } = unreadAnswer ?? (await fetchNotification());
+      unreadAnswer = undefined;
       return {
-        place: url.href,
+        location: url.href,
         mtime: secondsOf(lastModified),
         async *chunks() {
           yield body;
@@ -73,8 +73,8 @@ export function httpsSource(options: HttpsSourceOptions): Source {
       };
     },
     async stamp() {
-      unread = await ask();
-      const { etag = '', lastModified = '', body } = unread;
+      unreadAnswer = await fetchNotification();
+      const { etag = '', lastModified = '', body } = unreadAnswer;
       return `${etag} ${lastModified} ${body.length} ${body.toString('latin1', 0, 400)}`;
     },
   };
@@ -85,7 +85,7 @@ function fileOpener(fetcher: HttpsFetcher): (url: URL) => Promise<SourceFile> {
   return async (url) => {
     const response = await fetcher.get(url, headers);
     return {
-      place: url.href,
+      location: url.href,
       mtime: secondsOf(response.headers['last-modified']),
       async *chunks() {
         try {
@@ -104,10 +104,10 @@ function fileOpener(fetcher: HttpsFetcher): (url: URL) => Promise<SourceFile> {
   };
 }
 
-function conditions(last: RememberedAnswer | undefined): Record<string, string> {
+function conditions(lastAnswer: CachedAnswer | undefined): Record<string, string> {
   return {
-    ...(isShort(last?.etag) ? { 'if-none-match': last.etag } : {}),
-    ...(isShort(last?.lastModified) ? { 'if-modified-since': last.lastModified } : {}),
+    ...(isShort(lastAnswer?.etag) ? { 'if-none-match': lastAnswer.etag } : {}),
+    ...(isShort(lastAnswer?.lastModified) ? { 'if-modified-since': lastAnswer.lastModified } : {}),
   };
 }
 
@@ -121,7 +121,7 @@ function secondsOf(lastModified: string | undefined): number | undefined {
 }
 
 /** The last answer of an https source for its notification, for conditional requests. */
-interface RememberedAnswer {
+interface CachedAnswer {
   readonly url: string;
   readonly etag: string | undefined;
   readonly lastModified: string | undefined;
@@ -133,15 +133,15 @@ type SourceCache = ReturnType<typeof sourceCache>;
 /** Keeps one answer, also across restarts. If it is lost, the notification is transferred again. */
 export function sourceCache(stateDir: string, isReadOnly = false) {
   const path = join(stateDir, 'source');
-  let last: RememberedAnswer | undefined;
+  let lastAnswer: CachedAnswer | undefined;
   return {
     /** @returns undefined if there is no valid answer for this URL. */
-    recall(url: string): RememberedAnswer | undefined {
-      last ??= readAnswer(path, url);
-      return last;
+    load(url: string): CachedAnswer | undefined {
+      lastAnswer ??= readAnswer(path, url);
+      return lastAnswer;
     },
-    keep(answer: RememberedAnswer): RememberedAnswer {
-      last = answer;
+    keep(answer: CachedAnswer): CachedAnswer {
+      lastAnswer = answer;
       const { body, ...head } = answer;
       const hasValidator = answer.etag !== undefined || answer.lastModified !== undefined;
       if (isReadOnly || !hasValidator) return answer;
@@ -153,7 +153,7 @@ export function sourceCache(stateDir: string, isReadOnly = false) {
       return answer;
     },
     forget(): void {
-      last = undefined;
+      lastAnswer = undefined;
       try {
         if (!isReadOnly) rmSync(path, { force: true });
       } catch {}
@@ -161,7 +161,7 @@ export function sourceCache(stateDir: string, isReadOnly = false) {
   };
 }
 
-function readAnswer(path: string, url: string): RememberedAnswer | undefined {
+function readAnswer(path: string, url: string): CachedAnswer | undefined {
   try {
     const bytes = readFileSync(path);
     const end = bytes.indexOf('\n');

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import type { FileReference } from '@krillmanager/rrdp/notification';
 import { RrdpScanner } from '@krillmanager/rrdp/rrdp-scanner';
 import { SourceMoved } from '../krillsync-error.ts';
-import { fromAnyOrigin, nameWithPlace, type Source } from './source.ts';
+import { fromAnyOrigin, nameWithLocation, type Source } from './source.ts';
 
 /** Keeps messages and health.json small. */
 const modulesMaxCount = 100;
@@ -11,7 +11,7 @@ const modulesMaxCount = 100;
 export const listModules = (source: Source, snapshot: FileReference): Promise<readonly string[]> =>
   fromAnyOrigin(source, async (origin) => {
     await using file = await origin.open(snapshot.path);
-    const what = nameWithPlace(snapshot.uri, file.place);
+    const what = nameWithLocation(snapshot.uri, file.location);
     const modules = new Set<string>();
     const publish = (uri = ''): void => {
       const module = /^rsync:\/\/[^/]+\/([!-.0-~]{1,255})\//i.exec(uri)?.[1];

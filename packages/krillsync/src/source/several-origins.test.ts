@@ -31,7 +31,7 @@ function scene(states: Record<string, State>) {
             ? state.page
             : `<notification session_id="${state.session ?? 'a'}" serial="${state.serial}">`;
         return {
-          place: address,
+          location: address,
           mtime: 'page' in state ? 999 : state.mtime,
           async *chunks() {
             yield Buffer.from(text);
@@ -55,8 +55,8 @@ function scene(states: Record<string, State>) {
 test('the newest notification counts, and its origin gives the files', async () => {
   const { source, stamp } = scene({ one: { serial: 4 }, two: 'down', three: { serial: 5 } });
   expect(await stamp()).toBe('a 5');
-  expect((await source.open('notification.xml')).place).toBe('three');
-  expect((await source.open('a/5/delta.xml')).place).toBe('three');
+  expect((await source.open('notification.xml')).location).toBe('three');
+  expect((await source.open('a/5/delta.xml')).location).toBe('three');
 });
 
 test('a file comes from another origin if the first one has died', async () => {
@@ -64,7 +64,7 @@ test('a file comes from another origin if the first one has died', async () => {
   const { source, stamp } = scene(states);
   await stamp();
   states['one'] = 'down';
-  expect((await source.open('a/5/delta.xml')).place).toBe('two');
+  expect((await source.open('a/5/delta.xml')).location).toBe('two');
 });
 
 test('a silent origin is not waited for, and not asked twice', async () => {

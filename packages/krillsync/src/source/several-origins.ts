@@ -27,7 +27,7 @@ interface Offer {
   readonly serial: number;
   readonly mtime: number | undefined;
   readonly body: Buffer;
-  readonly place: string;
+  readonly location: string;
 }
 
 /**
@@ -37,17 +37,17 @@ interface Offer {
 function isNewer(one: Offer, other: Offer, sessions: readonly string[]): boolean {
   if (one.session === other.session || one.serial < 0 || other.serial < 0)
     return one.serial > other.serial;
-  const later = (one.mtime ?? Number.NaN) - (other.mtime ?? Number.NaN);
-  return (later || sessions.indexOf(one.session) - sessions.indexOf(other.session)) > 0;
+  const mtimeDifference = (one.mtime ?? Number.NaN) - (other.mtime ?? Number.NaN);
+  return (mtimeDifference || sessions.indexOf(one.session) - sessions.indexOf(other.session)) > 0;
 }
 
-/** Most answers equal the one before, and are not parsed again. */
+/** Returns a check of a notification. Most answers equal the previous one, and are not parsed again. */
 function intactCheck({ check }: OriginsOptions): (body: Buffer) => boolean {
-  let intact: Buffer | undefined;
+  let lastIntactBody: Buffer | undefined;
   return (body) => {
     try {
-      if (!intact?.equals(body)) check?.(body);
-      intact = body;
+      if (!lastIntactBody?.equals(body)) check?.(body);
+      lastIntactBody = body;
       return true;
     } catch {
       return false;
@@ -55,50 +55,54 @@ function intactCheck({ check }: OriginsOptions): (body: Buffer) => boolean {
   };
 }
 
-async function ask(
+async function readOriginOffer(
   source: Source,
   notification: string,
   isIntact: (body: Buffer) => boolean,
 ): Promise<Offer> {
   const stamp = await source.stamp(notification);
   await using file = await source.open(notification);
-  const parts: Buffer[] = [];
-  for await (const chunk of file.chunks()) parts.push(Buffer.from(chunk));
-  const body = Buffer.concat(parts);
-  // If no origin has an intact one, the update reports what is wrong with it.
+  const chunks: Buffer[] = [];
+  for await (const chunk of file.chunks()) chunks.push(Buffer.from(chunk));
+  const body = Buffer.concat(chunks);
+  // If no origin has an intact notification, the update reports what is wrong with it.
   const head = isIntact(body) ? body.toString('latin1', 0, headBytes) : '';
   const session = /session_id\s*=\s*["']([^"']*)/.exec(head)?.[1] ?? '';
   const serial = Number(/\sserial\s*=\s*["'](\d+)/.exec(head)?.[1] ?? -1);
-  return { source, stamp, session, serial, mtime: file.mtime, body, place: file.place };
+  return { source, stamp, session, serial, mtime: file.mtime, body, location: file.location };
 }
 
-/** The name may lead to this server too, which would always seem to be up to date. */
+/** The name may also resolve to this server, which would always seem to be up to date. */
 async function addressesOf(host: string): Promise<readonly string[]> {
-  const all = (await lookup(host, { all: true })).map(({ address }) => address);
+  const candidates = (await lookup(host, { all: true })).map(({ address }) => address);
   const own = Object.values(networkInterfaces()).flatMap((each) => each ?? []);
-  const others = all.filter((address) => !own.some((each) => each.address === address));
-  return others.length > 0 ? others : all;
+  const others = candidates.filter((address) => !own.some((each) => each.address === address));
+  return others.length > 0 ? others : candidates;
 }
 
 /** One source for each address of each origin. A name keeps its addresses while the DNS fails. */
 function endpoints({ origins, open, resolve = addressesOf, now = Date.now }: OriginsOptions) {
-  const known = new Map<string, ReadonlyMap<string | undefined, Source>>();
+  const sourcesByOrigin = new Map<string, ReadonlyMap<string | undefined, Source>>();
   let resolvedAt = Number.NEGATIVE_INFINITY;
   const renew = async (origin: string): Promise<void> => {
     const host = new URL(origin).hostname.replace(/^\[|\]$/g, '');
-    const found = isIP(host) === 0 ? await resolve(host).catch(() => []) : [host];
-    const before = known.get(origin);
-    if (found.length === 0 && before !== undefined) return;
-    const addresses = found.length === 0 ? [undefined] : found.slice(0, originsLimits.addresses);
-    known.set(origin, new Map(addresses.map((at) => [at, before?.get(at) ?? open(origin, at)])));
+    const resolved = isIP(host) === 0 ? await resolve(host).catch(() => []) : [host];
+    const knownSources = sourcesByOrigin.get(origin);
+    if (resolved.length === 0 && knownSources !== undefined) return;
+    const addresses =
+      resolved.length === 0 ? [undefined] : resolved.slice(0, originsLimits.addresses);
+    sourcesByOrigin.set(
+      origin,
+      new Map(addresses.map((at) => [at, knownSources?.get(at) ?? open(origin, at)])),
+    );
   };
   return async (): Promise<readonly Source[]> => {
     if (Math.abs(now() - resolvedAt) >= originsLimits.resolveEveryMs) {
       resolvedAt = now();
-      const renewed = Promise.all(origins.map(renew));
-      if (known.size === 0) await renewed;
+      const renewal = Promise.all(origins.map(renew));
+      if (sourcesByOrigin.size === 0) await renewal;
     }
-    return origins.flatMap((origin) => [...(known.get(origin)?.values() ?? [])]);
+    return origins.flatMap((origin) => [...(sourcesByOrigin.get(origin)?.values() ?? [])]);
   };
 }
 
@@ -109,28 +113,28 @@ function endpoints({ origins, open, resolve = addressesOf, now = Date.now }: Ori
 export function severalOrigins(options: OriginsOptions): Source {
   const { origins, notification, now = Date.now } = options;
   const sources = endpoints(options);
-  /** A question that has not been answered is not asked again. */
-  const open = new Map<Source, Promise<Offer>>();
+  /** Requests in flight. An origin is not asked again before it has answered. */
+  const pendingRequests = new Map<Source, Promise<Offer>>();
   let answers: Offer[] = [];
-  let best: { readonly offer: Offer; readonly atMs: number } | undefined;
+  let newest: { readonly offer: Offer; readonly atMs: number } | undefined;
   let isUnread = false;
   const sessions: string[] = [];
   const isIntact = intactCheck(options);
-  const answering = new WeakSet<Source>();
+  const answeringSources = new WeakSet<Source>();
   const failedAt = new WeakMap<Source, number>();
 
   /** An origin whose file has failed lately comes after the others, and a silent one comes last. */
   const rank = (source: Source): number => {
-    if (!answering.has(source)) return Number.MAX_VALUE;
+    if (!answeringSources.has(source)) return Number.MAX_VALUE;
     const atMs = failedAt.get(source) ?? 0;
     return Math.abs(now() - atMs) < originsLimits.avoidedMs ? atMs : 0;
   };
 
   const tryEach = async <T>(read: (origin: Source) => Promise<T>): Promise<T> => {
-    const offering = best ? [best.offer.source] : [];
-    const all = [...new Set([...offering, ...(await sources())])];
+    const newestSources = newest ? [newest.offer.source] : [];
+    const candidates = [...new Set([...newestSources, ...(await sources())])];
     const failures = new Map<Source, SourceError>();
-    for (const source of all.toSorted((one, other) => rank(one) - rank(other))) {
+    for (const source of candidates.toSorted((one, other) => rank(one) - rank(other))) {
       try {
         const result = await read(source);
         for (const failed of failures.keys()) failedAt.set(failed, now());
@@ -141,44 +145,45 @@ export function severalOrigins(options: OriginsOptions): Source {
       }
     }
     // No origin has such a file, so the notification that names it may be wrong.
-    for (const source of offering) failedAt.set(source, now());
-    throw all.map((source) => failures.get(source))[0];
+    for (const source of newestSources) failedAt.set(source, now());
+    throw candidates.map((source) => failures.get(source))[0];
   };
 
-  const question = (source: Source): Promise<Offer> => {
-    const asked =
-      open.get(source) ??
-      ask(source, notification, isIntact)
+  const requestOffer = (source: Source): Promise<Offer> => {
+    const request =
+      pendingRequests.get(source) ??
+      readOriginOffer(source, notification, isIntact)
         .then((offer) => {
           answers.push(offer);
-          answering.add(source);
+          answeringSources.add(source);
           if (!sessions.includes(offer.session)) sessions.push(offer.session);
           return offer;
         })
         .catch((error: unknown) => {
-          answering.delete(source);
+          answeringSources.delete(source);
           throw error;
         })
-        .finally(() => open.delete(source));
-    open.set(source, asked);
-    return asked;
+        .finally(() => pendingRequests.delete(source));
+    pendingRequests.set(source, request);
+    return request;
   };
 
   const choose = async (): Promise<Offer> => {
-    const asked = (await sources()).map(question);
-    const first = await Promise.any(asked).catch(({ errors }: AggregateError) => {
+    const requests = (await sources()).map(requestOffer);
+    const first = await Promise.any(requests).catch(({ errors }: AggregateError) => {
       throw errors[0];
     });
-    await Promise.race([Promise.allSettled(asked), sleep(originsLimits.graceMs)]);
+    await Promise.race([Promise.allSettled(requests), sleep(originsLimits.graceMs)]);
     const offer = [first, ...answers]
       .toSorted((one, other) => rank(one.source) - rank(other.source))
       .reduce((one, other) => (isNewer(other, one, sessions) ? other : one));
     answers = [];
-    if (best === undefined || !isNewer(best.offer, offer, sessions)) best = { offer, atMs: now() };
-    // The origin with the newest one may only have missed some rounds.
-    if (now() - best.atMs < originsLimits.keptMs) return best.offer;
+    if (newest === undefined || !isNewer(newest.offer, offer, sessions))
+      newest = { offer, atMs: now() };
+    // The origin with the newest notification may only have missed some polls.
+    if (now() - newest.atMs < originsLimits.keptMs) return newest.offer;
     throw refuse(
-      `${offer.place} is behind, and no origin has serial ${best.offer.serial} of session ${best.offer.session} any more`,
+      `${offer.location} is behind, and no origin has serial ${newest.offer.serial} of session ${newest.offer.session} any more`,
     );
   };
 
@@ -193,10 +198,10 @@ export function severalOrigins(options: OriginsOptions): Source {
     },
     async open(path) {
       if (path !== notification) return tryEach((origin) => origin.open(path));
-      const { body, mtime, place } = isUnread && best ? best.offer : await choose();
+      const { body, mtime, location } = isUnread && newest ? newest.offer : await choose();
       isUnread = false;
       return {
-        place,
+        location,
         mtime,
         async *chunks() {
           yield body;

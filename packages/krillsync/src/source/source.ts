@@ -6,7 +6,7 @@ import { notificationMaxBytes } from '../limits.ts';
 /** A file of the source. It is read once, from the beginning to the end. */
 export interface SourceFile extends AsyncDisposable {
   /** The path or URI where it is read, for messages. */
-  readonly place: string;
+  readonly location: string;
   /** Whole seconds since 1970, the same for every node. Undefined if the source gives none. */
   readonly mtime: number | undefined;
   /** A chunk is valid until the next one is requested. */
@@ -36,18 +36,18 @@ export const fromAnyOrigin = <T>(source: Source, read: (origin: Source) => Promi
 
 export async function readOffer(source: Source, uri: NotificationUri): Promise<Offer> {
   await using file = await source.open(uri.fileName);
-  const what = `the source's notification ${nameWithPlace(uri.text, file.place)}`;
+  const what = `the source's notification ${nameWithLocation(uri.text, file.location)}`;
   try {
-    const parts: Buffer[] = [];
+    const chunks: Buffer[] = [];
     let size = 0;
     for await (const chunk of file.chunks()) {
       size += chunk.length;
       if (size > notificationMaxBytes) {
         throw refuse(`${what} is larger than ${notificationMaxBytes} bytes`);
       }
-      parts.push(Buffer.from(chunk));
+      chunks.push(Buffer.from(chunk));
     }
-    const bytes = Buffer.concat(parts);
+    const bytes = Buffer.concat(chunks);
     const problem = foreignContent(bytes.subarray(0, headBytes));
     if (problem !== undefined) throw refuse(`${what} ${problem}`);
     return { notification: parseNotification(what, bytes, uri), bytes };
@@ -75,5 +75,5 @@ export function foreignContent(head: Buffer): string | undefined {
   return text.startsWith('<') ? undefined : `is not XML, but ${JSON.stringify(text.slice(0, 60))}`;
 }
 
-export const nameWithPlace = (uri: string, place: string): string =>
-  uri === place ? showUri(uri) : `${showUri(uri)} (read from ${place})`;
+export const nameWithLocation = (uri: string, location: string): string =>
+  uri === location ? showUri(uri) : `${showUri(uri)} (read from ${location})`;

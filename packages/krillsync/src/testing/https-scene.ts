@@ -34,7 +34,7 @@ export class HttpsScene extends Scene {
     return httpsSource({
       base: origin.base,
       notification: 'notification.xml',
-      memory: sourceCache(join(node.root, 'state')),
+      cache: sourceCache(join(node.root, 'state')),
       insecure,
       ...(trusted === '' ? {} : { caFile: trusted }),
       env,

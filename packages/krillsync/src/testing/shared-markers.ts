@@ -21,7 +21,7 @@ export class SharedMarkers {
 
 /** The access of one node. It can hang, or end with the node. */
 export class SharedExchange implements MarkerExchange {
-  heard: (markers: readonly Marker[]) => void = () => {};
+  onScan: (markers: readonly Marker[]) => void = () => {};
   isHung = false;
   #isClosed = false;
   #announced: Omit<Marker, 'counter'> | undefined;
@@ -45,7 +45,7 @@ export class SharedExchange implements MarkerExchange {
     this.#write();
   }
 
-  hurry(isWaiting: boolean): void {
+  setWaiting(isWaiting: boolean): void {
     this.#isWaiting = isWaiting;
     this.#poll();
   }
@@ -63,7 +63,7 @@ export class SharedExchange implements MarkerExchange {
   #read(): void {
     const markers = [...this.#files.values()];
     this.#time.after(this.#lagMs, () => {
-      if (!this.isHung && !this.#isClosed) this.heard(markers);
+      if (!this.isHung && !this.#isClosed) this.onScan(markers);
     });
   }
 

@@ -6,48 +6,42 @@ import { SourceError } from '@krillmanager/rrdp/source-error';
 import { type RsyncUri, showUri } from '@krillmanager/rrdp/uri';
 import { noLinkNoWait, withFile } from '@krillmanager/rrdp/with-file';
 import { unlessCode } from '../krillsync-error.ts';
-import {
-  PlaceTaken,
-  parentMaker,
-  touchedDirectories,
-  treePath,
-  treeWriter,
-} from './tree-writer.ts';
+import { PathTaken, parentMaker, touchedDirectories, treePath, treeWriter } from './tree-writer.ts';
 import { linkFile } from './walk-tree.ts';
 
 /** A delta does not fit the tree, so one of them is wrong. The snapshot is used instead. */
 export class DeltaMismatch extends SourceError {}
 
 /** With more changes, the snapshot is as fast and needs less memory. */
-const rememberedMaxCount = 200_000;
+const maxChangedPaths = 200_000;
 
 /**
  * Applies deltas to a tree that is not served yet (RFC 8182, 3.4.2). Its files may be hard links to
  * files in live trees. So they are never written, but removed and created again.
  *
- * @param original number of files in the tree.
+ * @param originalCount number of files in the tree.
  */
-export function deltaApplier(root: string, includesHost: boolean, original: number) {
+export function deltaApplier(root: string, includesHost: boolean, originalCount: number) {
   const writer = treeWriter(root, includesHost);
-  const touched = touchedDirectories(root);
-  const withdrawn = new Set<string>();
-  let removed = 0;
+  const directories = touchedDirectories(root);
+  const withdrawnPaths = new Set<string>();
+  let removedCount = 0;
 
-  const remove = ({ text }: RsyncUri, path: string, expected: string): void => {
-    const at = `${root}/${path}`;
-    const found = hashOf(at);
-    if (found !== expected) {
-      const is = found === undefined ? 'is not there' : `has hash ${found}`;
-      throw new DeltaMismatch(`${showUri(text)} ${is}, the delta expects ${expected}`);
+  const remove = ({ text }: RsyncUri, path: string, expectedHash: string): void => {
+    const file = `${root}/${path}`;
+    const actualHash = hashOf(file);
+    if (actualHash !== expectedHash) {
+      const problem = actualHash === undefined ? 'is not there' : `has hash ${actualHash}`;
+      throw new DeltaMismatch(`${showUri(text)} ${problem}, the delta expects ${expectedHash}`);
     }
-    unlinkSync(at);
-    removed += 1;
+    unlinkSync(file);
+    removedCount += 1;
   };
 
   const touch = (path: string): void => {
-    touched.touchAbove(path);
-    if (touched.count() + withdrawn.size <= rememberedMaxCount) return;
-    throw new DeltaMismatch(`the deltas change more than ${rememberedMaxCount} places`);
+    directories.touchAbove(path);
+    if (directories.count() + withdrawnPaths.size <= maxChangedPaths) return;
+    throw new DeltaMismatch(`the deltas change more than ${maxChangedPaths} places`);
   };
 
   return {
@@ -58,23 +52,23 @@ export function deltaApplier(root: string, includesHost: boolean, original: numb
         writer.publish(uri, content);
       } catch (error) {
         if (!(error instanceof SourceError)) throw error;
-        const isTaken = error instanceof PlaceTaken;
+        const isTaken = error instanceof PathTaken;
         const clash = `${showUri(uri.text)} is published as new, but exists already`;
         throw new DeltaMismatch(isTaken ? clash : error.message);
       }
-      withdrawn.delete(path);
+      withdrawnPaths.delete(path);
       touch(path);
     },
-    withdraw(uri: RsyncUri, expected: string): void {
+    withdraw(uri: RsyncUri, expectedHash: string): void {
       const path = treePath(uri, includesHost);
-      remove(uri, path, expected);
-      withdrawn.add(path);
+      remove(uri, path, expectedHash);
+      withdrawnPaths.add(path);
       touch(path);
     },
     /** Completes the directories. @returns the number of files. */
     finish(): number {
-      touched.finish();
-      return original - removed + writer.objects();
+      directories.finish();
+      return originalCount - removedCount + writer.objects();
     },
   };
 }
@@ -87,7 +81,7 @@ const hashOf = (path: string): string | undefined =>
   );
 
 /** A tree, the model that it should become equal to, and the complete deltas between them. */
-export interface Following {
+export interface RelinkTask {
   readonly tree: string;
   readonly model: string;
   readonly includesHost: boolean;
@@ -104,35 +98,35 @@ const absentCodes = ['ENOENT', 'ENOTDIR', 'EISDIR'];
  *
  * @returns the change in the number of files.
  */
-export function followDeltas(
-  { tree, model, includesHost, deltas }: Following,
+export function relinkChangedFiles(
+  { tree, model, includesHost, deltas }: RelinkTask,
   reader: PieceReader,
 ): number {
-  const changed = new Set<string>();
+  const changedPaths = new Set<string>();
   const sink: ObjectSink = {
-    publish: (uri) => changed.add(treePath(uri, includesHost)),
-    withdraw: (uri) => changed.add(treePath(uri, includesHost)),
+    publish: (uri) => changedPaths.add(treePath(uri, includesHost)),
+    withdraw: (uri) => changedPaths.add(treePath(uri, includesHost)),
   };
   for (const delta of deltas) reader.scan(delta, sink);
-  const touched = touchedDirectories(tree);
+  const directories = touchedDirectories(tree);
   let files = 0;
-  for (const path of changed) {
-    touched.touchAbove(path);
+  for (const path of changedPaths) {
+    directories.touchAbove(path);
     unlessCode(absentCodes, () => {
       unlinkSync(`${tree}/${path}`);
       files -= 1;
     });
   }
   // An empty directory may have the path of a new file.
-  touched.finish();
+  directories.finish();
   const makeParents = parentMaker(tree);
-  for (const path of changed) {
+  for (const path of changedPaths) {
     const from = `${model}/${path}`;
     if (!unlessCode(absentCodes, () => lstatSync(from).isFile())) continue;
     makeParents(path);
     linkFile(from, `${tree}/${path}`);
     files += 1;
   }
-  touched.finish();
+  directories.finish();
   return files;
 }

@@ -20,12 +20,18 @@ import type { VersionFiles } from '../update/rrdp-directory.ts';
 import type { Observer } from '../update/stage-files.ts';
 import type { KnownTree } from '../update/state.ts';
 import { DeltaMismatch, deltaApplier } from './apply-deltas.ts';
-import { type BaseTree, copyBaseTree, copyName, liveTree, prepareCopy } from './prepare-copy.ts';
+import {
+  type BaseTree,
+  copyBaseTree,
+  liveTree,
+  nextTreeName,
+  prepareCopy,
+} from './prepare-copy.ts';
 import { clearTemporary, temporaryPrefix, treeName } from './rsync-directory.ts';
 import { type SnapshotTree, snapshotTree } from './snapshot-tree.ts';
 import { poolFor, singleThread } from './thread-pool.ts';
-import { PlaceTaken, treeWriter } from './tree-writer.ts';
-import { sealTree } from './walk-tree.ts';
+import { PathTaken, treeWriter } from './tree-writer.ts';
+import { setDirectoryTimes } from './walk-tree.ts';
 
 /** A complete tree of the offered version. It is on disk but not yet `current`. */
 export interface ReadyTree {
@@ -44,8 +50,8 @@ export async function findOrBegin(
   context: TreeContext,
 ): Promise<ReadyTree | TreeBuilder> {
   const { notification: offered } = context.offer;
-  for (let again = 0; ; again += 1) {
-    const name = treeName(offered, again);
+  for (let attempt = 0; ; attempt += 1) {
+    const name = treeName(offered, attempt);
     const tree = context.state.trees.get(name);
     if (tree && (await isTreeIntact(setup, rsync, name, offered.snapshot.hash, context.state))) {
       return { name, tree, from: 'found' };
@@ -83,21 +89,22 @@ export class TreeBuilder {
   async begin({ offer, state, trustsDeltas }: TreeContext): Promise<void> {
     const [setup, rsync] = [this.#setup, this.#rsync];
     makeDirectories(rsync.dir);
-    const canLead = (base: BaseTree | undefined): base is BaseTree =>
+    const isUsableBase = (base: BaseTree | undefined): base is BaseTree =>
       trustsDeltas && !!base && chainFrom(base.version, offer.notification) !== undefined;
-    const [ready, live] = [setup.next?.tree, liveTree(rsync, state)];
-    await clearTemporary(rsync.dir, canLead(ready) ? [copyName] : []);
+    const [preparedTree, liveBase] = [setup.next?.tree, liveTree(rsync, state)];
+    await clearTemporary(rsync.dir, isUsableBase(preparedTree) ? [nextTreeName] : []);
     if (setup.next) setup.next.tree = undefined;
-    if (canLead(ready)) this.#bases = Promise.resolve([ready, live].filter(canLead));
-    else if (canLead(live)) {
-      const copied = prepareCopy(setup, rsync, offer.notification, state);
-      this.#bases = copied.then((copy) => (copy ? [copy] : []));
+    if (isUsableBase(preparedTree))
+      this.#bases = Promise.resolve([preparedTree, liveBase].filter(isUsableBase));
+    else if (isUsableBase(liveBase)) {
+      const copying = prepareCopy(setup, rsync, offer.notification, state);
+      this.#bases = copying.then((copy) => (copy ? [copy] : []));
     }
     // The promise is awaited later, so an earlier rejection must not count as unhandled.
     this.#bases?.catch(() => {});
   }
 
-  /** Returns an onlooker for the snapshot while it is copied to `file`. */
+  /** Returns an observer for the snapshot while it is copied to `file`. */
   onSnapshot(offered: Notification, file: string): Observer | undefined {
     if (!this.#bases) this.#snapshot = this.#snapshotTree(offered, file);
     return this.#snapshot;
@@ -146,10 +153,10 @@ export class TreeBuilder {
   }
 
   /**
-   * A delta can fit although it leaves something out. So the number of objects is compared with
-   * that in the snapshot. Counting them is much faster than reading them.
+   * A delta can fit although it leaves something out. So the number of objects is compared with that in
+   * the snapshot. Counting them is much faster than reading them.
    *
-   * @returns their number; undefined if deltas do not lead from this base to the version.
+   * @returns the number of objects; undefined if deltas do not lead from this base to the version.
    */
   async #tryDeltas(files: VersionFiles, base: BaseTree): Promise<number | undefined> {
     const offered = files.notification;
@@ -161,9 +168,9 @@ export class TreeBuilder {
       const applier = deltaApplier(path, this.#rsync.includesHost, base.objects);
       for (const delta of chain) await files.scanDelta(delta, applier);
       const objects = applier.finish();
-      const promised = await files.countObjects();
-      if (objects === promised) return objects;
-      const after = `after delta ${offered.serial}, the snapshot has ${promised}`;
+      const snapshotCount = await files.countObjects();
+      if (objects === snapshotCount) return objects;
+      const after = `after delta ${offered.serial}, the snapshot has ${snapshotCount}`;
       throw new DeltaMismatch(`there are ${objects} objects ${after}`);
     } catch (error) {
       if (!(error instanceof DeltaMismatch)) throw error;
@@ -199,7 +206,7 @@ export class TreeBuilder {
     try {
       return await this.#writeEntries(files, noneRepeated);
     } catch (error) {
-      if (!(error instanceof PlaceTaken)) throw error;
+      if (!(error instanceof PathTaken)) throw error;
       const { snapshot } = files.notification;
       const { stop, log } = this.#setup;
       const repeated = await findRepeated(files.pathOf(snapshot), snapshot.uri, stop);
@@ -216,7 +223,7 @@ export class TreeBuilder {
     this.#skipped = undefined;
     const skip = (error: SourceError): void => {
       // It may be a repeated URI, whose last entry counts.
-      if (error instanceof PlaceTaken && repeated === noneRepeated) throw error;
+      if (error instanceof PathTaken && repeated === noneRepeated) throw error;
       const { count = 0, first = error.message } = this.#skipped ?? {};
       this.#skipped = { count: count + 1, first };
     };
@@ -224,6 +231,6 @@ export class TreeBuilder {
       lastEntries(writer, repeated),
       this.#rsync.skipsBad ? skip : undefined,
     );
-    return sealTree(this.#path, singleThread(this.#setup.stop));
+    return setDirectoryTimes(this.#path, singleThread(this.#setup.stop));
   }
 }

@@ -1,3 +1,7 @@
+// Prepares the rsync tree of the next update in advance. The live tree is the one that `current` points
+// to. A spare tree is a former live one whose cleanup time has passed.
+//
+// Invariant: the live tree is never changed, and the copy has as many files as the live tree.
 import { lstatSync, renameSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -14,7 +18,7 @@ import { currentTree, temporaryPrefix, versionOf } from './rsync-directory.ts';
 import { poolFor, type WorkerPool } from './thread-pool.ts';
 import { countFiles, linkTree } from './walk-tree.ts';
 
-export const copyName = `${temporaryPrefix}next`;
+export const nextTreeName = `${temporaryPrefix}next`;
 
 /** A tree that deltas can turn into the tree of another version. */
 export interface BaseTree {
@@ -42,28 +46,28 @@ export function liveTree(rsync: RsyncSetup, state: State): BaseTree | undefined 
 function spareTree(setup: Setup, rsync: RsyncSetup, state: State): BaseTree | undefined {
   const current = currentTree(rsync.dir);
   const isExpired = (since: number): boolean => setup.now() - since >= setup.cleanupAfterMs;
-  const [[name] = ['']] = [...state.oldTrees]
+  const [youngest] = [...state.oldTrees]
     .filter(([name, since]) => name !== current && isExpired(since))
     .toSorted(([, a], [, b]) => b - a);
-  return baseTree(rsync, name, state);
+  return youngest && baseTree(rsync, youngest[0], state);
 }
 
 function baseTree(rsync: RsyncSetup, name: string, state: State): BaseTree | undefined {
-  const known = state.trees.get(name);
+  const knownTree = state.trees.get(name);
   const version = versionOf(name);
   const path = join(rsync.dir, name);
-  if (!version || known?.includesHost !== rsync.includesHost) return undefined;
+  if (!version || knownTree?.includesHost !== rsync.includesHost) return undefined;
   if (!lstatSync(path, { throwIfNoEntry: false })?.isDirectory()) return undefined;
-  const { objects, lineage } = known;
+  const { objects, lineage } = knownTree;
   return { version, path, objects, lineage, isReady: false };
 }
 
 /** Moves the base to `path`, or makes a copy of it there and checks the number of files. */
 export async function copyBaseTree(base: BaseTree, path: string, pool: WorkerPool): Promise<void> {
   if (base.isReady) return renameSync(base.path, path);
-  const found = await linkTree(base.path, path, pool);
-  if (found === base.objects) return;
-  throw new DeltaMismatch(`${base.path} has ${found} files instead of ${base.objects}`);
+  const fileCount = await linkTree(base.path, path, pool);
+  if (fileCount === base.objects) return;
+  throw new DeltaMismatch(`${base.path} has ${fileCount} files instead of ${base.objects}`);
 }
 
 /**
@@ -79,21 +83,21 @@ export async function prepareCopy(
 ): Promise<BaseTree | undefined> {
   const live = liveTree(rsync, state);
   if (!live) return undefined;
-  const path = join(rsync.dir, copyName);
+  const path = join(rsync.dir, nextTreeName);
   try {
     await rm(path, { recursive: true, force: true });
     const spare = spareTree(setup, rsync, state);
     const deltas = spare && deltasBetween(setup, spare, live, offered, state);
-    let isLike = false;
+    let isSpareUpdated = false;
     if (deltas) {
       // Counting a file takes a fifth of the time of a link, so threads help only in larger trees.
       const pool = poolFor(setup, live.objects / 5);
       renameSync(spare.path, path);
       const { includesHost } = rsync;
-      await pool.do({ do: 'follow', tree: path, model: live.path, includesHost, deltas });
-      isLike = (await countFiles(path, pool)) === live.objects;
+      await pool.run({ kind: 'relink', tree: path, model: live.path, includesHost, deltas });
+      isSpareUpdated = (await countFiles(path, pool)) === live.objects;
     }
-    if (!isLike) {
+    if (!isSpareUpdated) {
       await rm(path, { recursive: true, force: true });
       await copyBaseTree(live, path, poolFor(setup, live.objects));
     }
@@ -123,20 +127,20 @@ function deltasBetween(
   // In one lineage, each tree was made from an earlier one by deltas whose hashes fitted.
   if (live.lineage === undefined || spare.lineage !== live.lineage) return undefined;
   const { session, serial } = live.version;
-  const upToLive = offered.deltas.filter((delta) => delta.serial <= serial);
-  const chain = chainFrom(spare.version, { session, serial, deltas: upToLive });
+  const deltasUpToLive = offered.deltas.filter((delta) => delta.serial <= serial);
+  const chain = chainFrom(spare.version, { session, serial, deltas: deltasUpToLive });
   if (!chain?.every((delta) => isPlaced(rrdpDir, delta, state))) return undefined;
-  const whole = { kind: 'delta', from: 0, isLast: true } as const;
-  const pieces = chain.map(({ path, serial: of }): Piece => {
-    const to = state.files.get(path)?.size ?? 0;
+  const wholeDelta = { kind: 'delta', from: 0, isLast: true } as const;
+  const pieces = chain.map(({ path, serial: deltaSerial }): Piece => {
+    const size = state.files.get(path)?.size ?? 0;
     return {
-      ...whole,
+      ...wholeDelta,
       file: join(rrdpDir, path),
       what: path,
-      promised: { session, serial: of },
-      to,
+      promised: { session, serial: deltaSerial },
+      to: size,
     };
   });
-  const bytes = pieces.reduce((sum, { to }) => sum + to, 0);
+  const bytes = pieces.reduce((sum, { to: size }) => sum + size, 0);
   return bytes > live.objects * bytesPerLink ? undefined : pieces;
 }

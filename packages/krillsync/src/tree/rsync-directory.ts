@@ -31,8 +31,8 @@ export function currentTree(dir: string): string | undefined {
  * The name of a tree's directory, as in krill-sync. If files of a tree are missing, it is made
  * again with a suffix, because the served tree is never changed.
  */
-export const treeName = ({ session, serial }: Version, again: number): string =>
-  `session_${session}_serial_${serial}${again === 0 ? '' : `_r${again}`}`;
+export const treeName = ({ session, serial }: Version, attempt: number): string =>
+  `session_${session}_serial_${serial}${attempt === 0 ? '' : `_r${attempt}`}`;
 
 /** Undefined if it is not the name of a tree. */
 export function versionOf(name: string): Version | undefined {
@@ -43,9 +43,9 @@ export function versionOf(name: string): Version | undefined {
 
 /** When `current` may change again, in ms since 1970. The link's own time shows its last change. */
 export function switchDueAt(setup: Pick<Setup, 'now'>, { dir, everyMs }: RsyncSetup): number {
-  const found = lstatSync(join(dir, 'current'), { throwIfNoEntry: false });
-  if (!found?.isSymbolicLink() || found.mtimeMs > setup.now()) return 0;
-  return found.mtimeMs + everyMs;
+  const stats = lstatSync(join(dir, 'current'), { throwIfNoEntry: false });
+  if (!stats?.isSymbolicLink() || stats.mtimeMs > setup.now()) return 0;
+  return stats.mtimeMs + everyMs;
 }
 
 export const currentVersion = ({ dir }: RsyncSetup): Version | undefined =>
@@ -64,27 +64,30 @@ export function switchTree(dir: string, name: string): boolean {
     throw new KrillsyncError('local', `${path} ${why}`);
   }
   // A relative link, because the servers may see this directory under another path.
-  const temporary = join(dir, `${temporaryPrefix}current`);
-  rmSync(temporary, { force: true });
-  symlinkSync(name, temporary);
-  renameSync(temporary, path);
+  const temporaryPath = join(dir, `${temporaryPrefix}current`);
+  rmSync(temporaryPath, { force: true });
+  symlinkSync(name, temporaryPath);
+  renameSync(temporaryPath, path);
   syncDirectory(dir);
   return true;
 }
 
-export async function clearTemporary(dir: string, kept: readonly string[] = []): Promise<void> {
+export async function clearTemporary(
+  dir: string,
+  keptNames: readonly string[] = [],
+): Promise<void> {
   for (const name of namesIn(dir)) {
-    if (!name.startsWith(temporaryPrefix) || kept.includes(name)) continue;
+    if (!name.startsWith(temporaryPrefix) || keptNames.includes(name)) continue;
     await rm(join(dir, name), { recursive: true, force: true });
   }
 }
 
 /** Renames the tree first, so that a partly removed one does not count as a tree. */
 export async function removeTree(dir: string, name: string): Promise<void> {
-  const temporary = join(dir, `${temporaryPrefix}gone`);
-  await rm(temporary, { recursive: true, force: true });
-  renameSync(join(dir, name), temporary);
-  await rm(temporary, { recursive: true });
+  const temporaryPath = join(dir, `${temporaryPrefix}gone`);
+  await rm(temporaryPath, { recursive: true, force: true });
+  renameSync(join(dir, name), temporaryPath);
+  await rm(temporaryPath, { recursive: true });
 }
 
 export const treesIn = (dir: string): readonly string[] =>

@@ -7,7 +7,7 @@ import { chunksOf } from '@krillmanager/rrdp/scan-file';
 import type { Observer } from '../update/stage-files.ts';
 import type { ThreadPool } from './thread-pool.ts';
 import type { NewTree, TaskResult } from './tree-task.ts';
-import { sealTree } from './walk-tree.ts';
+import { setDirectoryTimes } from './walk-tree.ts';
 
 type SnapshotFile = Pick<Piece, 'file' | 'what'> & { readonly promised: Version };
 
@@ -29,7 +29,7 @@ export function snapshotTree(pool: ThreadPool, tree: NewTree, snapshot: Snapshot
 
   const write = (from: number, to: number, isLast: boolean): void => {
     const piece: Piece = { ...snapshot, kind: 'snapshot', from, to, isLast };
-    const written = pool.do({ do: 'write', tree, piece });
+    const written = pool.run({ kind: 'write', tree, piece });
     // The promise is awaited at the end, so an earlier rejection must not count as unhandled.
     written.catch(() => {});
     pieces.push(written);
@@ -37,8 +37,8 @@ export function snapshotTree(pool: ThreadPool, tree: NewTree, snapshot: Snapshot
 
   const observer: Observer = {
     publish: (at) => cutter.mark(at),
-    written: (now) => {
-      size = now;
+    written: (writtenBytes) => {
+      size = writtenBytes;
       if (!isLarge()) return;
       if (pieces.length === 0) mkdirSync(tree.root, { recursive: true, mode: 0o755 });
       for (const [from, to] of cutter.take(size)) write(from, to, false);
@@ -56,15 +56,15 @@ export function snapshotTree(pool: ThreadPool, tree: NewTree, snapshot: Snapshot
     finish: async (): Promise<number> => {
       write(cutter.rest, size, true);
       await Promise.all(pieces);
-      return sealTree(tree.root, pool);
+      return setDirectoryTimes(tree.root, pool);
     },
     readAll: async (stop: AbortSignal): Promise<void> => {
       const finder = new PublishFinder(observer.publish);
-      let read = 0;
+      let readBytes = 0;
       for await (const chunk of chunksOf(snapshot.file, stop)) {
-        read += chunk.length;
+        readBytes += chunk.length;
         finder.write(chunk);
-        observer.written(read);
+        observer.written(readBytes);
       }
     },
   };

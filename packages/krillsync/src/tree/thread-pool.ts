@@ -7,7 +7,7 @@ import type { Setup } from '../setup.ts';
 import { type TaskResult, TaskRunner, type TreeTask } from './tree-task.ts';
 
 export interface WorkerPool {
-  do(task: TreeTask): Promise<TaskResult>;
+  run(task: TreeTask): Promise<TaskResult>;
 }
 
 /** Returns the threads if the setup has some and the tree is large enough for them. */
@@ -18,22 +18,22 @@ export const poolFor = ({ pool, stop }: Setup, objects: number): WorkerPool =>
 export function singleThread(stop: AbortSignal): WorkerPool {
   const runner = new TaskRunner();
   return {
-    async do(task) {
+    async run(task) {
       await yieldToEvents(stop);
-      return runner.do(task);
+      return runner.run(task);
     },
   };
 }
 
-type Waiting = PromiseWithResolvers<TaskResult> & { readonly task: TreeTask };
+type PendingTask = PromiseWithResolvers<TaskResult> & { readonly task: TreeTask };
 
 /** Runs synchronous file system calls in threads, because a promise takes longer than a call. */
 export class ThreadPool implements WorkerPool {
   readonly limits: ThreadLimits;
   readonly #stop: AbortSignal;
   /** Each thread with its task, if it has one. */
-  readonly #threads = new Map<Worker, Waiting | undefined>();
-  readonly #queue: Waiting[] = [];
+  readonly #threads = new Map<Worker, PendingTask | undefined>();
+  readonly #queue: PendingTask[] = [];
 
   /** The first task starts the threads. They end with `dismiss`, or once `stop` is aborted. */
   constructor(stop: AbortSignal, limits: ThreadLimits = threadLimits) {
@@ -42,48 +42,48 @@ export class ThreadPool implements WorkerPool {
     stop.addEventListener('abort', () => void this.dismiss(), { once: true });
   }
 
-  async do(task: TreeTask): Promise<TaskResult> {
+  async run(task: TreeTask): Promise<TaskResult> {
     this.#stop.throwIfAborted();
-    const wanted = Math.min(this.#most(task), availableParallelism());
-    while (this.#threads.size < wanted) this.#start();
-    const waiting = { task, ...Promise.withResolvers<TaskResult>() };
-    this.#queue.push(waiting);
-    this.#handOut();
-    return waiting.promise;
+    const threadCount = Math.min(this.#maxThreads(task), availableParallelism());
+    while (this.#threads.size < threadCount) this.#start();
+    const pendingTask = { task, ...Promise.withResolvers<TaskResult>() };
+    this.#queue.push(pendingTask);
+    this.#dispatch();
+    return pendingTask.promise;
   }
 
   /** Ends the threads and rejects unfinished tasks. The pool can be used again afterwards. */
   async dismiss(): Promise<void> {
     const reason = this.#stop.reason ?? new Error('the threads were ended');
     const threads = [...this.#threads.keys()];
-    const unfinished = [...this.#threads.values(), ...this.#queue.splice(0)];
+    const unfinishedTasks = [...this.#threads.values(), ...this.#queue.splice(0)];
     this.#threads.clear();
-    for (const waiting of unfinished) waiting?.reject(reason);
+    for (const pendingTask of unfinishedTasks) pendingTask?.reject(reason);
     await Promise.all(threads.map((thread) => thread.terminate()));
   }
 
-  /** Counting files and following a change take less time than starting a second thread. */
-  #most(task: TreeTask): number {
-    if (task.do === 'write') return this.limits.count;
-    return task.do === 'walk' && task.to ? this.limits.linkCount : 1;
+  /** Counting files and relinking changed files take less time than starting a second thread. */
+  #maxThreads(task: TreeTask): number {
+    if (task.kind === 'write') return this.limits.count;
+    return task.kind === 'walk' && task.to ? this.limits.linkCount : 1;
   }
 
   #start(): void {
     const thread = startThread();
     this.#threads.set(thread, undefined);
     thread.on('message', ({ result, error }: { result?: TaskResult; error?: unknown }) => {
-      const waiting = this.#threads.get(thread);
-      if (!waiting) return;
+      const pendingTask = this.#threads.get(thread);
+      if (!pendingTask) return;
       this.#threads.set(thread, undefined);
-      if (result) waiting.resolve(result);
-      else waiting.reject(error);
-      this.#handOut();
+      if (result) pendingTask.resolve(result);
+      else pendingTask.reject(error);
+      this.#dispatch();
     });
     // The thread has ended by itself, e.g. because there is no memory.
     thread.on('error', () => void this.dismiss());
   }
 
-  #handOut(): void {
+  #dispatch(): void {
     for (const [thread, current] of this.#threads) {
       const next = current ? undefined : this.#queue.shift();
       if (!next) continue;
@@ -94,7 +94,7 @@ export class ThreadPool implements WorkerPool {
 }
 
 const options: WorkerOptions = {
-  // Small, because a thread keeps only the present object and names of directories.
+  // Small, because a thread keeps only the current object and names of directories.
   resourceLimits: { maxYoungGenerationSizeMb: 4 },
   // No thread is ended while it has files open.
   trackUnmanagedFds: false,

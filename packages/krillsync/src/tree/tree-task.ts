@@ -1,7 +1,7 @@
 import { type Piece, PieceReader } from '@krillmanager/rrdp/piece';
-import { type Following, followDeltas } from './apply-deltas.ts';
+import { type RelinkTask, relinkChangedFiles } from './apply-deltas.ts';
 import { type TreeWriter, treeWriter } from './tree-writer.ts';
-import { type Share, walkShare } from './walk-tree.ts';
+import { type WalkBatch, walkBatch } from './walk-tree.ts';
 
 export interface NewTree {
   readonly root: string;
@@ -10,9 +10,9 @@ export interface NewTree {
 
 /** A part of the work on a tree. It is plain data, so that any thread can do it. */
 export type TreeTask =
-  | { readonly do: 'write'; readonly tree: NewTree; readonly piece: Piece }
-  | ({ readonly do: 'walk' } & Share)
-  | ({ readonly do: 'follow' } & Following);
+  | { readonly kind: 'write'; readonly tree: NewTree; readonly piece: Piece }
+  | ({ readonly kind: 'walk' } & WalkBatch)
+  | ({ readonly kind: 'relink' } & RelinkTask);
 
 export interface TaskResult {
   /** The number of files written, linked or counted, or the change in their number. */
@@ -26,13 +26,14 @@ export class TaskRunner {
   /** Kept for all pieces of a tree, because it knows the directories that exist. */
   #writer: TreeWriter | undefined;
 
-  do(task: TreeTask): TaskResult {
-    if (task.do === 'walk') return walkShare(task);
-    const files = task.do === 'write' ? this.#write(task) : followDeltas(task, this.#reader);
+  run(task: TreeTask): TaskResult {
+    if (task.kind === 'walk') return walkBatch(task);
+    const files =
+      task.kind === 'write' ? this.#write(task) : relinkChangedFiles(task, this.#reader);
     return { files, directories: [] };
   }
 
-  #write({ tree, piece }: TreeTask & { do: 'write' }): number {
+  #write({ tree, piece }: TreeTask & { kind: 'write' }): number {
     if (this.#writer?.root !== tree.root) {
       this.#writer = treeWriter(tree.root, tree.includesHost);
     }

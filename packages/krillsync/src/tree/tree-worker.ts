@@ -5,7 +5,7 @@ const runner = new TaskRunner();
 
 parentPort?.on('message', (task: TreeTask) => {
   try {
-    parentPort?.postMessage({ result: runner.do(task) });
+    parentPort?.postMessage({ result: runner.run(task) });
   } catch (error) {
     parentPort?.postMessage({ error });
   }

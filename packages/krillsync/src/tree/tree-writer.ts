@@ -9,7 +9,7 @@ import { directoriesFreeCount, directoriesMaxRatio } from '../limits.ts';
 const clashCodes = ['EEXIST', 'ENOTDIR', 'EISDIR'];
 
 /** Two objects have the same path, or the path of one is a directory of the other. */
-export class PlaceTaken extends SourceError {}
+export class PathTaken extends SourceError {}
 
 export type TreeWriter = ReturnType<typeof treeWriter>;
 
@@ -30,10 +30,10 @@ export function treeWriter(root: string, includesHost: boolean) {
           futimesSync(fd, time, time);
         });
       } catch (error) {
-        const apart = includesHost ? '' : '; --rsync-include-host keeps modules apart';
-        const clash = `has the place of another object, or of a directory that one needs${apart}`;
+        const hint = includesHost ? '' : '; --rsync-include-host keeps modules apart';
+        const clash = `has the place of another object, or of a directory that one needs${hint}`;
         const isClash = hasCode(error, clashCodes);
-        if (isClash) throw new PlaceTaken(`URI ${showUri(uri.text)} ${clash}`);
+        if (isClash) throw new PathTaken(`URI ${showUri(uri.text)} ${clash}`);
         if (!(error instanceof SourceError)) throw error;
         throw refuse(`URI ${showUri(uri.text)} ${messageOf(error)}`);
       }
@@ -49,7 +49,7 @@ export const treePath = ({ authority, module, path }: RsyncUri, includesHost: bo
 /** RFC 9589 gives no time for directories. With a constant, rsync never has to update one. */
 export const directoryTime = 0;
 /** Enough for the largest real repositories. It protects the memory from a hostile source. */
-const rememberedMaxCount = 100_000;
+const maxCachedDirectories = 100_000;
 
 const parentOf = (path: string): string => path.slice(0, Math.max(0, path.lastIndexOf('/')));
 
@@ -61,25 +61,26 @@ const parentOf = (path: string): string => path.slice(0, Math.max(0, path.lastIn
  * and an inode here, but only a few bytes at the source.
  */
 export function parentMaker(root: string): (path: string) => void {
-  const known = new Set(['']);
+  const knownDirectories = new Set(['']);
   /** How many directories were created here, and for how many files. */
-  let [made, files] = [0, 0];
+  let [directoryCount, fileCount] = [0, 0];
   return (path) => {
-    files += 1;
+    fileCount += 1;
     const directory = parentOf(path);
-    if (known.has(directory)) return;
-    if (known.size >= rememberedMaxCount) known.clear();
-    const whole = `${root}/${directory}`;
-    const first = mkdirSync(whole, { recursive: true, mode: 0o755 });
-    const needed = made + (first ? whole.slice(first.length).split('/').length : 0);
-    if (first && needed > directoriesFreeCount + directoriesMaxRatio * files) {
+    if (knownDirectories.has(directory)) return;
+    if (knownDirectories.size >= maxCachedDirectories) knownDirectories.clear();
+    const fullPath = `${root}/${directory}`;
+    const firstCreated = mkdirSync(fullPath, { recursive: true, mode: 0o755 });
+    const neededCount =
+      directoryCount + (firstCreated ? fullPath.slice(firstCreated.length).split('/').length : 0);
+    if (firstCreated && neededCount > directoriesFreeCount + directoriesMaxRatio * fileCount) {
       // The tree may go on without this object.
-      rmSync(first, { recursive: true, force: true });
-      throw refuse(`needs too many directories: ${needed} for ${files} objects`);
+      rmSync(firstCreated, { recursive: true, force: true });
+      throw refuse(`needs too many directories: ${neededCount} for ${fileCount} objects`);
     }
-    made = needed;
-    known.add('');
-    for (let at = directory; !known.has(at); at = parentOf(at)) known.add(at);
+    directoryCount = neededCount;
+    knownDirectories.add('');
+    for (let at = directory; !knownDirectories.has(at); at = parentOf(at)) knownDirectories.add(at);
   };
 }
 
@@ -97,14 +98,14 @@ export function touchedDirectories(root: string) {
       const childrenFirst = [...paths].toSorted((a, b) => b.length - a.length);
       for (const path of childrenFirst) {
         const directory = `${root}/${path}`;
-        if (path !== '' && isGone(directory)) continue;
+        if (path !== '' && removeIfEmpty(directory)) continue;
         utimesSync(directory, directoryTime, directoryTime);
       }
     },
   };
 }
 
-const isGone = (directory: string): boolean =>
+const removeIfEmpty = (directory: string): boolean =>
   unlessCode(['ENOTEMPTY'], () => {
     unlessCode(['ENOENT', 'ENOTDIR'], () => rmdirSync(directory));
     return true;

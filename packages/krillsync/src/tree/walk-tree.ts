@@ -19,10 +19,10 @@ export async function* walkTree(
   root: string,
   stop: AbortSignal,
 ): AsyncGenerator<{ readonly directory: string; readonly entries: readonly Dirent[] }> {
-  const waiting = [root];
-  for (let directory = waiting.pop(); directory !== undefined; directory = waiting.pop()) {
+  const stack = [root];
+  for (let directory = stack.pop(); directory !== undefined; directory = stack.pop()) {
     const entries = readdirSync(directory, { withFileTypes: true });
-    for (const entry of entries) if (entry.isDirectory()) waiting.push(join(directory, entry.name));
+    for (const entry of entries) if (entry.isDirectory()) stack.push(join(directory, entry.name));
     yield { directory, entries };
     await yieldToEvents(stop);
   }
@@ -31,26 +31,26 @@ export async function* walkTree(
 /** Creates the new tree `to` with hard links to all files in `from`. @returns their number. */
 export async function linkTree(from: string, to: string, pool: WorkerPool): Promise<number> {
   mkdirSync(to, { mode: 0o755 });
-  return walkInShares(pool, { root: from, to, sealed: to });
+  return walkInBatches(pool, { root: from, to, timesIn: to });
 }
 
 export const countFiles = (root: string, pool: WorkerPool): Promise<number> =>
-  walkInShares(pool, { root });
+  walkInBatches(pool, { root });
 
-/** Sets the time of all directories in a complete tree. */
-export const sealTree = (root: string, pool: WorkerPool): Promise<number> =>
-  walkInShares(pool, { root, sealed: root });
+/** Sets the mtime of all directories in a complete tree. @returns the number of files. */
+export const setDirectoryTimes = (root: string, pool: WorkerPool): Promise<number> =>
+  walkInBatches(pool, { root, timesIn: root });
 
 interface Walk {
   readonly root: string;
   /** A tree that gets the same directories, and links to the files. */
   readonly to?: string;
-  /** The tree whose directories get their time. */
-  readonly sealed?: string;
+  /** The tree whose directories get the constant mtime, `directoryTime`. */
+  readonly timesIn?: string;
 }
 
 /** A part of a walk: some directories, with all below them if `isDeep`. */
-export interface Share extends Walk {
+export interface WalkBatch extends Walk {
   /** Relative paths; '.' is the tree itself. */
   readonly directories: readonly string[];
   readonly isDeep: boolean;
@@ -58,33 +58,33 @@ export interface Share extends Walk {
 
 /** Fewer directories are not divided among threads. Their subdirectories are listed first. */
 const enoughDirectories = 64;
-const sharesPerTree = 16;
+const batchesPerTree = 16;
 
 /** @returns the number of files. */
-async function walkInShares(pool: WorkerPool, walk: Walk): Promise<number> {
+async function walkInBatches(pool: WorkerPool, walk: Walk): Promise<number> {
   let files = 0;
   let directories: readonly string[] = ['.'];
   while (directories.length > 0 && directories.length < enoughDirectories) {
-    const level = await pool.do({ do: 'walk', ...walk, directories, isDeep: false });
+    const level = await pool.run({ kind: 'walk', ...walk, directories, isDeep: false });
     files += level.files;
     directories = level.directories;
   }
-  const size = Math.ceil(directories.length / sharesPerTree);
-  const shares: Promise<TaskResult>[] = [];
+  const size = Math.ceil(directories.length / batchesPerTree);
+  const batches: Promise<TaskResult>[] = [];
   for (let at = 0; at < directories.length; at += size) {
-    const share = directories.slice(at, at + size);
-    shares.push(pool.do({ do: 'walk', ...walk, directories: share, isDeep: true }));
+    const batch = directories.slice(at, at + size);
+    batches.push(pool.run({ kind: 'walk', ...walk, directories: batch, isDeep: true }));
   }
-  for (const share of await Promise.all(shares)) files += share.files;
+  for (const batch of await Promise.all(batches)) files += batch.files;
   return files;
 }
 
 /** @returns the number of files, and the subdirectories that it has not entered. */
-export function walkShare({ root, to, sealed, directories, isDeep }: Share): TaskResult {
-  const waiting = [...directories];
-  const found: string[] = [];
+export function walkBatch({ root, to, timesIn, directories, isDeep }: WalkBatch): TaskResult {
+  const stack = [...directories];
+  const subdirectories: string[] = [];
   let files = 0;
-  for (let at = waiting.pop(); at !== undefined; at = waiting.pop()) {
+  for (let at = stack.pop(); at !== undefined; at = stack.pop()) {
     for (const entry of readdirSync(`${root}/${at}`, { withFileTypes: true })) {
       const path = `${at}/${entry.name}`;
       if (entry.isFile()) {
@@ -92,13 +92,13 @@ export function walkShare({ root, to, sealed, directories, isDeep }: Share): Tas
         files += 1;
       } else if (entry.isDirectory()) {
         if (to) mkdirSync(`${to}/${path}`, { mode: 0o755 });
-        (isDeep ? waiting : found).push(path);
+        (isDeep ? stack : subdirectories).push(path);
       }
     }
     // All its entries exist now, and later changes in subdirectories do not affect its time.
-    if (sealed) utimesSync(`${sealed}/${at}`, directoryTime, directoryTime);
+    if (timesIn) utimesSync(`${timesIn}/${at}`, directoryTime, directoryTime);
   }
-  return { files, directories: found };
+  return { files, directories: subdirectories };
 }
 
 const unlinkableCodes = ['EMLINK', 'EPERM', 'ENOTSUP', 'ENOSYS'];

@@ -1,3 +1,6 @@
+// One attempt to serve a new version. A file is first staged (fetched into a hidden directory), then
+// placed (moved to its public path), and is served once the notification names it. A lost delta is one
+// that cannot be offered.
 import { type Offer, trimDeltas } from '@krillmanager/rrdp/notification';
 import { ignoreObjects } from '@krillmanager/rrdp/scan-objects';
 import { refuse } from '@krillmanager/rrdp/source-error';
@@ -53,10 +56,10 @@ export interface UpdateContext extends UpdatePlan {
 /** Stages the files, makes the tree, runs the checks, switches over and stores the state. */
 export async function applyUpdate(setup: Setup, context: UpdateContext): Promise<UpdateResult> {
   const { served } = context;
-  const { state: roomy } = await makeRoom(setup, context.state);
+  const { state: stateWithRoom } = await makeRoom(setup, context.state);
   const { staged, lost, offer, state, ready } = await stageInTime(setup, {
     ...context,
-    state: roomy,
+    state: stateWithRoom,
   });
   const files = versionFiles(setup, offer.notification, staged);
   await passGates(setup, served, files, offer.bytes, state, ready);
@@ -67,15 +70,15 @@ export async function applyUpdate(setup: Setup, context: UpdateContext): Promise
   const isSwitched = await switchOver(setup, served, files, offer.bytes, ready);
   const milliseconds = Math.round(performance.now() - context.began);
   const hasChanged = isSwitched || staged.length > 0;
-  // Without changes it was reported before, and cron sends a mail for each warning.
+  // If nothing has changed, this was reported before, and cron sends a mail for each warning.
   if (lost) {
     const what = `delta ${lost.delta.serial} and those before it are not offered`;
     setup.log[hasChanged ? 'warn' : 'debug'](`${what}: ${lost.error.message}`);
   }
-  const placed = withFiles({ ...state, trees }, staged, true);
-  const done = await finish(
+  const placedState = withFiles({ ...state, trees }, staged, true);
+  const outcome = await finish(
     setup,
-    { ...context, offer, state: placed },
+    { ...context, offer, state: placedState },
     {
       result: hasChanged ? 'updated' : 'unchanged',
       bytes: staged.reduce((sum, { size }) => sum + size, 0),
@@ -84,23 +87,23 @@ export async function applyUpdate(setup: Setup, context: UpdateContext): Promise
     },
   );
   clearStaging(setup.rrdpDir);
-  return done;
+  return outcome;
 }
 
-/** The duration depends on the source. @throws SourceError after the deadline. */
+/** Stages all files, within the update's deadline. @throws SourceError after the deadline. */
 async function stageInTime(setup: Setup, context: UpdateContext) {
-  const late = new AbortController();
-  const end = () => {
-    late.abort(refuse(`${setup.source.name} took too long for one update`));
+  const timeout = new AbortController();
+  const onDeadline = () => {
+    timeout.abort(refuse(`${setup.source.name} took too long for one update`));
     // Otherwise the update would wait for the threads' tasks.
     void setup.pool?.dismiss();
   };
-  const timer = setTimeout(end, Math.max(0, context.deadline - performance.now()));
+  const timer = setTimeout(onDeadline, Math.max(0, context.deadline - performance.now()));
   try {
-    const stop = AbortSignal.any([setup.stop, late.signal]);
+    const stop = AbortSignal.any([setup.stop, timeout.signal]);
     return await stageAll({ ...setup, stop }, context);
   } catch (error) {
-    if (late.signal.aborted && !setup.stop.aborted) throw late.signal.reason;
+    if (timeout.signal.aborted && !setup.stop.aborted) throw timeout.signal.reason;
     throw error;
   } finally {
     clearTimeout(timer);
@@ -111,20 +114,20 @@ async function stageInTime(setup: Setup, context: UpdateContext) {
 async function stageAll(setup: Setup, context: UpdateContext) {
   const { notification } = context.offer;
   const tree = await dueTree(setup, context);
-  const begun = tree instanceof TreeBuilder ? tree : undefined;
+  const builder = tree instanceof TreeBuilder ? tree : undefined;
   try {
-    const { files: staged, lost: invalid } = await stageFiles(setup, context, (at) =>
-      begun?.onSnapshot(notification, at),
+    const { files: staged, lost: invalidDelta } = await stageFiles(setup, context, (at) =>
+      builder?.onSnapshot(notification, at),
     );
-    const valid = invalid ? withoutLost(context, invalid) : context;
-    const lost = (await lostToPathChange(setup, valid, staged)) ?? invalid;
+    const validOffer = invalidDelta ? withoutLost(context, invalidDelta) : context;
+    const lost = (await lostToPathChange(setup, validOffer, staged)) ?? invalidDelta;
     const { offer, state } = lost ? withoutLost(context, lost) : context;
     const files = versionFiles(setup, offer.notification, staged);
     if (!tree) await checkSnapshot(context, files);
     const ready = tree instanceof TreeBuilder ? await tree.finish(files) : tree;
     return { staged, lost, offer, state, ready };
   } catch (error) {
-    await begun?.abandon();
+    await builder?.abandon();
     throw error;
   }
 }
@@ -133,8 +136,8 @@ async function dueTree(setup: Setup, context: UpdateContext) {
   const { rsync } = setup;
   const { offer, trustsDeltas } = context;
   // A later tree would rely on the deltas. If they cannot be trusted, the tree is made now.
-  const isLater = trustsDeltas && rsync && !isTreeDue(setup, rsync, offer.notification);
-  return rsync && !isLater ? findOrBegin(setup, rsync, context) : undefined;
+  const isPostponed = trustsDeltas && rsync && !isTreeDue(setup, rsync, offer.notification);
+  return rsync && !isPostponed ? findOrBegin(setup, rsync, context) : undefined;
 }
 
 async function lostToPathChange(
@@ -152,11 +155,11 @@ async function lostToPathChange(
 
 /** Leaves out an invalid delta and all older ones. Clients can use the snapshot. */
 function withoutLost({ offer, state }: UpdateContext, { delta, error }: LostDelta) {
-  const trimmed = trimDeltas(offer, offer.notification.deltas.indexOf(delta));
+  const trimmedOffer = trimDeltas(offer, offer.notification.deltas.indexOf(delta));
   // A missing delta may still appear. An invalid one stays invalid, so it is remembered.
-  if (error instanceof SourceMoved) return { offer: trimmed, state };
+  if (error instanceof SourceMoved) return { offer: trimmedOffer, state };
   const refused = new Map(state.refused).set(delta.hash, error.message);
-  return { offer: trimmed, state: { ...state, refused } };
+  return { offer: trimmedOffer, state: { ...state, refused } };
 }
 
 /** Checks a snapshot without a tree. It is read completely only if no deltas confirm it. */
@@ -186,7 +189,7 @@ function withFiles(state: State, staged: readonly StagedFile[], arePlaced: boole
 export async function finish(
   setup: Setup,
   { offer, sourceOffer, state, because }: UpdateContext,
-  done: Pick<UpdateResult, 'result' | 'bytes' | 'milliseconds' | 'tree'>,
+  outcome: Pick<UpdateResult, 'result' | 'bytes' | 'milliseconds' | 'tree'>,
 ): Promise<UpdateResult> {
   const { rsync, next } = setup;
   const { session, serial, deltas } = offer.notification;
@@ -196,15 +199,15 @@ export async function finish(
     next.tree = await prepareCopy(setup, rsync, offer.notification, state);
   }
   const room = await clean(setup, offer.notification, state, sourceDeltas);
-  const { state: cleaned, shortage = null } = room;
-  writeState(setup.stateDir, cleaned);
+  const { state: cleanedState, shortage = null } = room;
+  writeState(setup.stateDir, cleanedState);
   if (!setup.isInterim) clearHeld(setup.stateDir);
-  const tree = rsync && cleaned.trees.get(currentTree(rsync.dir) ?? '');
-  const { result, ...how } = done;
+  const tree = rsync && cleanedState.trees.get(currentTree(rsync.dir) ?? '');
+  const { result, ...statistics } = outcome;
   return {
     result,
     because,
-    ...how,
+    ...statistics,
     session,
     serial,
     deltas: deltas.length,

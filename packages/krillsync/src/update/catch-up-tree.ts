@@ -20,9 +20,11 @@ export async function catchUpTree(setup: Setup): Promise<boolean> {
     const served = offer.notification;
     if (!isBehind(rsync, served) || !isTreeDue(setup, rsync, served)) return true;
     const state = readState(stateDir);
-    const found = await findOrBegin(setup, rsync, { offer, state, trustsDeltas: true });
+    const treeOrBuilder = await findOrBegin(setup, rsync, { offer, state, trustsDeltas: true });
     const { name, tree } =
-      found instanceof TreeBuilder ? await found.finish(versionFiles(setup, served)) : found;
+      treeOrBuilder instanceof TreeBuilder
+        ? await treeOrBuilder.finish(versionFiles(setup, served))
+        : treeOrBuilder;
     writeState(stateDir, { ...state, trees: new Map(state.trees).set(name, tree) });
     switchTree(rsync.dir, name);
     return true;

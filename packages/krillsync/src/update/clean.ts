@@ -18,11 +18,11 @@ export interface Room {
 }
 
 /**
- * Removes files and trees that have been out of use for the cleanup time. For those newly out of
- * use, this time begins now. So clients with an older notification, or with an rsync session in an
- * older tree, can finish.
+ * Removes files and trees that have been out of use for the cleanup time. For those newly out of use,
+ * this time begins now. So clients with an older notification, or with an rsync session in an older
+ * tree, can finish.
  *
- * @param served the present notification; its files and the tree of `current` always stay.
+ * @param served the current notification; its files and the tree of `current` always stay.
  * @param sourceDeltas hashes of all deltas in the source's notification.
  */
 export async function clean(
@@ -33,20 +33,20 @@ export async function clean(
 ): Promise<Room> {
   const inUse = new Set([...filesOf(served).map(({ path }) => path), setup.notification.fileName]);
   const files = await withOrphans(setup, state);
-  for (const [path, known] of files) {
-    const unreferencedSince = inUse.has(path) ? null : sinceWhen(setup, known.unreferencedSince);
-    files.set(path, { ...known, unreferencedSince });
+  for (const [path, record] of files) {
+    const unreferencedSince = inUse.has(path) ? null : sinceWhen(setup, record.unreferencedSince);
+    files.set(path, { ...record, unreferencedSince });
   }
-  const named = new Set(sourceDeltas);
-  const refused = new Map([...state.refused].filter(([hash]) => named.has(hash)));
+  const offeredHashes = new Set(sourceDeltas);
+  const refused = new Map([...state.refused].filter(([hash]) => offeredHashes.has(hash)));
   const isExpired = (since: number) => setup.now() - since >= setup.cleanupAfterMs;
   if (!setup.rsync) return makeRoom(setup, { ...state, files, refused }, isExpired);
   const { dir } = setup.rsync;
-  const there = new Set(treesIn(dir));
-  const trees = new Map([...state.trees].filter(([name]) => there.has(name)));
-  there.delete(currentTree(dir) ?? '');
+  const treesOnDisk = new Set(treesIn(dir));
+  const trees = new Map([...state.trees].filter(([name]) => treesOnDisk.has(name)));
+  treesOnDisk.delete(currentTree(dir) ?? '');
   const oldTrees = new Map(
-    [...there].map((name) => [name, sinceWhen(setup, state.oldTrees.get(name))]),
+    [...treesOnDisk].map((name) => [name, sinceWhen(setup, state.oldTrees.get(name))]),
   );
   return makeRoom(setup, { files, trees, oldTrees, refused }, isExpired);
 }
@@ -55,7 +55,7 @@ export async function clean(
 const sinceWhen = (setup: Setup, since: number | null | undefined): number =>
   Math.min(since ?? setup.now(), setup.now());
 
-/** Adds unknown files below a session's directory. All there are krillsync's or krill-sync's. */
+/** Adds unknown files below a session's directory. Only krillsync and krill-sync write there. */
 async function withOrphans({ rrdpDir, thorough, stop }: Setup, state: State) {
   const files = new Map(state.files);
   if (!thorough) return files;
@@ -93,7 +93,7 @@ function removeFile(rrdpDir: string, path: string): void {
   }
 }
 
-interface Old {
+interface UnusedEntry {
   readonly kind: 'tree' | 'file';
   readonly name: string;
   /** In ms since 1970. */
@@ -101,63 +101,76 @@ interface Old {
 }
 
 /**
- * Removes unused trees and files early if there are too many trees or too few free bytes or inodes.
- * The oldest go first. Those that became unused less than ten minutes ago stay, because clients may
- * still read them. rsyncd opens files one by one, so we cannot know whether a client does.
+ * Removes unused trees and files early if there are too many trees or too few free bytes or inodes. The
+ * oldest go first. Those that became unused less than ten minutes ago stay, because clients may still
+ * read them. rsyncd opens files one by one, so we cannot know whether a client does.
  *
- * @param isOver whether to remove what is unused since then in any case.
+ * @param isExpired whether an entry that is unused since that time is removed even without a shortage.
  */
 export async function makeRoom(
   setup: Setup,
   state: State,
   isExpired: (since: number) => boolean = () => false,
 ): Promise<Room> {
-  const old = oldOnes(setup, state);
-  const left = new Set(old);
-  const remove = async (one: Old) => {
+  const unusedEntries = listUnused(setup, state);
+  const remainingEntries = new Set(unusedEntries);
+  const remove = async (one: UnusedEntry) => {
     if (one.kind === 'file') removeFile(setup.rrdpDir, one.name);
     else if (setup.rsync) await removeTree(setup.rsync.dir, one.name);
-    left.delete(one);
+    remainingEntries.delete(one);
     await yieldToEvents(setup.stop);
   };
-  for (const one of old) if (isExpired(one.since)) await remove(one);
+  for (const one of unusedEntries) if (isExpired(one.since)) await remove(one);
   let shortage: string | undefined;
-  let isEarly = false;
-  const removeWhile = async (kinds: readonly Old['kind'][], reason: () => string | undefined) => {
-    for (const one of [...left].filter(({ kind }) => kinds.includes(kind))) {
-      const found = reason();
-      if (found === undefined) return;
-      shortage = found;
+  let hasWarned = false;
+  const removeWhile = async (
+    kinds: readonly UnusedEntry['kind'][],
+    reason: () => string | undefined,
+  ) => {
+    for (const one of [...remainingEntries].filter(({ kind }) => kinds.includes(kind))) {
+      const currentShortage = reason();
+      if (currentShortage === undefined) return;
+      shortage = currentShortage;
       if (setup.now() - one.since < minOldAgeMs) return;
-      if (!isEarly) setup.log.warn(`${found}: old trees and files are removed early`);
-      isEarly = true;
+      if (!hasWarned) setup.log.warn(`${currentShortage}: old trees and files are removed early`);
+      hasWarned = true;
       await remove(one);
     }
   };
   const { maxTrees = Infinity } = setup;
   await removeWhile(['tree'], () => {
-    const trees = [...left].filter(({ kind }) => kind === 'tree').length + 1;
+    const trees = [...remainingEntries].filter(({ kind }) => kind === 'tree').length + 1;
     return trees > maxTrees ? `more than ${maxTrees} trees` : undefined;
   });
   await removeWhile(['tree', 'file'], () => tooLittleFree(setup));
-  const gone = new Set(old.filter((one) => !left.has(one)).map(({ name }) => name));
-  const keep = <T>(known: ReadonlyMap<string, T>) =>
-    new Map([...known].filter(([name]) => !gone.has(name)));
+  const removedNames = new Set(
+    unusedEntries.filter((one) => !remainingEntries.has(one)).map(({ name }) => name),
+  );
+  const withoutRemoved = <T>(records: ReadonlyMap<string, T>) =>
+    new Map([...records].filter(([name]) => !removedNames.has(name)));
   const { files, trees, oldTrees } = state;
-  const kept = { files: keep(files), trees: keep(trees), oldTrees: keep(oldTrees) };
-  return { state: { ...state, ...kept }, shortage };
+  const remainingState = {
+    files: withoutRemoved(files),
+    trees: withoutRemoved(trees),
+    oldTrees: withoutRemoved(oldTrees),
+  };
+  return { state: { ...state, ...remainingState }, shortage };
 }
 
-function oldOnes({ rsync }: Setup, { files, oldTrees }: State): readonly Old[] {
+function listUnused({ rsync }: Setup, { files, oldTrees }: State): readonly UnusedEntry[] {
   const current = rsync && currentTree(rsync.dir);
   // The state may come from another rsync directory.
-  const there = new Set(rsync ? treesIn(rsync.dir) : []);
-  const trees = [...oldTrees].filter(([name]) => there.has(name) && name !== current);
-  const old: Old[] = trees.map(([name, since]) => ({ kind: 'tree', name, since }));
+  const treesOnDisk = new Set(rsync ? treesIn(rsync.dir) : []);
+  const trees = [...oldTrees].filter(([name]) => treesOnDisk.has(name) && name !== current);
+  const unusedEntries: UnusedEntry[] = trees.map(([name, since]) => ({
+    kind: 'tree',
+    name,
+    since,
+  }));
   for (const [name, { unreferencedSince: since }] of files) {
-    if (since !== null) old.push({ kind: 'file', name, since });
+    if (since !== null) unusedEntries.push({ kind: 'file', name, since });
   }
-  return old.toSorted((a, b) => a.since - b.since);
+  return unusedEntries.toSorted((a, b) => a.since - b.since);
 }
 
 function tooLittleFree({ minFree, rrdpDir, rsync }: Setup): string | undefined {

@@ -10,7 +10,7 @@ import { countFiles } from '../tree/walk-tree.ts';
 import { isPlaced } from './rrdp-directory.ts';
 import type { State } from './state.ts';
 
-/** Plans by the notifications. If they are equal, also looks for the files and the tree. */
+/** Plans by the notifications. If they are equal, also checks the files and the tree. */
 export async function findPlan(
   setup: Setup,
   served: Notification | undefined,
@@ -52,11 +52,12 @@ export async function isTreeIntact(
   snapshotHash: string,
   state: State,
 ): Promise<boolean> {
-  const known = state.trees.get(name);
-  if (known?.snapshot !== snapshotHash || known.includesHost !== rsync.includesHost) return false;
+  const knownTree = state.trees.get(name);
+  if (knownTree?.snapshot !== snapshotHash || knownTree.includesHost !== rsync.includesHost)
+    return false;
   const path = join(rsync.dir, name);
   if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) return false;
   // Another tree may have been replaced because it had lost files, so it is counted.
   if (!setup.thorough && !setup.countsTree && name === currentTree(rsync.dir)) return true;
-  return (await countFiles(path, singleThread(setup.stop))) === known.objects;
+  return (await countFiles(path, singleThread(setup.stop))) === knownTree.objects;
 }

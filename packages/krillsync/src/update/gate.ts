@@ -39,21 +39,21 @@ const graceMs = 1000;
 export function scriptsGate({ preValidate = [], talRejectInvalid }: Options): Gate {
   return async (setup, candidate) => {
     const { session, serial } = candidate.files.notification;
-    const complaints: string[] = [];
+    const failures: string[] = [];
     await withStagedFiles(setup, candidate, async () => {
       for (const script of preValidate) {
-        const why = await complaintOf(script, setup, candidate);
+        const why = await runScript(script, setup, candidate);
         if (why === undefined) continue;
-        complaints.push(`${script} fails for session ${session} serial ${serial}: ${why}`);
+        failures.push(`${script} fails for session ${session} serial ${serial}: ${why}`);
       }
     });
-    if (complaints.length > 0 && talRejectInvalid) throw refuse(complaints.join('; '));
-    for (const complaint of complaints) setup.log.error(complaint);
+    if (failures.length > 0 && talRejectInvalid) throw refuse(failures.join('; '));
+    for (const failure of failures) setup.log.error(failure);
   };
 }
 
 /** @returns why a script has failed; undefined if it succeeded. */
-function complaintOf(script: string, { stop }: Setup, { files, treePath }: Candidate) {
+function runScript(script: string, { stop }: Setup, { files, treePath }: Candidate) {
   const { session, serial, snapshot } = files.notification;
   const env = {
     ...childEnv(),
@@ -69,22 +69,25 @@ function complaintOf(script: string, { stop }: Setup, { files, treePath }: Candi
       signal: stop,
       stdio: ['ignore', 'pipe', 'pipe'],
     });
-    const printed = [lastLine(child.stderr), lastLine(child.stdout)];
+    const lastLines = [lastLine(child.stderr), lastLine(child.stdout)];
     child.on('error', (cause) => {
       const why = missingInterpreter(script, cause) ?? messageOf(cause);
       reject(new KrillsyncError('local', `cannot run ${script}: ${why}`, { cause }));
     });
-    child.on('exit', () => void letGo(child));
+    child.on('exit', () => void closeOutputs(child));
     child.on('close', (code, signal) => {
       if (code === 0) return resolve(undefined);
-      const ended = code === null ? `it was killed by ${signal}` : `it exited with ${code}`;
-      const line = printed.map((last) => last()).find((last) => last !== '') ?? ended;
+      const exitText = code === null ? `it was killed by ${signal}` : `it exited with ${code}`;
+      const line = lastLines.map((last) => last()).find((last) => last !== '') ?? exitText;
       resolve(line.slice(0, 500));
     });
   });
 }
 
-/** The system reports a missing interpreter, also one with a Windows line end, as the script. */
+/**
+ * If the interpreter is missing, e.g. because of a Windows line end, the system reports that the script
+ * is missing.
+ */
 function missingInterpreter(script: string, cause: unknown): string | undefined {
   if (errorCode(cause) !== 'ENOENT' || !existsSync(script)) return undefined;
   const [line = ''] = readFileSync(script, 'latin1').split('\n');
@@ -93,7 +96,7 @@ function missingInterpreter(script: string, cause: unknown): string | undefined 
 }
 
 /** A background process of the script may keep its output open, so we close it. */
-async function letGo({ stdout, stderr }: ChildProcessByStdio<null, Readable, Readable>) {
+async function closeOutputs({ stdout, stderr }: ChildProcessByStdio<null, Readable, Readable>) {
   await sleep(graceMs, undefined, { ref: false });
   for (const output of [stdout, stderr]) output.destroy();
 }

@@ -28,11 +28,12 @@ export function readServed(rrdpDir: string, uri: NotificationUri, log: Log): Off
   }
 }
 
+/** Whether the file is at its public path, with the hash and size that the state has recorded. */
 export function isPlaced(rrdpDir: string, { path, hash }: FileReference, state: State): boolean {
-  const known = state.files.get(path);
-  if (known?.hash !== hash) return false;
-  const found = statSync(join(rrdpDir, path), { throwIfNoEntry: false });
-  return found?.isFile() === true && found.size === known.size;
+  const knownFile = state.files.get(path);
+  if (knownFile?.hash !== hash) return false;
+  const stats = statSync(join(rrdpDir, path), { throwIfNoEntry: false });
+  return stats?.isFile() === true && stats.size === knownFile.size;
 }
 
 /** A file of the offered notification that is not yet at its public path. */
@@ -55,8 +56,8 @@ export function versionFiles(
   const { session, snapshot } = notification;
   const pathOf = ({ path }: FileReference): string =>
     staged.find((file) => file.path === path)?.at ?? join(rrdpDir, path);
-  const usualSkip: RrdpHandler['skip'] = rsync?.skipsBad ? () => {} : undefined;
-  const snapshotHandler = (sink: ObjectSink, skip = usualSkip): RrdpHandler =>
+  const defaultSkip: RrdpHandler['skip'] = rsync?.skipsBad ? () => {} : undefined;
+  const snapshotHandler = (sink: ObjectSink, skip = defaultSkip): RrdpHandler =>
     objectHandler('snapshot', snapshot.uri, notification, sink, skip);
   /** @throws SourceError if the snapshot's first tag or end is wrong. */
   const requireSnapshotEnds = (): void =>
@@ -70,13 +71,13 @@ export function versionFiles(
       const handler = objectHandler('delta', delta.uri, { session, serial: delta.serial }, sink);
       return scanFile(pathOf(delta), delta.uri, handler, stop);
     },
-    scanSnapshot: (sink: ObjectSink, skip = usualSkip): Promise<void> =>
+    scanSnapshot: (sink: ObjectSink, skip = defaultSkip): Promise<void> =>
       scanFile(pathOf(snapshot), snapshot.uri, snapshotHandler(sink, skip), stop),
-    /** Does not read them. @throws SourceError if the snapshot's first tag or end is wrong. */
+    /** Counts without decoding the objects. @throws SourceError if the snapshot's first tag or end is wrong. */
     countObjects: async (): Promise<number> => {
       requireSnapshotEnds();
-      const counted = staged.find(({ path }) => path === snapshot.path)?.publishes;
-      return counted ?? (await countPublishes(pathOf(snapshot), stop));
+      const knownCount = staged.find(({ path }) => path === snapshot.path)?.publishes;
+      return knownCount ?? (await countPublishes(pathOf(snapshot), stop));
     },
   };
 }

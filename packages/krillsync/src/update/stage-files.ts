@@ -15,7 +15,7 @@ import {
   foreignContent,
   fromAnyOrigin,
   headBytes,
-  nameWithPlace,
+  nameWithLocation,
   type SourceFile,
 } from '../source/source.ts';
 import type { UpdateContext } from './apply-update.ts';
@@ -29,11 +29,11 @@ export interface LostDelta {
 }
 
 /**
- * Copies the missing files of an offer to the staging directory and checks them. Files from an
- * earlier attempt are reused. Only the last try gives up a missing delta. Before that, the
- * notification is read again, because the source may have a new one.
+ * Copies the missing files of an offer to the staging directory and checks them. Files from an earlier
+ * attempt are reused. Only the last try gives up a missing delta. Before that, the notification is read
+ * again, because the source may have a new one.
  *
- * @param onSnapshot returns an onlooker for the snapshot while it is copied to a path.
+ * @param onSnapshot returns an observer for the snapshot while it is copied to a path.
  */
 export async function stageFiles(
   setup: Setup,
@@ -60,11 +60,13 @@ export async function stageFiles(
     });
   /** @returns the file, and whether it has a usable time; undefined if it is placed already. */
   const stage = async (reference: FileReference) => {
-    const isHere = isPlaced(setup.rrdpDir, reference, state);
-    const found = isHere ? undefined : (staging.take(reference) ?? (await fetch(reference)));
-    sizes.take(reference.uri, found?.size ?? state.files.get(reference.path)?.size ?? 0);
-    if (!found) return undefined;
-    const { mtime = Infinity, ...fetched } = found;
+    const isAlreadyPlaced = isPlaced(setup.rrdpDir, reference, state);
+    const fetchedFile = isAlreadyPlaced
+      ? undefined
+      : (staging.take(reference) ?? (await fetch(reference)));
+    sizes.take(reference.uri, fetchedFile?.size ?? state.files.get(reference.path)?.size ?? 0);
+    if (!fetchedFile) return undefined;
+    const { mtime = Infinity, ...fetched } = fetchedFile;
     const hasTime = mtime <= setup.now() / 1000 + timeAheadMaxSeconds;
     return { file: { ...reference, ...fetched }, hasTime };
   };
@@ -96,12 +98,12 @@ export async function stageFiles(
     // Like Krill's own HTTP service, the source gives no time. It is computed from the content, so
     // that all nodes have the same: the time of the newest object in the newest delta or, without
     // deltas, in the snapshot.
-    const all = versionFiles(setup, offered, files);
+    const allFiles = versionFiles(setup, offered, files);
     const [newest] = offered.deltas;
     const time =
       newest && newest !== lost?.delta
-        ? statSync(all.pathOf(newest)).mtimeMs / 1000
-        : await newestTime((sink) => all.scanSnapshot(sink));
+        ? statSync(allFiles.pathOf(newest)).mtimeMs / 1000
+        : await newestTime((sink) => allFiles.scanSnapshot(sink));
     setTime(snapshot.file, time);
   }
   return { files, lost };
@@ -136,19 +138,19 @@ type OfferedSizes = ReturnType<typeof offeredSizes>;
  * oldest ones (RFC 8182, 3.3.2). If it does not, we do.
  */
 function offeredSizes({ fileMaxBytes, deltasFreeBytes }: SourceLimits) {
-  let [forDeltas, left] = [Infinity, Infinity];
+  let [deltaBudget, remainingBytes] = [Infinity, Infinity];
   const require = (uri: string, size: number): void => {
-    if (size <= Math.min(left, fileMaxBytes)) return;
+    if (size <= Math.min(remainingBytes, fileMaxBytes)) return;
     const fault =
-      left < fileMaxBytes
-        ? `makes the deltas larger than ${forDeltas} bytes together`
+      remainingBytes < fileMaxBytes
+        ? `makes the deltas larger than ${deltaBudget} bytes together`
         : `is larger than ${fileMaxBytes} bytes`;
     throw refuse(`${showUri(uri)} ${fault}`);
   };
   const take = (uri: string, size: number): void => {
     require(uri, size);
-    if (forDeltas < Infinity) left -= size;
-    else left = forDeltas = Math.max(size, deltasFreeBytes);
+    if (deltaBudget < Infinity) remainingBytes -= size;
+    else remainingBytes = deltaBudget = Math.max(size, deltasFreeBytes);
   };
   return { require, take };
 }
@@ -162,8 +164,8 @@ export interface Copied {
 }
 
 /**
- * Copies a snapshot or delta from the source to `path` and syncs it to disk. It keeps the time that
- * it has at the source, so that Last-Modified and ETag are the same on every node.
+ * Copies a snapshot or delta from the source to `path` and syncs it to disk. The file keeps the
+ * source's mtime, so that Last-Modified and ETag are the same on every node.
  *
  * @throws SourceMoved if its hash is not that in the notification.
  */
@@ -176,8 +178,8 @@ async function stageFile(
 ): Promise<Copied> {
   await using file = await setup.source.open(reference.path).catch((cause: unknown) => {
     // This says nothing about the content, so a delta must not be remembered as invalid.
-    const isOfDelta = cause instanceof SourceError && 'serial' in reference;
-    throw isOfDelta ? new SourceMoved(cause.message, { cause }) : cause;
+    const isDeltaError = cause instanceof SourceError && 'serial' in reference;
+    throw isDeltaError ? new SourceMoved(cause.message, { cause }) : cause;
   });
   await using handle = await open(path, 'w', 0o644);
   const copied = await copy(setup, file, handle, reference, sizes, observer);
@@ -222,7 +224,7 @@ async function copy(
   const hash = hashing.digest('hex');
   if (hash !== expected) {
     const why = foreignContent(head) ?? `has hash ${hash}, the notification says ${expected}`;
-    throw new SourceMoved(`${nameWithPlace(uri, file.place)} ${why}`);
+    throw new SourceMoved(`${nameWithLocation(uri, file.location)} ${why}`);
   }
   return { size, publishes: finder.count, mtime: file.mtime };
 }

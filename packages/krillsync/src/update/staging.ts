@@ -27,19 +27,24 @@ export function clearUnfinished(
   isWanted: (hash: string) => boolean = () => true,
 ): Map<string, Fetched> {
   const dir = stagingIn(rrdpDir);
-  const fetched = new Map<string, Fetched>();
-  const isThere = lstatSync(dir, { throwIfNoEntry: false })?.isDirectory() === true;
-  for (const name of isThere ? readdirSync(dir) : []) {
+  const filesByHash = new Map<string, Fetched>();
+  const exists = lstatSync(dir, { throwIfNoEntry: false })?.isDirectory() === true;
+  for (const name of exists ? readdirSync(dir) : []) {
     const at = join(dir, name);
     const [, hash = '', publishes, mtime] = fetchedName.exec(name) ?? [];
     if (hash === '' || !isWanted(hash)) rmSync(at, { recursive: true, force: true });
     else {
-      const told = mtime ? Number(mtime) : undefined;
-      fetched.set(hash, { at, size: statSync(at).size, publishes: Number(publishes), mtime: told });
+      const sourceMtime = mtime ? Number(mtime) : undefined;
+      filesByHash.set(hash, {
+        at,
+        size: statSync(at).size,
+        publishes: Number(publishes),
+        mtime: sourceMtime,
+      });
     }
   }
-  if (fetched.size === 0) clearStaging(rrdpDir);
-  return fetched;
+  if (filesByHash.size === 0) clearStaging(rrdpDir);
+  return filesByHash;
 }
 
 /**
@@ -51,7 +56,7 @@ export function clearUnfinished(
 export function openStaging(rrdpDir: string, wanted: readonly FileReference[]) {
   const hashes = new Set(wanted.map(({ hash }) => hash));
   const dir = stagingIn(rrdpDir);
-  const fetched = clearUnfinished(rrdpDir, (hash) => hashes.has(hash));
+  const filesByHash = clearUnfinished(rrdpDir, (hash) => hashes.has(hash));
   makeDirectories(dir);
   let count = 0;
   return {
@@ -61,9 +66,9 @@ export function openStaging(rrdpDir: string, wanted: readonly FileReference[]) {
     },
     /** A file from an earlier attempt, but only once: two files with this content need one each. */
     take({ hash }: FileReference): Fetched | undefined {
-      const found = fetched.get(hash);
-      fetched.delete(hash);
-      return found;
+      const file = filesByHash.get(hash);
+      filesByHash.delete(hash);
+      return file;
     },
     /** Adds a second name with the file's properties. Threads may still use the first name. */
     keep({ hash }: FileReference, { at, publishes, mtime }: Fetched): void {

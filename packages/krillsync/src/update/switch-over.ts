@@ -28,9 +28,9 @@ export async function switchOver(
   const { rrdpDir, rsync, barrier, stop } = setup;
   const { session, serial } = files.notification;
   const isSame = served?.bytes.equals(bytes) === true;
-  const ours = isSame ? shownTime(setup) : Math.max(sourceTime(files), shownTime(setup) + 1);
-  // Some clients ask with the time of their last fetch, and ignore an answer that is not later. So a
-  // notification is dated after the last second in which this server gave out the one before it.
+  const ownTime = isSame ? shownTime(setup) : Math.max(sourceTime(files), shownTime(setup) + 1);
+  // Some clients send If-Modified-Since with the time of their last fetch, and ignore an answer that is not
+  // later. So a notification is dated after the last second in which this server gave out the one before it.
   const earliest = () => (served && !isSame ? Math.floor(setup.now() / 1000) + 1 : 0);
   // If the source reuses the path of a served file, clients would see a wrong hash. So that file is
   // replaced at the last moment, together with the notification.
@@ -40,15 +40,18 @@ export async function switchOver(
   );
   placeFiles(rrdpDir, early);
   const hasMoved = async (): Promise<boolean> => {
-    const { notification: now } = await readOffer(setup.source, setup.notification);
-    return now.session !== session || now.serial !== serial;
+    const { notification: offered } = await readOffer(setup.source, setup.notification);
+    return offered.session !== session || offered.serial !== serial;
   };
-  const time = await barrier.staged({ session, serial, time: ours }, { stop, hasMoved, earliest });
+  const time = await barrier.staged(
+    { session, serial, time: ownTime },
+    { stop, hasMoved, earliest },
+  );
   const isNewTree = rsync && ready ? switchTree(rsync.dir, ready.name) : false;
   placeFiles(rrdpDir, late);
   if (isSame) return isNewTree;
-  const temporary = join(stagingIn(rrdpDir), 'notification');
-  replaceFile(notificationPath(setup), bytes, temporary, time);
+  const temporaryPath = join(stagingIn(rrdpDir), 'notification');
+  replaceFile(notificationPath(setup), bytes, temporaryPath, time);
   return true;
 }
 
@@ -58,10 +61,10 @@ export async function switchOver(
  */
 export function announceShown(setup: Setup, { session, serial }: Version): void {
   const { barrier, now } = setup;
-  const ours = { session, serial, time: shownTime(setup) };
-  const time = barrier.agreedTime?.(ours) ?? ours.time;
-  if (time > ours.time) utimesSync(notificationPath(setup), now() / 1000, time);
-  barrier.shown?.({ ...ours, time });
+  const proposal = { session, serial, time: shownTime(setup) };
+  const time = barrier.agreedTime?.(proposal) ?? proposal.time;
+  if (time > proposal.time) utimesSync(notificationPath(setup), now() / 1000, time);
+  barrier.shown?.({ ...proposal, time });
 }
 
 /** When the source made this version: the time of its delta, or else of its snapshot. */
@@ -75,18 +78,18 @@ const notificationPath = ({ rrdpDir, notification }: Directories): string =>
   join(rrdpDir, notification.fileName);
 
 /**
- * The time of the notification that clients get now; minus one if there is none. Each version gets a
- * later one. Otherwise a client would get 304 for it.
+ * The time of the notification that clients get now; -1 if there is none. Each version gets a later
+ * one. Otherwise a client would get 304 for it.
  */
 export const shownTime = (setup: Directories): number => secondsOf(notificationPath(setup)) ?? -1;
 
 function secondsOf(path: string): number | undefined {
-  const found = statSync(path, { throwIfNoEntry: false });
-  return found && Math.floor(found.mtimeMs / 1000);
+  const stats = statSync(path, { throwIfNoEntry: false });
+  return stats && Math.floor(stats.mtimeMs / 1000);
 }
 
 /** An older file has the path of a directory or the reverse, or a name is too long. */
-const noPlaceCodes = ['EEXIST', 'ENOTDIR', 'EISDIR', 'ENAMETOOLONG'];
+const pathClashCodes = ['EEXIST', 'ENOTDIR', 'EISDIR', 'ENAMETOOLONG'];
 
 /** Moves staged files to their public paths. The notification names them later. */
 function placeFiles(rrdpDir: string, staged: readonly StagedFile[]): void {
@@ -99,7 +102,7 @@ function placeFiles(rrdpDir: string, staged: readonly StagedFile[]): void {
       rmSync(target + compressedSuffix, { force: true });
       renameSync(at, target);
     } catch (error) {
-      if (!hasCode(error, noPlaceCodes)) throw error;
+      if (!hasCode(error, pathClashCodes)) throw error;
       throw refuse(`URI ${showUri(uri)} cannot have a place here: ${messageOf(error)}`);
     }
     directories.add(dirname(target));

@@ -34,9 +34,9 @@ export async function update(setup: Setup): Promise<UpdateResult> {
     return followOrHold(setup);
   setup.onEmpty?.();
   const withoutPeers = { ...setup, holdPeers: undefined };
-  const copy = await holdPeers?.copy(withoutPeers, follow);
-  if (copy === undefined) return followOrHold(withoutPeers);
-  const version = { session: copy.session, serial: copy.serial };
+  const peerVersion = await holdPeers?.copy(withoutPeers, follow);
+  if (peerVersion === undefined) return followOrHold(withoutPeers);
+  const version = { session: peerVersion.session, serial: peerVersion.serial };
   log.info('serving what the peers serve', version);
   setup.onOtherVersion?.(version);
   return followOrHold(setup);
@@ -51,7 +51,7 @@ async function followOrHold(setup: Setup): Promise<UpdateResult> {
     const { session, serial } = await follow({ ...setup, source, isInterim: true });
     setup.log.warn(`serving the interim session ${session}: some CAs cannot wait for the hold`);
     setup.onOtherVersion?.({ session, serial });
-    // The note of the hold has to say what is still held.
+    // The hold record has to say what is still held.
     return await follow(setup);
   } finally {
     if (setup.maxRemoval?.passesRenewals) removeInterim(setup.stateDir);
@@ -61,22 +61,23 @@ async function followOrHold(setup: Setup): Promise<UpdateResult> {
 async function follow(setup: Setup): Promise<UpdateResult> {
   const { updateMaxMs } = { ...sourceLimits, ...setup.limits };
   const deadline = performance.now() + updateMaxMs;
-  let failed: Buffer | undefined;
+  let failedNotification: Buffer | undefined;
   for (let attempt = 0; ; attempt += 1) {
     const offer = await readOffer(setup.source, setup.notification);
-    const isLastTry = failed?.equals(offer.bytes) === true || attempt >= rereadsMaxCount;
+    const isLastTry =
+      failedNotification?.equals(offer.bytes) === true || attempt >= rereadsMaxCount;
     try {
       return await serve(setup, offer, { isLastTry, deadline });
     } catch (error) {
       // Incomplete files may be large, so they are removed. After an abort, the process must end
       // quickly instead.
-      if (!setup.stop.aborted) await clearLeftOvers(setup, kindOf(error)).catch(() => {});
+      if (!setup.stop.aborted) await clearLeftovers(setup, kindOf(error)).catch(() => {});
       // Does not count as an attempt. The barrier's deadline ends these repetitions.
       if (error instanceof Superseded) attempt -= 1;
       else if (!(error instanceof SourceMoved) || isLastTry) throw error;
       setup.log.debug(`reading the notification again: ${messageOf(error)}`);
       if (error instanceof Superseded) continue;
-      failed = offer.bytes;
+      failedNotification = offer.bytes;
       await sleep(rereadPauseMs, undefined, { signal: setup.stop });
     } finally {
       await setup.pool?.dismiss();
@@ -98,7 +99,7 @@ async function serve(
   const plan = await findPlan(setup, served?.notification, offer.notification, state);
   if (plan.do === 'refuse') throw refuse(plan.because);
   if (setup.thorough) {
-    await clearLeftOvers(setup);
+    await clearLeftovers(setup);
     rmSync(join(setup.rrdpDir, gzipWorkName), { recursive: true, force: true });
   }
   const context = { ...plan, ...attempt, served, offer, state, sourceOffer, began };
@@ -124,7 +125,7 @@ function withServed(state: State, served: Offer | undefined): State {
 }
 
 /** Complete files stay for the next attempt, unless a local fault may be a full disk. */
-async function clearLeftOvers({ rrdpDir, rsync, next }: Setup, fault?: ErrorKind): Promise<void> {
+async function clearLeftovers({ rrdpDir, rsync, next }: Setup, fault?: ErrorKind): Promise<void> {
   if (fault === 'local') clearStaging(rrdpDir);
   else clearUnfinished(rrdpDir);
   if (next) next.tree = undefined;

@@ -1,4 +1,4 @@
-/** One element of BER (X.690): a tag, and the place of its content in the buffer. */
+/** One element of BER (X.690): a tag, and the position of its content in the buffer. */
 export interface Element {
   readonly tag: number;
   readonly start: number;
@@ -27,32 +27,32 @@ export const tags = {
 } as const;
 
 /**
- * The element at `at`, which must end within `limit`. Undefined if it is not well-formed. RPKI
- * objects have no multi-byte tags. They should have no indefinite lengths (RFC 6488, 3), but the
- * signed objects of some authorities do.
+ * The element at `offset`, which must end within `limit`. Undefined if it is not well-formed. RPKI
+ * objects have no multi-byte tags. They should have no indefinite lengths (RFC 6488, 3), but the signed
+ * objects of some CAs do.
  */
 export function readElement(
   der: Buffer,
-  at: number,
+  offset: number,
   limit: number,
   depth = 0,
 ): Element | undefined {
-  const tag = der[at];
-  const first = der[at + 1];
-  if (at + 2 > limit || !tag || first === undefined) return undefined;
+  const tag = der[offset];
+  const firstByte = der[offset + 1];
+  if (offset + 2 > limit || !tag || firstByte === undefined) return undefined;
   if ((tag & 0x1f) === 0x1f) return undefined;
-  if (first === 0x80) {
-    const end = indefiniteEnd(der, at + 2, limit, depth);
-    return end === undefined ? undefined : { tag, start: at + 2, end };
+  if (firstByte === 0x80) {
+    const end = indefiniteEnd(der, offset + 2, limit, depth);
+    return end === undefined ? undefined : { tag, start: offset + 2, end };
   }
-  const lengthBytes = first < 0x80 ? 0 : first & 0x7f;
-  if (lengthBytes > 4 || at + 2 + lengthBytes > limit) return undefined;
-  const length = lengthBytes === 0 ? first : der.readUIntBE(at + 2, lengthBytes);
-  const start = at + 2 + lengthBytes;
+  const lengthBytes = firstByte < 0x80 ? 0 : firstByte & 0x7f;
+  if (lengthBytes > 4 || offset + 2 + lengthBytes > limit) return undefined;
+  const length = lengthBytes === 0 ? firstByte : der.readUIntBE(offset + 2, lengthBytes);
+  const start = offset + 2 + lengthBytes;
   return start + length <= limit ? { tag, start, end: start + length } : undefined;
 }
 
-/** The position after the two zeros that end the content. They are no element (X.690, 8.1.5). */
+/** The position after the two zeros that end the content. Those zeros are not an element (X.690, 8.1.5). */
 function indefiniteEnd(
   der: Buffer,
   start: number,
@@ -60,46 +60,46 @@ function indefiniteEnd(
   depth: number,
 ): number | undefined {
   if (depth === indefiniteMaxDepth) return undefined;
-  for (let at = start; ;) {
-    if (at + 2 <= limit && der[at] === 0 && der[at + 1] === 0) return at + 2;
-    const child = readElement(der, at, limit, depth + 1);
+  for (let offset = start; ;) {
+    if (offset + 2 <= limit && der[offset] === 0 && der[offset + 1] === 0) return offset + 2;
+    const child = readElement(der, offset, limit, depth + 1);
     if (!child) return undefined;
-    at = child.end;
+    offset = child.end;
   }
 }
 
-/** The first `most` direct children of an element, up to the first one that is not well-formed. */
-export function children(der: Buffer, parent: Element, most = childrenMaxCount): Element[] {
-  const found: Element[] = [];
-  for (let at = parent.start; at < parent.end && found.length < most;) {
-    const child = readElement(der, at, parent.end);
+/** The first `maxCount` direct children of an element, up to the first one that is not well-formed. */
+export function children(der: Buffer, parent: Element, maxCount = childrenMaxCount): Element[] {
+  const elements: Element[] = [];
+  for (let offset = parent.start; offset < parent.end && elements.length < maxCount;) {
+    const child = readElement(der, offset, parent.end);
     if (!child) break;
-    found.push(child);
-    at = child.end;
+    elements.push(child);
+    offset = child.end;
   }
-  return found;
+  return elements;
 }
 
 /**
- * All direct children. Undefined if they are not well-formed, do not fill the element, or are more
- * than `most`.
+ * All direct children. Undefined if they are not well-formed, do not fill the element, or are more than
+ * `maxCount`.
  */
 export function allChildren(
   der: Buffer,
   parent: Element,
-  most = childrenMaxCount,
+  maxCount = childrenMaxCount,
 ): readonly Element[] | undefined {
-  const found = children(der, parent, most);
-  return (found.at(-1)?.end ?? parent.start) === parent.end ? found : undefined;
+  const elements = children(der, parent, maxCount);
+  return (elements.at(-1)?.end ?? parent.start) === parent.end ? elements : undefined;
 }
 
 /** A number from 0 to 2^32 - 1 in its shortest form, like an AS number. Else undefined. */
 export function readUnsigned(der: Buffer, element: Element | undefined): number | undefined {
   if (element?.tag !== tags.integer) return undefined;
   const { start, end } = element;
-  const [first = 0x80, second = 0] = der.subarray(start, end);
-  const isPadded = first === 0 && end - start > 1;
-  if (first >= 0x80 || (isPadded && second < 0x80) || end - start > (isPadded ? 5 : 4)) {
+  const [firstByte = 0x80, second = 0] = der.subarray(start, end);
+  const isPadded = firstByte === 0 && end - start > 1;
+  if (firstByte >= 0x80 || (isPadded && second < 0x80) || end - start > (isPadded ? 5 : 4)) {
     return undefined;
   }
   return der.readUIntBE(start, end - start);
@@ -117,27 +117,27 @@ export function readTime(der: Buffer, element: Element | undefined): number | un
   const isUtc = element?.tag === tags.utcTime;
   if (!isUtc && element?.tag !== tags.generalizedTime) return undefined;
   const { start, end } = element;
-  const at = start + (isUtc ? 2 : 4);
-  if (end !== at + 11 || der[end - 1] !== 0x5a) return undefined;
-  const digits = number(der, start, at);
+  const offset = start + (isUtc ? 2 : 4);
+  if (end !== offset + 11 || der[end - 1] !== 0x5a) return undefined;
+  const digits = readDigits(der, start, offset);
   const year = isUtc ? digits + (digits >= 50 ? 1900 : 2000) : digits;
-  const month = number(der, at, at + 2);
-  const day = number(der, at + 2, at + 4);
-  const hour = number(der, at + 4, at + 6);
-  const minute = number(der, at + 6, at + 8);
-  const second = number(der, at + 8, at + 10);
-  const isClock = hour < 24 && minute < 60 && second < 60;
-  if (!isClock || !(year >= 1000 && month >= 1 && month <= 12)) return undefined;
+  const month = readDigits(der, offset, offset + 2);
+  const day = readDigits(der, offset + 2, offset + 4);
+  const hour = readDigits(der, offset + 4, offset + 6);
+  const minute = readDigits(der, offset + 6, offset + 8);
+  const second = readDigits(der, offset + 8, offset + 10);
+  const isValidTime = hour < 24 && minute < 60 && second < 60;
+  if (!isValidTime || !(year >= 1000 && month >= 1 && month <= 12)) return undefined;
   const time = Date.UTC(year, month - 1, day, hour, minute, second);
   // A day that does not exist becomes one of another month.
   return new Date(time).getUTCDate() === day ? time / 1000 : undefined;
 }
 
 /** NaN if there is anything but digits. Every comparison with NaN is false. */
-function number(der: Buffer, from: number, to: number): number {
+function readDigits(der: Buffer, from: number, to: number): number {
   let value = 0;
-  for (let at = from; at < to; at += 1) {
-    const digit = (der[at] ?? 0) - 0x30;
+  for (let offset = from; offset < to; offset += 1) {
+    const digit = (der[offset] ?? 0) - 0x30;
     value = digit >= 0 && digit <= 9 ? value * 10 + digit : Number.NaN;
   }
   return value;

@@ -33,18 +33,18 @@ export function readPayloads(name: string, object: Buffer): Payloads | undefined
   if (name.endsWith('.cer')) return readCertifiedPayload(object);
   const isRoa = name.endsWith('.roa');
   if (!isRoa && !name.endsWith('.asa')) return undefined;
-  const signed = signedContent(object);
-  if (signed?.type !== (isRoa ? roaType : aspaType)) return undefined;
-  const keys = isRoa ? readRoa(signed.content) : readAspa(signed.content);
+  const signedObject = signedContent(object);
+  if (signedObject?.type !== (isRoa ? roaType : aspaType)) return undefined;
+  const keys = isRoa ? readRoa(signedObject.content) : readAspa(signedObject.content);
   return keys && { what: isRoa ? 'ROA payloads' : 'ASPAs', keys };
 }
 
 /** RFC 9582, 4: { [0] version DEFAULT 0, asID, ipAddrBlocks { { family, { address … */
 function readRoa(der: Buffer): readonly string[] | undefined {
-  const [asId, blocks, ...others] = fieldsOf(der) ?? [];
-  const as = readUnsigned(der, asId);
+  const [asId, blocks, ...extraFields] = fieldsOf(der) ?? [];
+  const asn = readUnsigned(der, asId);
   const families = sequence(der, blocks);
-  if (as === undefined || !families?.length || others.length > 0) return undefined;
+  if (asn === undefined || !families?.length || extraFields.length > 0) return undefined;
   const keys: string[] = [];
   for (const family of families) {
     const [code, addresses, ...more] = sequence(der, family) ?? [];
@@ -55,7 +55,7 @@ function readRoa(der: Buffer): readonly string[] | undefined {
     for (const prefix of prefixes) {
       const key = prefixKey(der, prefix, bits);
       if (key === undefined) return undefined;
-      keys.push(`${as} ${bits} ${key}`);
+      keys.push(`${asn} ${bits} ${key}`);
     }
   }
   return keys;
@@ -68,25 +68,25 @@ const familyBits = new Map([
 
 /** { address BIT STRING, maxLength INTEGER OPTIONAL } */
 function prefixKey(der: Buffer, prefix: Element, bits: number): string | undefined {
-  const [address, longest, ...others] = sequence(der, prefix) ?? [];
-  if (address?.tag !== tags.bitString || others.length > 0) return undefined;
+  const [address, maxLengthElement, ...extraFields] = sequence(der, prefix) ?? [];
+  if (address?.tag !== tags.bitString || extraFields.length > 0) return undefined;
   const { start, end } = address;
-  const unused = der[start] ?? 8;
-  const length = (end - start - 1) * 8 - unused;
-  if (unused > 7 || length < 0 || length > bits) return undefined;
-  if (((der[end - 1] ?? 0) & ((1 << unused) - 1)) !== 0) return undefined;
-  const most = longest ? readUnsigned(der, longest) : length;
-  if (most === undefined || most < length || most > bits) return undefined;
-  return `${der.toString('hex', start + 1, end)}/${length}-${most}`;
+  const unusedBits = der[start] ?? 8;
+  const length = (end - start - 1) * 8 - unusedBits;
+  if (unusedBits > 7 || length < 0 || length > bits) return undefined;
+  if (((der[end - 1] ?? 0) & ((1 << unusedBits) - 1)) !== 0) return undefined;
+  const maxLength = maxLengthElement ? readUnsigned(der, maxLengthElement) : length;
+  if (maxLength === undefined || maxLength < length || maxLength > bits) return undefined;
+  return `${der.toString('hex', start + 1, end)}/${length}-${maxLength}`;
 }
 
 /** { [0] version, customerASID, providers { asID … */
 function readAspa(der: Buffer): readonly string[] | undefined {
-  const [customer, list, ...others] = fieldsOf(der) ?? [];
+  const [customer, list, ...extraFields] = fieldsOf(der) ?? [];
   const providers = sequence(der, list)?.map((provider) => readUnsigned(der, provider));
-  const as = readUnsigned(der, customer);
-  if (as === undefined || !providers?.length || others.length > 0) return undefined;
-  return providers.includes(undefined) ? undefined : [`${as} ${providers.join()}`];
+  const asn = readUnsigned(der, customer);
+  if (asn === undefined || !providers?.length || extraFields.length > 0) return undefined;
+  return providers.includes(undefined) ? undefined : [`${asn} ${providers.join()}`];
 }
 
 /** The fields of the single SEQUENCE that makes up the content, without the version. */
