@@ -7,7 +7,7 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 
 export interface HeldLock {
   readonly held: true;
-  /** Resolves when the holding process has ended, for whatever reason. The lock is then free. */
+  /** Resolves when the holding process has exited, for whatever reason. The lock is then free. */
   readonly lost: Promise<void>;
   /** Lets the holder exit. Resolves when the lock is free, which a hung volume can delay. */
   release(): Promise<void>;

@@ -1,6 +1,7 @@
 /**
- * The supervisor's automatic actions. One file in the node's memory has the last ones: the agent makes
- * events of them, and the next supervisor here finds its budgets there. So no call waits for a disk.
+ * Records the supervisor's automatic actions in one file on the node's tmpfs, so that no call waits for
+ * a disk. The agent turns them into events, and the next supervisor on this node counts them against
+ * its budgets.
  */
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import {
@@ -21,7 +22,9 @@ export interface Actor extends Pick<Supervision, 'log'> {
   readonly paths: Pick<KrillPaths, 'actions' | 'pause'>;
 }
 
-/** Of each action, more than a minute brings. By then the agent has read them. */
+/**
+ * How many records of each action are kept: more than can occur in a minute, by when the agent has read them.
+ */
 const keptCount = 40;
 
 function readJson(path: string): unknown {
@@ -44,15 +47,15 @@ export const actionsOf = (actor: Actor): Actions => ({
   record: (code, text) => {
     const { paths, log } = actor;
     log(text);
-    const former = lastActions(actor);
-    const number = (former.at(-1)?.number ?? 0) + 1;
-    const all = [
-      ...former,
+    const formerActions = lastActions(actor);
+    const number = (formerActions.at(-1)?.number ?? 0) + 1;
+    const allActions = [
+      ...formerActions,
       { number, atMs: Date.now(), code, text: text.slice(0, maxEventLength) },
     ];
     const maxCount = Math.max(keptCount, automaticActions[code].budget?.count ?? 0);
-    const dropped = all.filter((each) => each.code === code).slice(0, -maxCount);
-    const actions = all.filter((each) => !dropped.includes(each));
+    const droppedActions = allActions.filter((each) => each.code === code).slice(0, -maxCount);
+    const actions = allActions.filter((each) => !droppedActions.includes(each));
     try {
       writeFileSync(`${paths.actions}.new`, JSON.stringify({ actions }), { mode: 0o644 });
       renameSync(`${paths.actions}.new`, paths.actions);

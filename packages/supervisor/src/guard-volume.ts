@@ -28,7 +28,7 @@ export const isOnFuse = async (path: string): Promise<boolean> =>
 /** The sentinel file names the volume's cluster. Its other fields must not block a start. */
 const sentinelSchema = recordOf(() => ({ id: field.text }));
 
-/** @throws Refusal unless this cluster prepared the directory for Krill on its volume. */
+/** @throws StartRefusal unless this cluster prepared the directory for Krill on its volume. */
 export async function assertOwnVolume({
   paths: krillPaths,
   clusterId,

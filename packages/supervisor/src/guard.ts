@@ -20,7 +20,7 @@ import type { Permission } from './supervision.ts';
 
 const permitSchema = recordOf(() => ({}));
 
-/** @throws Refusal if the agent, the state on the volume or the data do not allow a start. */
+/** @throws StartRefusal if the agent, the state on the volume or the data do not allow a start. */
 export async function checkStartPermission(paths: KrillPaths): Promise<Permission> {
   // The agent creates this file while it suspects that the cluster has removed this node.
   if ((await orWhenMissing(null, stat(paths.blocked))) !== null) {
@@ -28,7 +28,7 @@ export async function checkStartPermission(paths: KrillPaths): Promise<Permissio
       todo: 'see "krillmanager status" here, and on the other servers',
     });
   }
-  // Each read returns null for a missing file, and throws a Refusal for a damaged one.
+  // Each read returns null for a missing file, and throws a StartRefusal for a damaged one.
   const record = await readVolumeRecord(paths.state, krillStateSchema);
   const settings = await readVolumeRecord(paths.settings, settingsSchema);
   const hasPermit = (await readVolumeRecord(paths.permit, permitSchema)) !== null;
@@ -66,7 +66,7 @@ interface Evidence {
 /** In these modes, every step of the initialisation can be skipped if it is already done. */
 const resumableModes: readonly unknown[] = ['own', 'third-party', 'repository'];
 
-/** @throws Refusal if Krill must not start */
+/** @throws StartRefusal if Krill must not start */
 export function decideStart(evidence: Evidence): Permission {
   const { state, hasContent, hasPermit, recordedMode, configuredMode } = evidence;
   switch (state) {

@@ -1,3 +1,7 @@
+// Initialises a new Krill: its repository and CA, or a test bed.
+//
+// Invariant: the volume records "initialising" before Krill's first start, and "initialised" only after
+// the last command.
 import { rm, writeFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type ClusterSettings, type KrillSettings, repositoryUris } from '@krillmanager/core';
@@ -7,7 +11,7 @@ import { ifAnswered } from '@krillmanager/krill-api';
 import { krillc } from './krill/krill-process.ts';
 import type { KrillPaths } from './paths.ts';
 
-const askEveryMs = 100;
+const pollEveryMs = 100;
 
 /** Uses the one-shot permit. If Krill dies from here on, "initialising" and the mode remain. */
 export async function beginInitialisation(
@@ -41,12 +45,12 @@ export async function completeInitialisation(initialisation: Initialisation): Pr
 }
 
 /** Krill listens once its data is ready. With a test bed, all its CAs and ROAs exist then. */
-export async function awaitAnswer<T>(ask: () => Promise<T>, signal: AbortSignal): Promise<T> {
+export async function awaitAnswer<T>(run: () => Promise<T>, signal: AbortSignal): Promise<T> {
   for (;;) {
     signal.throwIfAborted();
-    const answered = await ifAnswered(ask());
-    if (answered !== null) return answered;
-    await pause(askEveryMs);
+    const answer = await ifAnswered(run());
+    if (answer !== null) return answer;
+    await pause(pollEveryMs);
   }
 }
 
@@ -59,52 +63,57 @@ export async function keepTrustAnchor({
 }): Promise<void> {
   const locator = await awaitAnswer(() => api.trustAnchor('ta.tal'), signal);
   const certificate = await awaitAnswer(() => api.trustAnchor('ta.cer'), signal);
-  const published = { mode: 0o644, signal };
-  const encoded = certificate.toString('base64');
-  await writeDurably(`${paths.trustAnchor}/ta.cer.b64`, encoded, published);
-  await writeDurably(`${paths.trustAnchor}/ta.tal`, locator.toString('utf8'), published);
+  const writeOptions = { mode: 0o644, signal };
+  const base64 = certificate.toString('base64');
+  await writeDurably(`${paths.trustAnchor}/ta.cer.b64`, base64, writeOptions);
+  await writeDurably(`${paths.trustAnchor}/ta.tal`, locator.toString('utf8'), writeOptions);
 }
 
-/** Makes those that the mode has. Skips each command that an earlier, interrupted run completed. */
+/**
+ * Creates the repository and the CA, as far as the mode has them. Skips each command that an earlier,
+ * interrupted run completed.
+ */
 async function makeRepositoryAndCa(
   krill: Exclude<KrillSettings, { mode: 'testbed' }>,
   { paths, settings, resumed, signal }: Initialisation,
 ): Promise<void> {
-  const ask = (argv: readonly string[]) => krillc(argv, signal);
-  const succeeds = async (argv: readonly string[]) => resumed && (await ask(argv).then(...yesOrNo));
+  const run = (argv: readonly string[]) => krillc(argv, signal);
+  const succeeds = async (argv: readonly string[]) =>
+    resumed && (await run(argv).then(...asBoolean));
   // The socket appears a moment after the port.
-  await awaitAnswer(() => ask(['health']), signal);
+  await awaitAnswer(() => run(['health']), signal);
   const publishers = ['pubserver', 'publishers'];
   const hasRepository = async () =>
     (await succeeds([...publishers, 'list'])) && succeeds(['pubserver', 'server', 'stats']);
   if (krill.mode !== 'third-party' && !(await hasRepository())) {
-    // Krill may have stored only the first of its two parts. It clears no repository with publishers.
+    // Krill may have stored only the first of a repository's two records. "clear" is safe: Krill
+    // refuses it if there are publishers.
     await succeeds(['pubserver', 'server', 'clear']);
     const { rrdp, rsync } = repositoryUris(settings);
-    await ask(['pubserver', 'server', 'init', '--rrdp', rrdp, '--rsync', rsync]);
+    await run(['pubserver', 'server', 'init', '--rrdp', rrdp, '--rsync', rsync]);
   }
   if (krill.mode === 'repository') return;
   const { ca, mode } = krill;
-  const lists = async (argv: readonly string[]) =>
-    resumed && handles(await ask([...json, ...argv])).includes(ca);
-  if (!(await lists(['list']))) await ask(['add', '--ca', ca]);
+  const listsCa = async (argv: readonly string[]) =>
+    resumed && handles(await run([...json, ...argv])).includes(ca);
+  if (!(await listsCa(['list']))) await run(['add', '--ca', ca]);
   if (mode === 'third-party') return;
   if (await succeeds(['repo', 'show', '--ca', ca])) return;
   // Passed as a file, because krillc opens its input by name, and a pipe of Node has none.
   const { exchange } = paths;
   const publish = async (): Promise<string> => {
-    if (await lists([...publishers, 'list'])) {
-      return ask([...publishers, 'response', '--publisher', ca]);
+    if (await listsCa([...publishers, 'list'])) {
+      return run([...publishers, 'response', '--publisher', ca]);
     }
-    await writeFile(exchange, await ask(['repo', 'request', '--ca', ca]));
-    return ask([...publishers, 'add', '--request', exchange]);
+    await writeFile(exchange, await run(['repo', 'request', '--ca', ca]));
+    return run([...publishers, 'add', '--request', exchange]);
   };
   await writeFile(exchange, await publish());
-  await ask(['repo', 'configure', '--ca', ca, '--response', exchange]);
+  await run(['repo', 'configure', '--ca', ca, '--response', exchange]);
 }
 
 const json = ['--format', 'json'];
-const yesOrNo = [() => true, () => false] as const;
+const asBoolean = [() => true, () => false] as const;
 
 /** The handles in lists that krillc 0.16 prints, such as {"cas": [{"handle": …}]}. */
 function handles(text: string): readonly string[] {

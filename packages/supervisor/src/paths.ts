@@ -22,7 +22,7 @@ export function krillPathsBelow(root: string) {
     token: join(guard, 'admin-token'),
     secrets: join(guard, 'secrets.toml'),
     users: join(guard, 'users.json'),
-    /** Exists until Krill has started with new settings. */
+    /** The previous settings. They exist until Krill has started with the new ones. */
     former: join(guard, 'former.json'),
     reissueOrder: join(guard, 'reissue-order.json'),
     reissue: join(guard, 'reissue.json'),
@@ -64,9 +64,9 @@ export function krillPathsBelow(root: string) {
     silence: join(root, supervisorReports.inside, supervisorReports.silence),
     /** When a hanging Krill was last replaced, for the node's agent. */
     replaced: join(root, supervisorReports.inside, supervisorReports.replaced),
-    /** A record that each supervisor on this node leaves for the next one. */
+    /** How often Krill has crashed here. Each supervisor on this node leaves it for the next one. */
     ends: join(root, supervisorReports.inside, 'ends.json'),
-    /** The socket that gives exports of Krill's data. */
+    /** The socket that serves exports of Krill's data. */
     exports: join(root, supervisorReports.inside, supervisorReports.exports),
     /** Why Krill was killed, for the node's agent. */
     killed: join(root, supervisorReports.inside, supervisorReports.killed),

@@ -42,7 +42,7 @@ export const reportSilenceAfterMs = 12_000;
 export const hangMs = 20_000;
 /** A silent Krill that works is a fault after this time. NGINX has given up the call by then. */
 export const busyFaultMs = 300_000;
-/** After this time, it is taken to be in an endless loop. */
+/** After this time, a busy Krill is assumed to be in an endless loop. */
 export const maxBusyMs = 3_600_000;
 
 /** How often the progress of a Krill that does not answer yet is checked. */

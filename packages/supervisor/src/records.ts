@@ -18,7 +18,7 @@ import { StartRefusal } from './refusal.ts';
 
 /**
  * A JSON file on the volume; null if there is none.
- * @throws Refusal if it is damaged, and the system's error if it cannot be read
+ * @throws StartRefusal if it is damaged, and the system's error if it cannot be read
  */
 export async function readVolumeRecord<T>(
   path: string,
@@ -44,8 +44,8 @@ export const report = ({ refusal }: KrillPaths, content: KrillRefusal): Promise<
   replaceRecord(refusal, content);
 
 /**
- * Tells the agent that Krill was killed. If the volume's client hangs, the agent ends it, and with
- * it all calls that wait for it. Synchronous, because the supervisor is about to end.
+ * Tells the agent that Krill was killed. If the volume's client hangs, the agent kills it, and with it
+ * all calls that wait for it. Synchronous, because the supervisor is about to exit.
  */
 export function reportKilled({ killed }: KrillPaths, because: string): void {
   writeFileSync(`${killed}.new`, because, { mode: 0o644 });
@@ -63,51 +63,58 @@ const maxFaults = 5;
 
 /**
  * Reports to the agent the problems of a Krill that runs, or ran a moment ago.
- * @param empty the files of its data that are empty
+ * @param emptyFiles the files of its data that are empty
  */
 export async function reportFaults(
   { troubles }: KrillPaths,
   faults: readonly Fault[],
-  empty: readonly string[],
+  emptyFiles: readonly string[],
   notes: readonly string[] = [],
 ): Promise<void> {
-  const left = faults.length - maxFaults;
-  const more = left > 0 ? [otherFault(`and ${left} more problems of Krill`)] : [];
-  const told = [...faults.slice(0, maxFaults), ...more];
-  const damage = empty.length > 0 && { damage: describeEmptyFiles(empty) };
-  await replaceRecord(troubles, { ...withTexts(told), ...damage, notes, atMs: Date.now() });
+  const omittedCount = faults.length - maxFaults;
+  const more = omittedCount > 0 ? [otherFault(`and ${omittedCount} more problems of Krill`)] : [];
+  const reportedFaults = [...faults.slice(0, maxFaults), ...more];
+  const damage = emptyFiles.length > 0 && { damage: describeEmptyFiles(emptyFiles) };
+  await replaceRecord(troubles, {
+    ...withTexts(reportedFaults),
+    ...damage,
+    notes,
+    atMs: Date.now(),
+  });
 }
 
 /** How often Krill has exited by itself on this node since it last ran for a while. */
-interface Ends {
+interface Exits {
   readonly times: number;
-  /** How it ended the last time. */
+  /** How it exited the last time. */
   readonly how: string;
   readonly atMs: number;
 }
 
-/** Krill ran elsewhere or nowhere since then. Reading large data takes a quarter of an hour. */
-const forgottenMs = hourMs;
+/**
+ * Older crashes are forgotten. The limit is generous, because reading large data takes a quarter of an hour.
+ */
+const forgetAfterMs = hourMs;
 
-/** Counts another end. @returns whether Krill has exited before */
+/** Counts another exit. @returns whether Krill has exited before */
 export async function countExit(paths: KrillPaths, how: string): Promise<boolean> {
-  const { times } = await read(paths);
+  const { times } = await readExits(paths);
   await replaceRecord(paths.ends, { times: times + 1, how, atMs: Date.now() });
   return times > 0;
 }
 
-/** A fault from the second end on, because a single one may happen. */
+/** A fault from the second crash on, because a single one may happen. */
 export async function crashFaults(paths: KrillPaths): Promise<readonly Fault[]> {
-  const { times, how } = await read(paths);
+  const { times, how } = await readExits(paths);
   if (times < 2) return [];
   const what = `Krill keeps crashing, ${times} times so far (${how})`;
   // Krill's log says nothing if the kernel kills it.
-  const memory = how === 'SIGKILL' ? '; if it has no error, raise limits.krillMiB' : '';
-  return [fault('krill-ends', what, `see "krillmanager logs krill"${memory}`)];
+  const memoryHint = how === 'SIGKILL' ? '; if it has no error, raise limits.krillMiB' : '';
+  return [fault('krill-ends', what, `see "krillmanager logs krill"${memoryHint}`)];
 }
 
-async function read({ ends }: KrillPaths): Promise<Ends> {
+async function readExits({ ends }: KrillPaths): Promise<Exits> {
   const text = await readFile(ends, 'utf8').catch(() => '{"atMs":0}');
-  const found = JSON.parse(text) as Ends;
-  return Date.now() - found.atMs < forgottenMs ? found : { times: 0, how: '', atMs: 0 };
+  const exits = JSON.parse(text) as Exits;
+  return Date.now() - exits.atMs < forgetAfterMs ? exits : { times: 0, how: '', atMs: 0 };
 }

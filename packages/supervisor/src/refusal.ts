@@ -5,7 +5,7 @@ interface Remedy {
   readonly todo: string;
   /** An initialisation died and cannot continue. */
   readonly startOver?: boolean;
-  /** The settings that are the cause. The refusal ends with them. */
+  /** The settings that are the cause. The refusal ends when they change. */
   readonly settings?: ClusterSettings;
 }
 

@@ -9,9 +9,8 @@ import { RefusalAfterStart, StartRefusal } from './refusal.ts';
 import type { Supervision } from './supervision.ts';
 
 /**
- * Reports the refusal once, and waits: a container that restarts all the time would tell the
- * operator less. It ends as soon as another check has a different result, so that the next
- * container starts at once.
+ * Reports the refusal once, and waits: a container that restarts all the time would tell the operator less.
+ * The wait ends as soon as another check has a different result, so that the next container starts at once.
  * @returns the container's exit code
  */
 export async function refuse(
@@ -21,21 +20,23 @@ export async function refuse(
 ): Promise<number> {
   log(`Krill is not started: ${refusal.message}; ${refusal.todo}`);
   await writeFile(paths.waiting, refusal.message);
-  const until = performance.now() + refusalMs;
+  const deadlineMs = performance.now() + refusalMs;
   let atMs = Date.now();
   do {
-    await report(paths, { ...worded(refusal), atMs }).catch((error: unknown) => log(String(error)));
+    await report(paths, { ...reportOf(refusal), atMs }).catch((error: unknown) =>
+      log(String(error)),
+    );
     await pause(refusalEveryMs, undefined, { signal }).catch(() => undefined);
     atMs = Date.now();
   } while (
     !signal.aborted &&
-    performance.now() < until &&
-    (await stands(refusal, paths, checkAgain))
+    performance.now() < deadlineMs &&
+    (await stillApplies(refusal, paths, checkAgain))
   );
   return signal.aborted ? 0 : 1;
 }
 
-const worded = ({
+const reportOf = ({
   faultCode,
   message,
   todo,
@@ -47,7 +48,7 @@ const worded = ({
   startOver,
 });
 
-async function stands(
+async function stillApplies(
   refusal: StartRefusal,
   paths: KrillPaths,
   checkAgain: () => Promise<unknown>,
@@ -58,6 +59,6 @@ async function stands(
     );
   }
   if (refusal instanceof RefusalAfterStart) return true;
-  const found = await checkAgain().catch((error: unknown) => error);
-  return found instanceof StartRefusal && found.message === refusal.message;
+  const outcome = await checkAgain().catch((error: unknown) => error);
+  return outcome instanceof StartRefusal && outcome.message === refusal.message;
 }

@@ -109,9 +109,12 @@ async function superviseUnderLocks(supervision: Supervision): Promise<number> {
   try {
     const whileLocked = AbortSignal.any([signal, keeper.lost]);
     await awaitShutOutKrill(supervision, whileLocked);
-    const doubt = await awaitWitnesses(supervision, whileLocked);
+    const revertRisk = await awaitWitnesses(supervision, whileLocked);
     const prepareSignal = withVolumeTimeout(signal, keeper.lost);
-    const task = await unlessAborted(prepareSignal, prepare(supervision, doubt, prepareSignal));
+    const startPlan = await unlessAborted(
+      prepareSignal,
+      prepare(supervision, revertRisk, prepareSignal),
+    );
     // With thousands of CAs, this takes longer than the deadline for an answer of the volume.
     const timeout = abortAfter(
       maxStallMs,
@@ -120,10 +123,10 @@ async function superviseUnderLocks(supervision: Supervision): Promise<number> {
     const repairSignal = AbortSignal.any([signal, keeper.lost, timeout]);
     const repairResult = await unlessAborted(
       repairSignal,
-      repairData(supervision, task, repairSignal),
+      repairData(supervision, startPlan, repairSignal),
     );
     await adoptMovedRepository(supervision, whileLocked);
-    return await runKrill(supervision, keeper, { ...task, ...repairResult });
+    return await runKrill(supervision, keeper, { ...startPlan, ...repairResult });
   } finally {
     // The child processes that hold the locks die with this one. If one dies during a request, it
     // can block the GlusterFS client, so wait for them. The wait is limited, as the volume may
@@ -135,11 +138,11 @@ async function superviseUnderLocks(supervision: Supervision): Promise<number> {
 
 function repairData(
   { paths, log }: Supervision,
-  { settings, as }: Pick<StartPlan, 'settings' | 'as'>,
+  { settings, as: permission }: Pick<StartPlan, 'settings' | 'as'>,
   signal: AbortSignal,
 ) {
   const { mode, settings: keys = {} } = settings.krill;
-  const publishes = as === 'run' && mode !== 'third-party';
+  const publishes = permission === 'run' && mode !== 'third-party';
   const suspends = Object.keys(keys).some((key) => key.startsWith('suspend_child_after_inactive'));
   const onRepair = (what: string): void =>
     actionsOf({ paths, log }).record(
@@ -161,7 +164,7 @@ async function adoptMovedRepository(
   if (formerPath !== null) log(`Krill's data was moved: its repository was in ${formerPath}`);
 }
 
-/** Repeats the start checks that need no locks. @throws Refusal if one still fails */
+/** Repeats the start checks that need no locks. @throws StartRefusal if one still fails */
 async function recheckStartConditions(supervision: Supervision): Promise<void> {
   const { paths, signal } = supervision;
   const runChecks = async () => {
@@ -183,19 +186,19 @@ const withVolumeTimeout = (...signals: readonly AbortSignal[]): AbortSignal =>
 /**
  * Every check comes before `beginInitialisation`, which uses up the one-time permit to initialise.
  */
-async function prepare(supervision: Supervision, doubt: string | null, signal: AbortSignal) {
+async function prepare(supervision: Supervision, revertRisk: string | null, signal: AbortSignal) {
   const { paths } = supervision;
   await assertDataNotStale(paths);
-  const as = await checkStartPermission(paths);
+  const permission = await checkStartPermission(paths);
   const settings = await readSettings(paths);
-  const defaultSeconds = await secondsBetweenSerials(paths, settings.krill, as);
+  const defaultSeconds = await secondsBetweenSerials(paths, settings.krill, permission);
   const seconds = krillNumber(settings, 'rrdp_delta_interval_min_seconds', defaultSeconds);
   const hasNewSettings = (await orWhenMissing(null, stat(paths.former))) !== null;
   await writeKrillConfiguration(supervision, settings, seconds, signal);
-  if (as !== 'run') await beginInitialisation(paths, settings, signal);
-  else if (doubt !== null) await recordColdStart(paths, doubt, signal);
+  if (permission !== 'run') await beginInitialisation(paths, settings, signal);
+  else if (revertRisk !== null) await recordColdStart(paths, revertRisk, signal);
   await rm(paths.refusal, { force: true });
-  return { settings, as, delayMs: seconds * 1000, hasNewSettings };
+  return { settings, as: permission, delayMs: seconds * 1000, hasNewSettings };
 }
 
 async function writeKrillConfiguration(
@@ -210,7 +213,7 @@ async function writeKrillConfiguration(
   if (await endOutdatedLogins(paths.data, keys, signal))
     log('users have to log in again, because one may have been removed or changed');
   const text = stringify({ ...keys, ip: krillAddresses(settings, ownAddresses()) });
-  await writeDurably(paths.configuration, text, { mode: 0o600, signal: signal });
+  await writeDurably(paths.configuration, text, { mode: 0o600, signal });
 }
 
 /** The main function of Krill's container: `krill-supervisor CLUSTER-ID`. */

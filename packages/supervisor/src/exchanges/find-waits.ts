@@ -18,16 +18,16 @@ export interface Remote {
 }
 
 export interface Wait extends Remote {
-  /** The name of the task's file, which is another one for each attempt. */
+  /** The name of the task's file. Each attempt has a new one. */
   readonly task: string;
 }
 
-/** Null if it is this Krill, or if Krill does not tell. */
+/** The remote side of an exchange. Null if that is this Krill itself, or if Krill does not answer. */
 export async function findRemote(
   { api, serviceUri }: ExchangingKrill,
   { ca, parent: namedParent, resourceClass, isFormer }: Exchange,
 ): Promise<Remote | null> {
-  // Krill's API has only the present repository.
+  // Krill's API has only the current repository.
   if (isFormer) return { ca, parent: undefined, host: 'its former server' };
   const lookUp = async (): Promise<Remote | null> => {
     const parent =
@@ -44,7 +44,8 @@ export async function findRemote(
 }
 
 /**
- * Krill's API says nothing of a request until it has failed, but the task stays among the running ones.
+ * Finds Krill's unanswered requests. Its API reports a request only once it has failed, but the
+ * request's task stays among the running ones.
  * @returns a function that gives the requests that were already open at its last call
  */
 export function waitFinder(krill: ExchangingKrill): () => Promise<readonly Wait[]> {

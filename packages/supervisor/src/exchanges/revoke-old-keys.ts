@@ -1,9 +1,11 @@
 /*
- * After "keyroll activate", the patched Krill waits with the old key's revocation. This ends the wait.
+ * After "keyroll activate", the patched Krill delays the revocation of the old key. This file ends that
+ * delay.
  *
- * Invariant: the repository has accepted the new key's objects, and for our own one, each node that
- * answers has served them for the notification's cache time. What is not known counts as not served.
- * Krill stores the wait and enforces its limit. So a supervisor that starts only counts again.
+ * Invariant: the old key is revoked only after the repository has accepted the new key's objects, and,
+ * if it is our own repository, each node that answers has served them for the notification's cache
+ * time. What is not known counts as not served. Krill stores the wait and enforces its limit. So a new
+ * supervisor only has to restart its timers.
  */
 import {
   type Fault,
@@ -38,26 +40,26 @@ interface Krill {
 interface Progress {
   /** A version of our repository that has the new key's objects. */
   version?: RepositoryVersion | null;
-  /** Monotonic. */
+  /** Since when all nodes serve that version, by the monotonic clock. */
   servedAtMs?: number | undefined;
 }
 
 /** @returns a function to call regularly, which gives the remaining waits for `status` */
 export function oldKeyRevoker({ api, paths, repository, log }: Krill, nowMs = monotonicMs) {
-  let progressOf = new Map<string, Progress>();
+  let progressById = new Map<string, Progress>();
   const idOf = ({ ca, since }: RevocationWait): string => `${ca} ${since}`;
 
   const whyWait = (
     wait: RevocationWait,
     latestVersion: RepositoryVersion | null,
-    served: ServedVersions | null,
+    servedVersions: ServedVersions | null,
   ): string | null => {
     if (!wait.accepted) return "the repository has not accepted the new key's objects";
-    const progress = progressOf.get(idOf(wait)) ?? {};
+    const progress = progressById.get(idOf(wait)) ?? {};
     const isOwn = repository !== null && wait.sia_base.startsWith(repository);
     // The nodes of a busy repository never serve its latest serial.
     if (progress.version?.session !== latestVersion?.session) progress.version = latestVersion;
-    const reason = isOwn ? whyUnserved(progress.version, served) : null;
+    const reason = isOwn ? whyUnserved(progress.version, servedVersions) : null;
     progress.servedAtMs = reason === null ? (progress.servedAtMs ?? nowMs()) : undefined;
     if (progress.servedAtMs === undefined) return reason;
     const isCached = nowMs() - progress.servedAtMs < (isOwn ? cacheMs : thirdPartyMs);
@@ -66,10 +68,12 @@ export function oldKeyRevoker({ api, paths, repository, log }: Krill, nowMs = mo
 
   return async (): Promise<{ faults: Fault[]; notes: string[] }> => {
     const { waits, version } = await api.revocationWaits();
-    const served = await readVolumeRecord(paths.served, servedVersionsSchema).catch(() => null);
-    progressOf = new Map(waits.map(idOf).map((id) => [id, progressOf.get(id) ?? {}]));
+    const servedVersions = await readVolumeRecord(paths.served, servedVersionsSchema).catch(
+      () => null,
+    );
+    progressById = new Map(waits.map(idOf).map((id) => [id, progressById.get(id) ?? {}]));
     const oldestFirst = waits.toSorted((a, b) => Date.parse(a.since) - Date.parse(b.since));
-    const byReason = Map.groupBy(oldestFirst, (wait) => whyWait(wait, version, served));
+    const byReason = Map.groupBy(oldestFirst, (wait) => whyWait(wait, version, servedVersions));
     for (const { ca } of byReason.get(null) ?? []) {
       await api.revokeOldKey(ca);
       log(`CA ${ca} has its old key revoked, because the new key's objects are published`);
@@ -78,11 +82,14 @@ export function oldKeyRevoker({ api, paths, repository, log }: Krill, nowMs = mo
   };
 }
 
-function whyUnserved(version: Progress['version'], served: ServedVersions | null): string | null {
-  if (!version || !served?.nodes.length) return 'it is not known what the nodes serve';
-  if (Math.abs(Date.now() - served.atMs) > reportValidMs)
+function whyUnserved(
+  version: Progress['version'],
+  servedVersions: ServedVersions | null,
+): string | null {
+  if (!version || !servedVersions?.nodes.length) return 'it is not known what the nodes serve';
+  if (Math.abs(Date.now() - servedVersions.atMs) > reportValidMs)
     return "it is not known what the nodes serve, because the agent on Krill's node has stopped reporting it";
-  const laggingNodes = served.nodes
+  const laggingNodes = servedVersions.nodes
     .filter(({ session, serial }) => session !== version.session || serial < version.serial)
     .map(({ ip }) => ip);
   if (laggingNodes.length === 0) return null;

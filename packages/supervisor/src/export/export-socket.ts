@@ -8,34 +8,34 @@ import type { Supervision } from '../supervision.ts';
 import { freezeOf } from './freeze.ts';
 
 /**
- * Gives exports of Krill's data to this node's agent and to root, over a socket, while Krill runs.
- * @param over aborted when Krill has exited
+ * Serves exports of Krill's data on a Unix socket while Krill runs, for this node's agent and for root.
+ * @param signal aborts when Krill has exited
  */
 export function openExportSocket(
   { paths, log }: Pick<Supervision, 'paths' | 'log'>,
   krill: KrillProcess,
   signal: AbortSignal,
 ): void {
-  let busy = false;
-  const copy = async (to: ServerResponse): Promise<void> => {
-    if (busy) return void to.writeHead(409).end();
-    busy = true;
+  let isBusy = false;
+  const sendExport = async (response: ServerResponse): Promise<void> => {
+    if (isBusy) return void response.writeHead(409).end();
+    isBusy = true;
     try {
-      to.writeHead(200, { 'content-type': 'application/x-tar' }).flushHeaders();
-      const { files, stoodStillMs } = await writeExport(paths.data, freezeOf(krill), to);
-      to.end();
+      response.writeHead(200, { 'content-type': 'application/x-tar' }).flushHeaders();
+      const { files, stoodStillMs } = await writeExport(paths.data, freezeOf(krill), response);
+      response.end();
       actionsOf({ paths, log }).record(
         'krill-freeze',
         `Krill's data was copied: ${files.length} files; Krill stood still for ${stoodStillMs} ms`,
       );
     } catch (error) {
       log(`Krill's data was not copied: ${messageOf(error)}`);
-      to.destroy();
+      response.destroy();
     } finally {
-      busy = false;
+      isBusy = false;
     }
   };
-  const server = createServer((_request, to) => void copy(to));
+  const server = createServer((_request, response) => void sendExport(response));
   // Krill is more important than its exports.
   server.on('error', (error) => log(`Krill's data cannot be copied: ${messageOf(error)}`));
   rmSync(paths.exports, { force: true });

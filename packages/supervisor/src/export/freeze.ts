@@ -3,27 +3,30 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Freeze } from '@krillmanager/krill-data';
 import type { KrillProcess } from '../krill/krill-process.ts';
 
-/** Krill's clients wait meanwhile. Its health check and NGINX are more patient than this. */
+/** The longest freeze. Krill's clients wait meanwhile; its health check and NGINX have longer timeouts. */
 const timeoutMs = 10_000;
 const pollIntervalMs = 5;
 
-/** Stops Krill as a power cut would, but for a moment. Krill goes on after `timeoutMs` at the latest. */
+/**
+ * Freezes Krill with SIGSTOP, so that its files are as after a power cut. Krill resumes after
+ * `timeoutMs` at the latest.
+ */
 export const freezeOf =
   (krill: Pick<KrillProcess, 'pid' | 'freeze' | 'thaw'>, proc = '/proc'): Freeze =>
   async () => {
-    let still = true;
+    let isFrozen = true;
     const release = (): boolean => {
-      clearTimeout(late);
+      clearTimeout(timer);
       krill.thaw();
-      const wasFrozen = still;
-      still = false;
+      const wasFrozen = isFrozen;
+      isFrozen = false;
       return wasFrozen;
     };
-    const late = setTimeout(release, timeoutMs);
+    const timer = setTimeout(release, timeoutMs);
     krill.freeze();
     try {
-      // A thread that writes to the volume stops only after this call.
-      while (still && !(await isStopped(`${proc}/${krill.pid}`))) await pause(pollIntervalMs);
+      // A thread that writes to the volume stops only when that write has returned.
+      while (isFrozen && !(await isStopped(`${proc}/${krill.pid}`))) await pause(pollIntervalMs);
       return { release };
     } catch (error) {
       release();
@@ -31,7 +34,7 @@ export const freezeOf =
     }
   };
 
-/** @throws Error if the process has ended */
+/** @throws Error if the process has exited */
 async function isStopped(process: string): Promise<boolean> {
   const threads = await readdir(`${process}/task`);
   const states = await Promise.all(
@@ -40,7 +43,7 @@ async function isStopped(process: string): Promise<boolean> {
       return stat.charAt(stat.lastIndexOf(')') + 2);
     }),
   );
-  // Stopped, or ended. Under strace, as in the drill, a stopped thread is in state t, and never in T.
+  // Stopped, or exited. Under strace, as in the drill, a stopped thread is in state t, and never in T.
   // It may then finish one more call, because t is also the state at the start of a traced call.
   return states.every((state) => ['T', 't', 'X', 'Z'].includes(state));
 }

@@ -1,6 +1,7 @@
 /**
- * How Krill ends. It exits at SIGTERM in the middle of any call, and the supervisor lacks the rights
- * to close its port. So the supervisor reports Krill's phase, and the node's agent acts on it.
+ * Stops Krill gracefully. Krill exits at SIGTERM in the middle of any call, and the supervisor lacks
+ * the rights to close its port. So the supervisor reports Krill's phase, and the node's agent closes
+ * the port in the firewall.
  *
  * Invariant: a kill waits for nothing.
  */
@@ -18,7 +19,7 @@ import type { KrillProcess } from './krill-process.ts';
 
 const pollEveryMs = 100;
 
-/** The same process, which reports its phases, and finishes its open calls before it stops. */
+/** Wraps Krill's process, so that it reports its phases, and finishes its open calls before it stops. */
 export function withPhases(
   krill: KrillProcess,
   port: number,
@@ -62,8 +63,8 @@ export function withPhases(
 }
 
 /**
- * Waits until the port is closed, and then until it has no connection. Without an agent, that is a
- * gap between two calls.
+ * Waits until the port is closed, and then until it has no connection. If no agent closes the port,
+ * this waits for a gap between two calls.
  * @returns the number of calls that are still open
  */
 export async function awaitOpenCalls(

@@ -2,8 +2,8 @@
  * Ends open logins that their users should no longer have.
  *
  * A login of Krill is a token with a name and a role, encrypted with one key for all users. It never
- * expires, and Krill does not check whether its user still exists. So only a new key ends it, and all
- * others with it. Krill makes one at its start if there is none.
+ * expires, and Krill does not check whether its user still exists. So only a new key ends a login, and
+ * that ends all others, too. Krill makes a key at its start if there is none.
  *
  * Invariant: the file beside the key lists all who may have got a token under that key. It is in the
  * same directory, so that a backup and a restore keep the two together.
@@ -17,7 +17,7 @@ import type { KrillKeys } from '@krillmanager/krill-data/krill-secrets';
 
 const listName = 'krillmanager-users';
 
-/** One for each user, with its password and role. All users of OpenID Connect share one. */
+/** One fingerprint for each user, over its password and role. All users of OpenID Connect share one. */
 const fingerprintsOf = (keys: KrillKeys): readonly string[] =>
   keys['auth_type'] === 'openid-connect'
     ? ['openid-connect']
@@ -33,20 +33,20 @@ export async function endOutdatedLogins(
   signal: AbortSignal,
 ): Promise<boolean> {
   const directory = join(data, basename(onVolume.krillLogins));
-  const list = join(directory, listName);
-  const current = fingerprintsOf(keys);
-  const text = await orWhenMissing(null, readText(list));
-  if (text === current.join('\n')) return false;
+  const listPath = join(directory, listName);
+  const fingerprints = fingerprintsOf(keys);
+  const text = await orWhenMissing(null, readText(listPath));
+  if (text === fingerprints.join('\n')) return false;
   const names = await orWhenMissing([], readdir(directory));
   const keyFiles = names.filter((name) => !name.startsWith(listName));
-  if (text === null && keyFiles.length === 0 && current.length === 0) return false;
+  if (text === null && keyFiles.length === 0 && fingerprints.length === 0) return false;
   // Without the list, as after 1.6.0, it is not known who has a token.
-  const isOutdated = text?.split('\n').some((each) => !current.includes(each)) ?? true;
+  const isOutdated = text?.split('\n').some((each) => !fingerprints.includes(each)) ?? true;
   signal.throwIfAborted();
   await mkdir(directory, { recursive: true, mode: 0o700 });
   for (const name of isOutdated ? keyFiles : [])
     await rm(join(directory, name), { recursive: true });
   // Its sync also makes the removal durable, before the new list has its name.
-  await writeDurably(list, current.join('\n'), { mode: 0o600, signal: signal });
+  await writeDurably(listPath, fingerprints.join('\n'), { mode: 0o600, signal });
   return isOutdated && keyFiles.length > 0;
 }

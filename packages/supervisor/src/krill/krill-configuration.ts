@@ -22,7 +22,7 @@ import { type KrillKeys, withSecrets } from '@krillmanager/krill-data/krill-secr
 import type { KrillPaths } from '../paths.ts';
 import type { Permission } from '../supervision.ts';
 
-interface Start {
+interface StartParameters {
   readonly paths: Pick<KrillPaths, 'data' | 'socket' | 'pid'>;
   readonly adminToken: string;
   /** The keys of `krill.secretsFile`. */
@@ -34,7 +34,7 @@ interface Start {
 export const serviceUriOf = ({ domains }: ClusterSettings): string => `https://${domains.krill}/`;
 
 /** The keys of krill.conf, without the addresses on which Krill listens. */
-export function krillKeys(settings: ClusterSettings, start: Start): KrillKeys {
+export function krillKeys(settings: ClusterSettings, start: StartParameters): KrillKeys {
   const { paths, adminToken, secrets, users = {}, secondsBetweenSerials } = start;
   const { logLevel, messages } = settingsForKrill(settings);
   const { api, publication, provisioning } = messageBytes(settings);
@@ -111,7 +111,10 @@ export const krillEnvironment = ({ proxy, krill }: ClusterSettings) => ({
   ...loaderEnvironment(krill),
 });
 
-/** The longest life of a manifest. A hold ends before, and afterwards the old key keeps no ROA valid. */
+/**
+ * The longest life of a manifest. A hold ends earlier than that, and afterwards the old key keeps no
+ * ROA valid.
+ */
 const revocationWaitHours = (settings: Pick<ClusterSettings, 'krill'>): number =>
   krillNumber(settings, 'timing_publish_next_hours', 24) +
   krillNumber(settings, 'timing_publish_next_jitter_hours', 4);
@@ -134,9 +137,9 @@ const ownObjects = 3;
 export async function secondsBetweenSerials(
   paths: Pick<KrillPaths, 'data'>,
   krill: KrillSettings,
-  as: Permission,
+  permission: Permission,
 ): Promise<number> {
-  const makesTestbed = as !== 'run' && krill.mode === 'testbed';
+  const makesTestbed = permission !== 'run' && krill.mode === 'testbed';
   const bytes = makesTestbed
     ? krill.cas * (krill.roas + ownObjects) * usualObjectBytes
     : await snapshotBytes(paths.data);

@@ -7,18 +7,18 @@ import { krillStopMs, openCallsMs } from '../policy.ts';
 /** Krill's exit code after a failed write (docs/adr/0031). */
 export const failedWriteCode = 74;
 
-interface KrillEnd {
+interface KrillExit {
   /** The exit code; null after a signal, or if Krill did not start. */
   readonly code: number | null;
-  /** How it ended, for the log. */
+  /** How it exited, for the log. */
   readonly how: string;
 }
 
 export interface KrillProcess {
   /** 0 if it could not be started. */
   readonly pid: number;
-  /** Never rejects. A process that hangs in the volume ends once the volume answers. */
-  readonly ended: Promise<KrillEnd>;
+  /** Never rejects. A process that hangs in the volume exits once the volume answers. */
+  readonly ended: Promise<KrillExit>;
   /** Sends SIGTERM, and SIGKILL if that is not enough. */
   stop(): void;
   /** Sends SIGKILL at once. */
@@ -48,7 +48,7 @@ export function startKrill(
     stdio: ['ignore', 'inherit', onLine ? 'pipe' : 'inherit'],
   });
   if (child.stderr && onLine) createInterface(child.stderr).on('line', onLine);
-  const ended = endOf(child);
+  const ended = exitOf(child);
   return {
     pid: child.pid ?? 0,
     ended,
@@ -63,7 +63,7 @@ export function startKrill(
   };
 }
 
-const endOf = (child: ChildProcess): Promise<KrillEnd> =>
+const exitOf = (child: ChildProcess): Promise<KrillExit> =>
   new Promise((resolve) => {
     child.once('error', ({ message }) => resolve({ code: null, how: message }));
     child.once('exit', (code, signal) =>

@@ -34,20 +34,20 @@ import { krillEnvironment, serviceUriOf } from './krill-configuration.ts';
 import { failedWriteCode, type KrillProcess, startKrill } from './krill-process.ts';
 
 /**
- * Starts Krill and waits for its end. Krill is killed at once if the locks may be lost.
+ * Starts Krill and waits for its exit. Krill is killed at once if the locks may be lost.
  * @returns its exit code
- * @throws the reason why the locks were lost; Refusal if an initialisation failed, or if Krill
- *   ends again and again on damaged data
+ * @throws the reason why the locks were lost; StartRefusal if an initialisation failed, or if Krill
+ * keeps crashing on damaged data
  */
 export async function runKrill(
   supervision: Supervision,
   keeper: LockKeeper,
-  task: StartPlan,
+  startPlan: StartPlan,
 ): Promise<number> {
   const { paths, log, signal } = supervision;
   // A Krill that does not answer yet counts as healthy, because reading large data takes long.
   await writeFile(paths.waiting, 'Krill is starting');
-  log(startMessages[task.as]);
+  log(startMessages[startPlan.as]);
   // There must be no await between this check of the time and the listener below.
   keeper.check().throwIfAborted();
   signal.throwIfAborted();
@@ -57,33 +57,44 @@ export async function runKrill(
     dump.read(line);
   };
   const child = startKrill(paths.configuration, {
-    environment: krillEnvironment(task.settings),
-    ...(comparesWithBgp(task.settings) && { onLine }),
+    environment: krillEnvironment(startPlan.settings),
+    ...(comparesWithBgp(startPlan.settings) && { onLine }),
   });
-  const krill = withPhases(child, krillPortOf(task.settings), supervision);
+  const krill = withPhases(child, krillPortOf(startPlan.settings), supervision);
   const exitSignal = exitSignalOf(krill);
   keeper.lost.addEventListener('abort', () => killNow(krill, keeper, supervision), { once: true });
   signal.addEventListener('abort', () => krill.stop(), { signal: exitSignal });
-  const publishes = task.settings.krill.mode !== 'third-party';
-  const [can, renewalMs] = [krillCapabilities(), manifestRenewalMs(task.settings)];
+  const publishes = startPlan.settings.krill.mode !== 'third-party';
+  const [capabilities, renewalMs] = [krillCapabilities(), manifestRenewalMs(startPlan.settings)];
   // A killed Krill may hang in the volume, while the next one already writes its files.
   const mayWrite = AbortSignal.any([exitSignal, keeper.lost]);
-  const reissue = reissueCas({ ...supervision, can, renewalMs }, mayWrite);
+  const reissue = reissueCas({ ...supervision, can: capabilities, renewalMs }, mayWrite);
   const reissuer = new Reissuer({ ...supervision, publishes, reissue }, exitSignal);
-  const publishers = new PublisherGuard({ ...supervision, ...task, can }, exitSignal);
-  const suspensions = new StaleSuspensions({ ...supervision, can }, exitSignal);
-  const standIn = new UnpatchedWorkarounds({ ...supervision, publishes, can, renewalMs }, mayWrite);
-  const postpone = exchangePostponer(
-    { ...supervision, serviceUri: serviceUriOf(task.settings) },
+  const publishers = new PublisherGuard(
+    { ...supervision, ...startPlan, can: capabilities },
+    exitSignal,
+  );
+  const suspensions = new StaleSuspensions({ ...supervision, can: capabilities }, exitSignal);
+  const workarounds = new UnpatchedWorkarounds(
+    { ...supervision, publishes, can: capabilities, renewalMs },
     mayWrite,
   );
-  const faultWatch = watchKrill(supervision, task, exitSignal, async () => {
-    const parts = [reissuer.findings, suspensions.findings, publishers.findings, standIn.findings];
-    const notes = [...parts.flatMap((each) => each.notes), ...(await dump.notes())];
-    return { faults: parts.flatMap((each) => each.faults), notes };
+  const postpone = exchangePostponer(
+    { ...supervision, serviceUri: serviceUriOf(startPlan.settings) },
+    mayWrite,
+  );
+  const faultWatch = watchKrill(supervision, startPlan, exitSignal, async () => {
+    const allFindings = [
+      reissuer.findings,
+      suspensions.findings,
+      publishers.findings,
+      workarounds.findings,
+    ];
+    const notes = [...allFindings.flatMap((each) => each.notes), ...(await dump.notes())];
+    return { faults: allFindings.flatMap((each) => each.faults), notes };
   });
-  const hangWatch = watchHang(supervision, task, krill, exitSignal);
-  const failure = await awaitStart(supervision, task, krill.pid, exitSignal).catch(
+  const hangWatch = watchHang(supervision, startPlan, krill, exitSignal);
+  const failure = await awaitStart(supervision, startPlan, krill.pid, exitSignal).catch(
     (error: unknown) => error,
   );
   if (failure === undefined) openExportSocket(supervision, krill, exitSignal);
@@ -92,12 +103,12 @@ export async function runKrill(
   const backgroundTasks =
     failure === undefined
       ? [
-          watchCa(supervision, task.settings.krill, exitSignal),
+          watchCa(supervision, startPlan.settings.krill, exitSignal),
           reissuer.run(everyMs),
           publishers.run(everyMs / 4),
           repeat(exitSignal, everyMs, () => suspensions.poll()),
-          repeat(exitSignal, everyMs / 4, () => standIn.poll()),
-          ...(can.worksWhileWaiting ? [] : [repeat(exitSignal, everyMs / 4, postpone)]),
+          repeat(exitSignal, everyMs / 4, () => workarounds.poll()),
+          ...(capabilities.worksWhileWaiting ? [] : [repeat(exitSignal, everyMs / 4, postpone)]),
         ]
       : [];
   const { code, how: exit } = await krill.ended;
@@ -105,19 +116,19 @@ export async function runKrill(
   const how = (await hangWatch) ? killedForHang : exit;
   const reason = await describeExit(supervision, { code, how }, failure);
   actionsOf(supervision).record('krill-exit', `Krill has exited: ${reason}`);
-  if (failure !== undefined) throw initialisationRefusal(failure, task);
+  if (failure !== undefined) throw initialisationRefusal(failure, startPlan);
   await Promise.all([faultWatch, ...backgroundTasks]);
   if (signal.aborted) {
     for (const report of [paths.troubles, paths.ca]) await rm(report, { force: true });
     return 0;
   }
-  if (task.hasNewSettings && (await orWhenMissing(null, stat(paths.former))) !== null) {
+  if (startPlan.hasNewSettings && (await orWhenMissing(null, stat(paths.former))) !== null) {
     throw new RefusalAfterStart('krill-settings-fail', `it exits with its new settings (${how})`, {
       todo: 'see why in "krillmanager logs krill"; "krillmanager init" brings the former ones back',
-      settings: task.settings,
+      settings: startPlan.settings,
     });
   }
-  await reportEnd(supervision, { code, how }, AbortSignal.any([signal, keeper.lost]));
+  await reportExit(supervision, { code, how }, AbortSignal.any([signal, keeper.lost]));
   return code ?? 1;
 }
 
@@ -136,8 +147,8 @@ async function describeExit(
   return code === failedWriteCode ? `a write failed, ${how}` : how;
 }
 
-/** If a report fails, the log still has the message. @throws Refusal if the data is damaged */
-async function reportEnd(
+/** If a report fails, the log still has the message. @throws StartRefusal if the data is damaged */
+async function reportExit(
   { paths }: Supervision,
   { code, how }: Awaited<KrillProcess['ended']>,
   signal: AbortSignal,
@@ -145,10 +156,10 @@ async function reportEnd(
   const isRepeated = await countExit(paths, how).catch(() => false);
   // A full disk, too little memory or a hang is no reason for a restore, whatever file is empty.
   const hasOtherCause = code === failedWriteCode || how === 'SIGKILL' || how === killedForHang;
-  // A single end may happen, and the search would delay the next Krill.
+  // A single crash may happen, and the search would delay the next Krill.
   const emptyFiles = isRepeated && !hasOtherCause ? await findEmptyFiles(paths.data, signal) : [];
-  const ends = emptyFiles.length > 0 ? [] : await crashFaults(paths).catch(() => []);
-  await reportFaults(paths, ends, emptyFiles).catch(() => undefined);
+  const faults = emptyFiles.length > 0 ? [] : await crashFaults(paths).catch(() => []);
+  await reportFaults(paths, faults, emptyFiles).catch(() => undefined);
   if (emptyFiles.length === 0) return;
   throw new RefusalAfterStart(
     'data-damaged',
@@ -188,13 +199,13 @@ async function awaitStart(
   const signal = AbortSignal.any([exitSignal, stallSignal]);
   try {
     if (as !== 'run') {
-      const resumed = as === 'resume';
+      const isResumed = as === 'resume';
       const initialisation = completeInitialisation({
         paths,
         settings,
         api,
-        signal: signal,
-        resumed,
+        signal,
+        resumed: isResumed,
       });
       await unlessAborted(signal, initialisation);
       log('Krill is initialised');
@@ -209,7 +220,7 @@ async function awaitStart(
   } finally {
     startup.abort();
   }
-  // It has answered, so the former settings are not needed any more.
+  // Krill has answered, so the former settings are not needed any more.
   if (hasNewSettings && !signal.aborted) void rm(paths.former).catch(() => undefined);
   await rm(paths.waiting, { force: true });
   if (hasLostTasks) void ifAnswered(api.syncAll('repo'));

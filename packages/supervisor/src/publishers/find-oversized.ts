@@ -1,10 +1,12 @@
+// Estimates how much memory and disk space each publisher costs, and finds those that are about to
+// exhaust one of them.
 import { mebibyte } from '@krillmanager/core';
 import type { RepositoryStats } from '@krillmanager/krill-api';
 
 export interface Room {
-  /** Without the second one if Krill writes no rsync tree. */
+  /** `krillRsyncTreeMiB` is absent if Krill writes no rsync tree. */
   readonly limits: { readonly krillMiB: number; readonly krillRsyncTreeMiB?: number };
-  /** Of the volume. */
+  /** The free space on the volume. */
   readonly freeBytes: number;
   /** The number of serials in the last ten minutes. Nodes keep their snapshots, even on a full disk. */
   readonly serials: number;
@@ -14,36 +16,42 @@ export interface OversizedPublisher {
   readonly publisher: string;
   readonly objects: number;
   readonly size: number;
-  /** What it will fill. */
+  /** The resource that the publisher will exhaust. */
   readonly fills: keyof Room['limits'] | 'disk';
 }
 
-type Size = RepositoryStats['publishers'][string];
+type PublisherSize = RepositoryStats['publishers'][string];
 
 /** A file in Krill's rsync tree takes whole pages of memory. */
 const pageBytes = 4096;
-const treeBytes = ({ objects, size }: Size): number => 2 * Math.max(size, objects * pageBytes);
-/** Krill has each object several times while it writes a serial (docs/performance.md). */
+const treeBytes = ({ objects, size }: PublisherSize): number =>
+  2 * Math.max(size, objects * pageBytes);
+/** Krill holds each object in memory several times while it writes a serial (docs/performance.md). */
 const memoryFactor = 8;
-const heapBytes = ({ size }: Size): number => memoryFactor * size;
-/** A serial is a snapshot, its compressed copy and an rsync tree. Krill's own files are some more. */
-const diskBytes = ({ size }: Size, serials: number): number => 3 * size * (serials + 3);
+const heapBytes = ({ size }: PublisherSize): number => memoryFactor * size;
+/**
+ * Each serial takes a snapshot, its compressed copy and an rsync tree. Krill's own files count as three
+ * more serials.
+ */
+const diskBytes = ({ size }: PublisherSize, serials: number): number => 3 * size * (serials + 3);
 
-/** With less, no publisher is the cause of a shortage. */
+/** A publisher that needs less than this is never blamed for a shortage. */
 const minBytes = 16 * mebibyte;
 
-/** Nor is one that has less than this share of what all need. */
+/** Nor is a publisher that needs less than this share of the total. */
 const minShare = 0.2;
 /** The whole repository is reported from this share of a limit on. */
 const fullShare = 0.8;
 
-const totalOf = (publishers: RepositoryStats['publishers'], cost: (each: Size) => number): number =>
-  Object.values(publishers).reduce((sum, each) => sum + cost(each), 0);
+const totalOf = (
+  publishers: RepositoryStats['publishers'],
+  cost: (each: PublisherSize) => number,
+): number => Object.values(publishers).reduce((sum, each) => sum + cost(each), 0);
 
 interface MemoryLimit {
   readonly key: keyof Room['limits'];
   readonly bytes: number;
-  readonly cost: (each: Size) => number;
+  readonly cost: (each: PublisherSize) => number;
 }
 
 function memoryLimits({ krillMiB, krillRsyncTreeMiB }: Room['limits']): readonly MemoryLimit[] {
@@ -60,7 +68,7 @@ export function findOversized(
   publishers: RepositoryStats['publishers'],
   { limits, freeBytes, serials }: Room,
 ): readonly OversizedPublisher[] {
-  const diskCost = (each: Size) => diskBytes(each, serials);
+  const diskCost = (each: PublisherSize) => diskBytes(each, serials);
   const disk = { key: 'disk', bytes: freeBytes, cost: diskCost } as const;
   const resources = [...memoryLimits(limits), disk].map(({ key, bytes, cost }) => {
     const total = totalOf(publishers, cost);

@@ -1,3 +1,7 @@
+// Finds the objects for which validators refuse the whole snapshot, and chooses the URIs (targets) that
+// Krill must delete.
+//
+// Invariant: no target covers an object of another publisher.
 import { publisherAt } from '@krillmanager/core';
 import {
   clashTest,
@@ -11,20 +15,23 @@ import type { SnapshotObject } from '@krillmanager/krill-data';
 /** The objects of one publisher for which validators refuse the snapshot. */
 export interface RefusedObjects {
   readonly publisher: string;
-  /** The first of them, and why it is refused. */
+  /** The first refused object, and why it is refused. */
   readonly uri: string;
   readonly why: string;
   readonly count: number;
   /** What Krill has to delete: URIs of objects, or of directories. None if that would harm others. */
   readonly targets: readonly string[];
-  /** All objects that go with the targets. */
+  /** All objects that are deleted with the targets. */
   readonly lost: readonly SnapshotObject[];
   /** The number of all its objects, and their size as in Krill's statistics. */
   readonly objects: number;
   readonly size: number;
 }
 
-/** Krill writes its whole repository for each deletion. For more, their directory is deleted. */
+/**
+ * Krill writes its whole repository for each deletion. With more targets than this, their common
+ * directory is deleted.
+ */
 const targetsMaxCount = 20;
 /** The list of a snapshot's objects has at least this much of each URI. */
 const knownUriLength = 2048;
@@ -41,21 +48,21 @@ export function findRefused(
   maxUriLength?: number,
   anchorUris: ReadonlySet<string> = new Set(),
 ): readonly RefusedObjects[] {
-  const isInTheWay = clashTest(objects.map(({ uri }) => directoryOf(uri)));
+  const clashesWithAny = clashTest(objects.map(({ uri }) => directoryOf(uri)));
   // If "ta" uses the name of another publisher's file for a directory, "ta" has to give way.
   const otherUris = new Set(anchorUris.size > 0 ? objects.map(({ uri }) => uri) : []).difference(
     anchorUris,
   );
-  const isInOthersWay =
-    anchorUris.size > 0 ? clashTest([...otherUris].map(directoryOf)) : isInTheWay;
+  const clashesWithOthers =
+    anchorUris.size > 0 ? clashTest([...otherUris].map(directoryOf)) : clashesWithAny;
   const whyClashing = (uri: string): string | undefined => {
-    const isAnchors = anchorUris.has(uri);
+    const isOfAnchor = anchorUris.has(uri);
     if (
-      isAnchors &&
+      isOfAnchor &&
       [...uri.matchAll(/\//g)].some(({ index }) => otherUris.has(uri.slice(0, index)))
     )
       return "is below another publisher's file";
-    return (isAnchors ? isInTheWay : isInOthersWay)(uri)
+    return (isOfAnchor ? clashesWithAny : clashesWithOthers)(uri)
       ? 'has the name of a directory'
       : undefined;
   };
@@ -78,9 +85,9 @@ export function findRefused(
   // If the repository's own URI is refused, no removal helps.
   const isBaseRefused = whyRefused(`${base}a.roa`, 1000, maxUriLength) !== undefined;
   return [...Map.groupBy(offenders, ownerOf)].map(([publisher, badObjects]): RefusedObjects => {
-    const itsObjects = objectsByOwner.get(publisher) ?? [];
+    const ownObjects = objectsByOwner.get(publisher) ?? [];
     const objectsAt = (target: string) =>
-      itsObjects.filter(({ uri }) =>
+      ownObjects.filter(({ uri }) =>
         isDirectory(target) ? uri.startsWith(target) : uri === target,
       );
     const innerHandles =
@@ -94,7 +101,7 @@ export function findRefused(
         innerHandles.some((other) => `${other}/`.startsWith(target.slice(base.length))) ||
         (publisher !== 'ta' && [...anchorUris].some((uri) => uri.startsWith(target))));
     // Krill deletes by URI, whoever has published it.
-    const isItsOwn = (target: string): boolean =>
+    const isSafeToDelete = (target: string): boolean =>
       !isBaseRefused &&
       publishers.has(publisher) &&
       !isSharedDirectory(target) &&
@@ -106,12 +113,12 @@ export function findRefused(
     ];
     const commonTarget =
       singleTargets.length > targetsMaxCount
-        ? [commonDirectory(singleTargets)].filter(isItsOwn)
+        ? [commonDirectory(singleTargets)].filter(isSafeToDelete)
         : [];
     const targets =
       commonTarget.length > 0
         ? commonTarget
-        : singleTargets.slice(0, targetsMaxCount).filter(isItsOwn);
+        : singleTargets.slice(0, targetsMaxCount).filter(isSafeToDelete);
     const [first] = badObjects as [SnapshotObject];
     return {
       publisher,
@@ -120,8 +127,8 @@ export function findRefused(
       count: badObjects.length,
       targets,
       lost: [...new Set(targets.flatMap(objectsAt))],
-      objects: itsObjects.length,
-      size: itsObjects.reduce((sum, { bytes }) => sum + 3 * Math.ceil(bytes / 3), 0),
+      objects: ownObjects.length,
+      size: ownObjects.reduce((sum, { bytes }) => sum + 3 * Math.ceil(bytes / 3), 0),
     };
   });
 }
@@ -145,7 +152,7 @@ export function findLarge(
       publisher: publisherAt(uri, base, publishers) ?? 'ta',
     }));
   return [...Map.groupBy(largeObjects, ({ publisher }) => publisher).values()].flatMap(
-    (itsObjects) => itsObjects.slice(0, 1),
+    (ownObjects) => ownObjects.slice(0, 1),
   );
 }
 

@@ -6,7 +6,7 @@ import { oversizedFault, type PublisherProblems } from './publisher-faults.ts';
 
 type GrowthProblems = Pick<PublisherProblems, 'oversized' | 'outgrown'>;
 
-/** Names the publishers that outgrow Krill's memory or the disk. It removes nothing. */
+/** Reports the publishers that outgrow Krill's memory or the disk. It removes nothing. */
 export class GrowthWatch {
   readonly #context: GuardContext;
   #problems: GrowthProblems = { oversized: [] };
@@ -46,7 +46,7 @@ export class GrowthWatch {
         ({ publisher }) => publisher === each.publisher,
       );
       const entry = { ...each, isOwn: localNames.has(each.publisher) };
-      // The log still names it if the next message is too much for Krill.
+      // Logged at once, so that the cause is known even if the publisher's next message crashes Krill.
       if (!oldEntry) log(oversizedFault(entry).what);
       entries.push(entry);
     }

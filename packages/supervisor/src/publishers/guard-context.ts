@@ -14,7 +14,7 @@ export interface GuardContext extends Pick<Supervision, 'api' | 'log'> {
   readonly delayMs: number;
 }
 
-/** What Krill has said of its publishers, at one check of the guard. */
+/** What Krill has reported about its publishers, at one check of the guard. */
 export interface Repository {
   readonly stats: RepositoryStats;
   /** The publishers of this Krill's CAs and trust anchor. */

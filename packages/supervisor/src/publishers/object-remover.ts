@@ -16,7 +16,7 @@ import { refusedDeltas } from './refused-deltas.ts';
 import { keepCopy, readRemovals, recordRemoval } from './removed-objects.ts';
 import { restrictPublishers } from './restrict-publishers.ts';
 
-/** Krill has made a serial that is due within this time. */
+/** Krill needs at most this long to make a serial that is due. */
 const serialMs = 3000;
 
 type RemovalProblems = Omit<PublisherProblems, 'oversized' | 'outgrown'>;
@@ -122,32 +122,33 @@ export class ObjectRemover {
         if (!names.includes(publisher)) notifications.delete(publisher);
     if (removesRefusedObjects(this.#context.settings)) await this.#deltas.add(stats.session, names);
     const entries = [];
-    for (const refused of refusals) {
+    for (const offender of refusals) {
       const obstacle =
-        this.#obstacle(refused, repository, notification) ??
-        (await this.#remove(snapshot, refused, repository, notification).catch(
+        this.#obstacle(offender, repository, notification) ??
+        (await this.#remove(snapshot, offender, repository, notification).catch(
           (error: unknown) => ({
             failure: messageOf(error).slice(0, 200),
           }),
         ));
-      entries.push({ ...refused, obstacle });
+      entries.push({ ...offender, obstacle });
     }
     return entries;
   }
 
-  #obstacle(refused: RefusedObjects, { stats, localNames }: Repository, notification: string) {
+  #obstacle(offender: RefusedObjects, { stats, localNames }: Repository, notification: string) {
     const { settings, delayMs } = this.#context;
-    const { publisher, targets, objects, size } = refused;
+    const { publisher, targets, objects, size } = offender;
     // Without its manifest, a CA of the operator would lose its ROAs at all validators.
     if (localNames.has(publisher)) return 'own';
     if (targets.length === 0) return 'shared';
     if (!removesRefusedObjects(settings)) return 'off';
     const currentStats = stats.publishers[publisher];
     if (currentStats?.objects === objects && currentStats.size === size) return undefined;
-    // It may have replaced the object by a good one, of which there is no copy. That gets one serial.
+    // The publisher may have replaced the object by a valid one, of which we have no copy. So wait for
+    // one more serial.
     const firstNotification = this.#awaitedSince.get(publisher);
-    const isComing = Date.now() < Date.parse(stats.last_update) + delayMs + serialMs;
-    if (firstNotification !== undefined && (firstNotification !== notification || !isComing))
+    const isSerialDue = Date.now() < Date.parse(stats.last_update) + delayMs + serialMs;
+    if (firstNotification !== undefined && (firstNotification !== notification || !isSerialDue))
       return undefined;
     this.#awaitedSince.set(publisher, notification);
     return 'pending';
@@ -156,31 +157,32 @@ export class ObjectRemover {
   /** Shortly after a serial, Krill only stages a deletion. A later call makes the serial. */
   async #remove(
     snapshot: OpenSnapshot,
-    refused: RefusedObjects,
+    offender: RefusedObjects,
     repository: Repository,
     notification: string,
   ): Promise<RemovalObstacle> {
     const { api, paths } = this.#context;
     const actions = actionsOf(this.#context);
-    const isBegun = this.#removingSince.get(refused.publisher) === notification;
-    if (!isBegun && !actions.permits('object-remove'))
+    const isInProgress = this.#removingSince.get(offender.publisher) === notification;
+    if (!isInProgress && !actions.permits('object-remove'))
       return isOverBudget('object-remove', lastActions(this.#context), Date.now())
         ? 'budget'
         : 'paused';
-    const removal = await keepCopy(paths.removed, snapshot, refused, this.#exitSignal);
+    const removal = await keepCopy(paths.removed, snapshot, offender, this.#exitSignal);
     await recordRemoval(paths.removed, removal, this.#exitSignal);
-    // Before the deletion, or the object may be back at once.
+    // Restrict before the deletion, or the object may be back at once.
     await this.restrict(repository);
-    this.#awaitedSince.delete(refused.publisher);
+    this.#awaitedSince.delete(offender.publisher);
     const failures: unknown[] = [];
-    for (const target of refused.targets) {
+    for (const target of offender.targets) {
       this.#exitSignal.throwIfAborted();
-      // Krill also answers with an error if it has deleted this one, and another cannot be a file.
+      // Krill also answers with an error if it has deleted this target, but cannot write another object
+      // as a file.
       await api.deleteObjects(target).catch((error: unknown) => failures.push(error));
     }
-    if (failures.length === refused.targets.length) throw failures[0];
-    if (!isBegun) actions.record('object-remove', removedFault(removal).what);
-    this.#removingSince.set(refused.publisher, notification);
+    if (failures.length === offender.targets.length) throw failures[0];
+    if (!isInProgress) actions.record('object-remove', removedFault(removal).what);
+    this.#removingSince.set(offender.publisher, notification);
     return 'pending';
   }
 }

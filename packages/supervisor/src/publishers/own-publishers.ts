@@ -21,7 +21,10 @@ export async function findOwnPublishers(
   return caByPublisher;
 }
 
-/** A handle with a slash cannot publish any more. If it is empty, its directory is another publisher's. */
+/**
+ * A handle with a slash cannot publish any more. If such a publisher is empty, its directory is another
+ * publisher's.
+ */
 export const directoryOwners = ({ publishers }: RepositoryStats): ReadonlySet<string> =>
   new Set(
     Object.keys(publishers).filter((name) => !name.includes('/') || publishers[name]?.objects),

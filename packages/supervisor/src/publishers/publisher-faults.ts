@@ -30,7 +30,7 @@ export interface PublisherProblems {
   readonly restrictions?: ReadonlyMap<string, Restriction>;
 }
 
-/** Long enough for an alert. After that it is a note, so that one slip does not hide other faults. */
+/** Long enough for an alert. After that a removal is a note, so that one mistake does not hide other faults. */
 const removalFaultMs = hourMs;
 const removalNoteMs = 7 * dayMs;
 

@@ -30,8 +30,8 @@ const lastingFailures = 12;
 const recheckMs = minuteMs;
 
 /**
- * Keeps one publisher from harming the others (ADR 37). It reads each new snapshot once, for the
- * watch over growth, the removal of refused objects, and the list of all publishers.
+ * Keeps one publisher from harming the others (ADR 37). It reads each new snapshot once, for the growth
+ * check, the removal of refused objects, and the list of all publishers.
  */
 export class PublisherGuard {
   readonly #context: GuardContext;
@@ -65,7 +65,7 @@ export class PublisherGuard {
     };
   }
 
-  /** Looks until Krill ends. Never rejects. */
+  /** Polls until Krill exits. Never rejects. */
   async run(everyMs: number): Promise<void> {
     if (this.#context.settings.krill.mode === 'third-party') return;
     while (!this.#exitSignal.aborted) {

@@ -26,14 +26,17 @@ import type { Supervision } from '../supervision.ts';
 import { directoryOwners } from './own-publishers.ts';
 
 /** Longer than Krill keeps the record of a withdrawal. */
-const rememberedMs = 2 * dayMs;
+const retentionMs = 2 * dayMs;
 
 interface Observation {
   readonly version: RepositoryVersion;
   readonly stats: RepositoryStats;
   /** From the snapshot. Krill's statistics leave out those that Krill cannot parse. */
   readonly manifests: readonly SnapshotObject[];
-  /** Found after `stats`. */
+  /**
+   * The publishers of this Krill's CAs. They are read after `stats`, so that a new CA is never taken
+   * for a remote publisher.
+   */
   readonly localNames: ReadonlySet<string>;
   readonly refusals: ReadonlyMap<string, string>;
 }
@@ -46,7 +49,7 @@ export function publisherListWriter(
   exitSignal: AbortSignal,
 ) {
   let list: PublisherList | null = null;
-  /** The time of the directory of all CAs changes when one is added or deleted. */
+  /** The mtime of the directory of all CAs. It changes when a CA is added or deleted. */
   let lastCasStamp: number | undefined;
 
   return async ({
@@ -90,7 +93,7 @@ export function publisherListWriter(
     const publishers = [...names.union(formerByName)]
       .toSorted()
       .map(describe)
-      .filter(({ removedAtMs = nowMs }) => nowMs - removedAtMs < rememberedMs);
+      .filter(({ removedAtMs = nowMs }) => nowMs - removedAtMs < retentionMs);
 
     const newList = { ...version, atMs: nowMs, publishers };
     const text = JSON.stringify(newList);
@@ -113,7 +116,7 @@ function originWithoutCa(
 ): Pick<Publisher, 'origin' | 'caDeletedAtMs'> {
   const { origin = 'unknown', caDeletedAtMs = nowMs } = oldEntry ?? {};
   if (origin !== 'local') return { origin: isNoLeftover ? 'remote' : origin };
-  return nowMs - caDeletedAtMs < rememberedMs ? { origin, caDeletedAtMs } : { origin: 'remote' };
+  return nowMs - caDeletedAtMs < retentionMs ? { origin, caDeletedAtMs } : { origin: 'remote' };
 }
 
 function summariseManifests(

@@ -14,8 +14,8 @@ type Krill = Actor &
   Pick<Supervision, 'api'> & { readonly paths: Pick<KrillPaths, 'refusedDeltas'> };
 
 /**
- * With a cache, rpki-client fails on some refused deltas for as long as they are listed. So a session
- * has to end once such an object is gone. The volume keeps that need, because it may outlast a failover.
+ * With a cache, rpki-client fails on some refused deltas for as long as they are listed. So a session has to
+ * end once such an object is gone. That need is recorded on the volume, so that it survives a failover.
  */
 export function refusedDeltas(krill: Krill, signal: AbortSignal) {
   const path = krill.paths.refusedDeltas;
@@ -28,21 +28,22 @@ export function refusedDeltas(krill: Krill, signal: AbortSignal) {
   return {
     /** Call it before their objects are removed. */
     add: async (session: string, publishers: readonly string[]): Promise<void> => {
-      const former = await load();
-      const known = former?.session === session ? former.publishers : [];
-      if (publishers.every((each) => known.includes(each))) return;
-      record = { session, publishers: [...new Set([...known, ...publishers])] };
+      const storedRecord = await load();
+      const knownPublishers = storedRecord?.session === session ? storedRecord.publishers : [];
+      if (publishers.every((each) => knownPublishers.includes(each))) return;
+      record = { session, publishers: [...new Set([...knownPublishers, ...publishers])] };
       // On a full volume, the objects still have to be reported.
-      await writeDurably(path, JSON.stringify(record), { mode: 0o600, signal: signal }).catch(
+      await writeDurably(path, JSON.stringify(record), { mode: 0o600, signal }).catch(
         () => undefined,
       );
     },
     /** @param refused the publishers that still have such objects. @returns null if no session is due */
     drop: async (refused: readonly string[]) => {
-      const due = await load();
-      if (due === null || due.publishers.every((each) => refused.includes(each))) return null;
+      const dueRecord = await load();
+      if (dueRecord === null || dueRecord.publishers.every((each) => refused.includes(each)))
+        return null;
       const because = 'its deltas had objects that validators refuse';
-      const outcome = await leaveSession(krill, { session: due.session, because });
+      const outcome = await leaveSession(krill, { session: dueRecord.session, because });
       if (outcome !== 'left') return outcome;
       signal.throwIfAborted();
       await rm(path, { force: true });

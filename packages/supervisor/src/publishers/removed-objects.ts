@@ -7,8 +7,8 @@ import type { OpenSnapshot } from '@krillmanager/krill-data';
 import type { RefusedObjects } from './find-refused.ts';
 
 /** The last removal of one publisher's objects. */
-export type Removal = RecordOf<typeof isRemoval>;
-const isRemoval = recordOf(() => ({
+export type Removal = RecordOf<typeof removalSchema>;
+const removalSchema = recordOf(() => ({
   publisher: field.text,
   uri: field.text,
   why: field.text,
@@ -20,7 +20,10 @@ const isRemoval = recordOf(() => ({
 }));
 
 const recordName = 'last.json';
-/** A publisher that goes on must not fill the volume with copies. Its newest one always stays. */
+/**
+ * A publisher that keeps publishing such objects must not fill the volume with copies. Its newest copy
+ * always stays.
+ */
 const keptBytes = 256 * mebibyte;
 const keptCount = 100;
 const keptMs = 90 * dayMs;
@@ -36,43 +39,48 @@ export async function keepCopy(
   signal: AbortSignal,
 ): Promise<Removal> {
   const name = directoryOf(publisher);
-  const own = join(directory, name);
-  await mkdir(own, { recursive: true });
-  const temporary = join(own, 'copy.new');
+  const publisherDirectory = join(directory, name);
+  await mkdir(publisherDirectory, { recursive: true });
+  const temporaryPath = join(publisherDirectory, 'copy.new');
   const hash = createHash('sha256');
-  await using file = await open(temporary, 'w', 0o644);
+  await using file = await open(temporaryPath, 'w', 0o644);
   // Each write waits for all bricks, so they are few and large.
-  let parts: Buffer[] = [];
+  let chunks: Buffer[] = [];
   let bytes = 0;
   for (const object of lost) {
-    for await (const part of snapshot.read({ start: object.start, end: object.end + 1 })) {
-      hash.update(part);
-      parts.push(part);
-      bytes += part.length;
+    for await (const chunk of snapshot.read({ start: object.start, end: object.end + 1 })) {
+      hash.update(chunk);
+      chunks.push(chunk);
+      bytes += chunk.length;
       if (bytes < mebibyte) continue;
-      await file.appendFile(Buffer.concat(parts));
-      [parts, bytes] = [[], 0];
+      await file.appendFile(Buffer.concat(chunks));
+      [chunks, bytes] = [[], 0];
     }
   }
-  await file.appendFile(Buffer.concat(parts));
+  await file.appendFile(Buffer.concat(chunks));
   await file.sync();
   signal.throwIfAborted();
   const copy = join(name, `${hash.digest('hex').slice(0, 16)}.xml`);
-  await rename(temporary, join(directory, copy));
+  await rename(temporaryPath, join(directory, copy));
   await file.sync();
-  await dropOldCopies(own, join(directory, copy));
+  await dropOldCopies(publisherDirectory, join(directory, copy));
   return { publisher, uri, why, atMs: Date.now(), removed: lost.length, copy };
 }
 
-async function dropOldCopies(own: string, newest: string): Promise<void> {
-  const paths = (await readdir(own)).filter((name) => name.endsWith('.xml'));
+async function dropOldCopies(publisherDirectory: string, newest: string): Promise<void> {
+  const paths = (await readdir(publisherDirectory)).filter((name) => name.endsWith('.xml'));
   const copies = await Promise.all(
-    paths.map(async (name) => ({ path: join(own, name), ...(await stat(join(own, name))) })),
+    paths.map(async (name) => ({
+      path: join(publisherDirectory, name),
+      ...(await stat(join(publisherDirectory, name))),
+    })),
   );
   let bytes = 0;
-  for (const [at, { path, size }] of copies.toSorted((a, b) => b.mtimeMs - a.mtimeMs).entries()) {
+  for (const [index, { path, size }] of copies
+    .toSorted((a, b) => b.mtimeMs - a.mtimeMs)
+    .entries()) {
     bytes += size;
-    if (path !== newest && (bytes > keptBytes || at >= keptCount)) await rm(path);
+    if (path !== newest && (bytes > keptBytes || index >= keptCount)) await rm(path);
   }
 }
 
@@ -89,17 +97,17 @@ export async function readRemovals(directory: string): Promise<readonly Removal[
     const text = readText(join(directory, name, recordName));
     records.push(await text.then(JSON.parse).catch(() => null));
   }
-  return records.filter(isRemoval);
+  return records.filter(removalSchema);
 }
 
 /** Deletes the old copies of publishers that Krill no longer has. */
 export async function dropFormerPublishers(
   directory: string,
   removals: readonly Removal[],
-  current: object,
+  currentPublishers: object,
 ): Promise<void> {
   for (const { publisher, atMs } of removals) {
-    if (Object.hasOwn(current, publisher) || Date.now() - atMs < keptMs) continue;
+    if (Object.hasOwn(currentPublishers, publisher) || Date.now() - atMs < keptMs) continue;
     await rm(join(directory, directoryOf(publisher)), { recursive: true, force: true });
   }
 }

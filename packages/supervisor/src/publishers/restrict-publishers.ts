@@ -3,13 +3,13 @@ import type { KrillApi, RejectedObject, RepositoryStats } from '@krillmanager/kr
 
 /** Krill refuses each message of this publisher that has an object beyond the limits. */
 export interface Restriction {
-  /** Of its last message, if that was refused. */
+  /** The object for which Krill refused the publisher's last message, if it did. */
   readonly refusal: RejectedObject | undefined;
   /** When the first of its manifests expires. Infinity if it has none. */
   readonly expiryMs: number;
 }
 
-/** Restricts these publishers, and no others. Krill forgets it when it exits. */
+/** Restricts these publishers, and no others. Krill forgets the restrictions when it exits. */
 export async function restrictPublishers(
   api: KrillApi,
   publishers: readonly string[],

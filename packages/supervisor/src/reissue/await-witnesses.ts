@@ -1,3 +1,5 @@
+// A witness is a node that stayed up since Krill last ran. It rules out that Krill's data was reverted,
+// e.g. to a snapshot of the virtual machines.
 import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';

@@ -13,6 +13,7 @@ import { refusalEveryMs } from '../policy.ts';
 import { readVolumeRecord, report } from '../records.ts';
 import type { Supervision } from '../supervision.ts';
 
+/** The wall clock minus the monotonic clock. It changes when the wall clock is stepped. */
 export const clockOffsetMs = (): number => Date.now() - monotonicMs();
 
 /** Null under an agent of an earlier release. */

@@ -8,8 +8,8 @@ export const anchor = 'ta';
 
 /**
  * Lets these CAs issue manifests with numbers above the clock.
- * @param requireClock comes before each use of the clock, and throws if that is in doubt
- * @returns the CAs that have not, with the errors
+ * @param requireClock is called before each use of the clock, and throws if the clock may be wrong
+ * @returns the error of each CA that has failed to reissue
  */
 export type ReissueCas = (
   cas: readonly string[],
@@ -19,19 +19,22 @@ export type ReissueCas = (
 interface Krill extends Pick<Supervision, 'api'> {
   readonly paths: Pick<KrillPaths, 'data'>;
   readonly can: Pick<KrillCapabilities, 'replacesPostdated'>;
-  /** Krill renews a manifest this long before its end. */
+  /** Krill renews a manifest this long before it expires. */
   readonly renewalMs: number;
 }
 
 /** With thousands of CAs, Krill's task takes longer. It still finds each manifest that is due. */
 const timeoutMs = minuteMs;
 
-/** The same for every Krill, by the means with which `restore` prepares older data (docs/adr/0035). */
+/**
+ * Works with and without our patches: it marks the manifests as outdated, as `restore` does for older
+ * data (docs/adr/0035).
+ */
 export const reissueCas =
   ({ paths: { data }, api, can, renewalMs }: Krill, signal: AbortSignal): ReissueCas =>
-  async (all, requireClock) => {
+  async (handles, requireClock) => {
     const errors = new Map<string, unknown>();
-    const cas = all.filter((ca) => ca !== anchor);
+    const cas = handles.filter((ca) => ca !== anchor);
     for (const ca of cas) {
       await requireClock();
       try {
@@ -42,12 +45,12 @@ export const reissueCas =
         errors.set(ca, error);
       }
     }
-    const tasks = [issuingTasks.cas, ...(all.includes(anchor) ? [issuingTasks.anchor] : [])];
-    const late = AbortSignal.timeout(timeoutMs);
+    const tasks = [issuingTasks.cas, ...(handles.includes(anchor) ? [issuingTasks.anchor] : [])];
+    const timeout = AbortSignal.timeout(timeoutMs);
     try {
-      await runTasksNow(data, tasks, AbortSignal.any([signal, late]));
+      await runTasksNow(data, tasks, AbortSignal.any([signal, timeout]));
     } catch (error) {
-      if (late.aborted) return errors;
+      if (timeout.aborted) return errors;
       throw error;
     }
     for (const ca of cas) {

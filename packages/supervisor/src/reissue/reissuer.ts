@@ -31,27 +31,29 @@ const toleratedMs = minuteMs;
  * refuse the first round.
  */
 const repeatAfterMs = 5 * minuteMs + 10_000;
-/** An older order says nothing about the clock. */
+/** An operator's order to reissue confirms that the clock is right, but only for this long. */
 const confirmsForMs = 5 * minuteMs;
 
 const retriesPerPoll = 5;
 
 interface Krill extends Pick<Supervision, 'paths' | 'api' | 'log'> {
-  /** It has its own repository. */
+  /** Krill has its own repository. */
   readonly publishes: boolean;
   readonly reissue: ReissueCas;
 }
 
 interface Round {
-  readonly left: Set<string>;
+  readonly remainingCas: Set<string>;
   readonly isRepeat: boolean;
-  /** Monotonic. */
+  /** When the next batch of CAs is due, by the monotonic clock. */
   dueMs: number;
 }
 
 /**
- * Lets all CAs reissue after Krill's data or the clock may have gone back (docs/adr/0035). It signs
- * nothing while the clock is in doubt. The next Krill begins an interrupted reissue again.
+ * Lets all CAs reissue after Krill's data or the clock may have gone back (docs/adr/0035). A round reissues
+ * each CA once, and is repeated after `repeatAfterMs`. An order is an operator's `krillmanager reissue`.
+ *
+ * Invariant: nothing is signed while the clock may be wrong. The next Krill restarts an interrupted reissue.
  */
 export class Reissuer {
   readonly #krill: Krill;
@@ -61,22 +63,22 @@ export class Reissuer {
   #round: Round | null = null;
   /** The last order that was seen, and the clock that it has confirmed. */
   #order: { readonly id: string; readonly offsetMs: number | null } | null = null;
-  /** These are tried at each check, beside the round. */
-  readonly #failed = new Set<string>();
+  /** The CAs whose reissue has failed. They are retried at each poll, beside the round. */
+  readonly #failedCas = new Set<string>();
   /** The session that Krill was told to leave, as long as it has not answered. */
-  #leaving: string | null = null;
+  #sessionToLeave: string | null = null;
   #aheadMs = 0;
-  #isInDoubt = false;
+  #isClockUntrusted = false;
   #isOverBudget = false;
   #failure: { readonly why: string; readonly times: number } | null = null;
 
-  /** @param over aborts when Krill has exited */
+  /** @param signal aborts when Krill has exited */
   constructor(krill: Krill, signal: AbortSignal) {
     this.#krill = krill;
     this.#signal = signal;
   }
 
-  /** Until Krill ends. Never rejects. */
+  /** Polls until Krill exits. Never rejects. */
   async run(everyMs: number): Promise<void> {
     while (!this.#signal.aborted) {
       await this.poll();
@@ -97,13 +99,14 @@ export class Reissuer {
     const { because } = this.#record;
     if (because === null) return { faults: [], notes: [] };
     if (this.#isOverBudget) return { faults: [budgetFault('session-reset')], notes: [] };
-    if (this.#isInDoubt) return describeDoubt(because, this.#explain(because), this.#aheadMs);
+    if (this.#isClockUntrusted)
+      return describeClockWait(because, this.#explain(because), this.#aheadMs);
     const { why = '', times = 0 } = this.#failure ?? {};
-    const left = this.#round?.isRepeat === false ? this.#round.left.size : 0;
+    const backlog = this.#round?.isRepeat === false ? this.#round.remainingCas.size : 0;
     return {
       faults:
         times < lateChecks ? [] : [fault('reissue-fails', why, 'see "krillmanager logs krill"')],
-      notes: left === 0 ? [] : [`Krill reissues its manifests: ${count(left, 'CA')} to go`],
+      notes: backlog === 0 ? [] : [`Krill reissues its manifests: ${count(backlog, 'CA')} to go`],
     };
   }
 
@@ -114,7 +117,7 @@ export class Reissuer {
     const stats = publishes ? await api.repositoryStats() : null;
     const serialAheadMs = stats === null ? 0 : Date.parse(stats.last_update) - Date.now();
     this.#aheadMs = Math.max(serialAheadMs, (await readSchedulersTime(paths.data)) - Date.now());
-    if (this.#aheadMs > toleratedMs) await this.#demand('clock');
+    if (this.#aheadMs > toleratedMs) await this.#requireReissue('clock');
     const { because } = this.#record;
     if (because === null) {
       this.#failure = null;
@@ -123,7 +126,7 @@ export class Reissuer {
     const isTrusted = await this.#trustsClock();
     const isDue = stats !== null && this.#needsSession(isTrusted, serialAheadMs);
     if (isDue && !(await this.#beginSession(stats.session, because))) return;
-    [this.#leaving, this.#isOverBudget] = [null, false];
+    [this.#sessionToLeave, this.#isOverBudget] = [null, false];
     if (isTrusted) await this.#advanceRound(because, nowMs);
   }
 
@@ -135,7 +138,7 @@ export class Reissuer {
         `reissuing all manifests: ${this.#explain(because)}`,
       );
       if (this.#aheadMs > toleratedMs) await advanceTasks(paths.data, this.#aheadMs, Date.now());
-      this.#round = { left: await this.#listCas(), isRepeat: false, dueMs: nowMs };
+      this.#round = { remainingCas: await this.#listCas(), isRepeat: false, dueMs: nowMs };
     }
     await this.#continueRound(this.#round, nowMs);
   }
@@ -148,14 +151,14 @@ export class Reissuer {
   }
 
   /**
-   * It comes before the reissue. A Krill without our patches may lose files if it makes a serial at the
-   * same moment, and the serials of the reissue replace them.
+   * The new session comes before the reissue. A Krill without our patches may lose files if it makes a
+   * serial at the same moment, and the serials of the reissue replace them.
    * @returns whether it has begun
    */
   async #beginSession(current: string, because: Reason): Promise<boolean> {
-    this.#leaving ??= current;
+    this.#sessionToLeave ??= current;
     const end = {
-      session: this.#leaving,
+      session: this.#sessionToLeave,
       because: this.#explain(because),
       isOrdered: this.#isOrdered,
     };
@@ -178,37 +181,38 @@ export class Reissuer {
       () => null,
     );
     if (order === null || order.id === (this.#order?.id ?? this.#record.order)) return;
-    await this.#demand('order');
-    const confirms = Math.abs(Date.now() - order.atMs) < confirmsForMs;
-    this.#order = { id: order.id, offsetMs: confirms ? clockOffsetMs() : null };
+    await this.#requireReissue('order');
+    const confirmsClock = Math.abs(Date.now() - order.atMs) < confirmsForMs;
+    this.#order = { id: order.id, offsetMs: confirmsClock ? clockOffsetMs() : null };
   }
 
-  async #demand(because: Reason): Promise<void> {
+  async #requireReissue(because: Reason): Promise<void> {
     this.#round = null;
     await this.#store({ because });
   }
 
   async #trustsClock(): Promise<boolean> {
-    const confirmed = this.#order?.offsetMs ?? null;
-    const isConfirmed = confirmed !== null && !hasClockJumped(clockOffsetMs(), confirmed);
-    this.#isInDoubt = !isConfirmed && !(await isSynchronised(this.#krill.paths));
-    return !this.#isInDoubt;
+    const confirmedOffsetMs = this.#order?.offsetMs ?? null;
+    const isConfirmed =
+      confirmedOffsetMs !== null && !hasClockJumped(clockOffsetMs(), confirmedOffsetMs);
+    this.#isClockUntrusted = !isConfirmed && !(await isSynchronised(this.#krill.paths));
+    return !this.#isClockUntrusted;
   }
 
   async #continueRound(round: Round, nowMs: number): Promise<void> {
     const [current, beganMs] = [await this.#listCas(), performance.now()];
-    const due = nowMs < round.dueMs ? [] : [...round.left].slice(0, reissuePace.cas);
-    const turn = new Set([...due, ...[...this.#failed].slice(0, retriesPerPoll)]);
-    const errors = await this.#reissue([...turn.intersection(current)], round);
-    for (const ca of due) round.left.delete(ca);
-    for (const ca of turn) this.#failed.delete(ca);
-    for (const ca of errors.keys()) this.#failed.add(ca);
-    if (due.length > 0) round.dueMs = nowMs + reissuePace.everyMs;
+    const dueCas = nowMs < round.dueMs ? [] : [...round.remainingCas].slice(0, reissuePace.cas);
+    const batch = new Set([...dueCas, ...[...this.#failedCas].slice(0, retriesPerPoll)]);
+    const errors = await this.#reissue([...batch.intersection(current)], round);
+    for (const ca of dueCas) round.remainingCas.delete(ca);
+    for (const ca of batch) this.#failedCas.delete(ca);
+    for (const ca of errors.keys()) this.#failedCas.add(ca);
+    if (dueCas.length > 0) round.dueMs = nowMs + reissuePace.everyMs;
     if (this.#order !== null) await this.#store({ order: this.#order.id });
-    if (round.left.size === 0 && !round.isRepeat) {
+    if (round.remainingCas.size === 0 && !round.isRepeat) {
       const dueMs = nowMs + (performance.now() - beganMs) + repeatAfterMs;
-      this.#round = { left: current, isRepeat: true, dueMs };
-    } else if (round.left.size + this.#failed.size === 0) {
+      this.#round = { remainingCas: current, isRepeat: true, dueMs };
+    } else if (round.remainingCas.size + this.#failedCas.size === 0) {
       await this.#store({ because: null, doubt: undefined });
       this.#round = null;
       this.#krill.log('all manifests are reissued');
@@ -251,7 +255,7 @@ const reasons: Readonly<Record<Reason, string>> = {
 };
 
 /** A reboot is no fault, because it is seldom a revert. */
-function describeDoubt(because: Reason, reason: string, aheadMs: number): Reissuer['findings'] {
+function describeClockWait(because: Reason, reason: string, aheadMs: number): Reissuer['findings'] {
   const why =
     aheadMs > toleratedMs ? `the clock is ${durationText(aheadMs)} behind Krill's data` : reason;
   const what = `a reissue of all manifests is due, because ${why}. It waits for a synchronised clock`;

@@ -17,7 +17,7 @@ import type { Supervision } from '../supervision.ts';
 
 export type Repairer = Pick<Supervision, 'paths' | 'api' | 'log'>;
 
-/** A repair is two calls, and the child has no certificate between them. So it is stored first. */
+/** A repair is two calls, and the child has no certificate between them. So the repair is recorded first. */
 type Repair = RecordOf<typeof repairSchema>;
 const repairSchema = recordOf(() => ({
   ca: field.text,
@@ -37,8 +37,9 @@ export interface RepairObstacle {
 const rollKey = 'let the child do a key rollover';
 
 /**
- * Gives a child its lost certificate back. If it has one, makes Krill forget the suspended one: only
- * the removal of the child does that, and only an import certifies the same key again.
+ * Gives a child its lost certificate back. If the child still has its certificate, this makes Krill
+ * forget the suspended one: only the removal of the child does that, and only an import certifies the
+ * same key again.
  * @returns null if nothing is in the way
  */
 export async function repairChild(
@@ -56,23 +57,23 @@ export async function repairChild(
     return { why: 'automatic actions are paused', todo: 'run "krillmanager resume"' };
   // This repair must not overwrite the record of one that has failed.
   await resumeRepair(krill);
-  // The operator may have suspended it just now.
+  // The operator may have suspended the child just now.
   if ((await api.child(ca, child)).state !== 'active') return null;
   const repair = { ca, child, exported: isLost ? null : await api.exportChild(ca, child) };
   await writeDurably(paths.childRepair, JSON.stringify(repair), { mode: 0o600, signal });
   try {
     await (isLost ? api.suspendChild(ca, child, true) : api.removeChild(ca, child));
   } catch (error) {
-    // The operator has removed it just now, so it must not come back.
+    // The operator has removed the child just now, so it must not come back.
     if (messageOf(error).includes('ca-child-unknown')) await rm(paths.childRepair);
     throw error;
   }
   await secondCall(krill, repair);
   await rm(paths.childRepair);
-  const done = isLost ? 'has its lost certificate back' : 'is imported anew';
+  const outcome = isLost ? 'has its lost certificate back' : 'is imported anew';
   actions.record(
     'child-repair',
-    `child ${child} of CA ${ca} ${done}, because it was suspended once`,
+    `child ${child} of CA ${ca} ${outcome}, because it was suspended once`,
   );
   return null;
 }
@@ -103,10 +104,10 @@ export async function resumeRepair(krill: Repairer): Promise<void> {
 
 /** With such a suspended certificate, an unsuspension would revoke the key for good. */
 async function checkUnsuspend({ api }: Repairer, ca: string, stale: StaleSuspension) {
-  const { entitled_resources: entitled } = await api.child(ca, stale.child);
+  const { entitled_resources: entitlement } = await api.child(ca, stale.child);
   const isUsable = stale.certificates.every(
     ({ resources, expiresMs }) =>
-      containsResources(entitled, resources) && expiresMs > Date.now() + 2 * dayMs,
+      containsResources(entitlement, resources) && expiresMs > Date.now() + 2 * dayMs,
   );
   const why = 'the one that Krill has kept expires, or has resources that the child has returned';
   return isUsable ? null : { why, todo: rollKey };
@@ -121,8 +122,8 @@ async function checkImport(
   if (classes !== 1) return { why: 'the CA has several resource classes', todo: rollKey };
   if (keys !== 1) return { why: 'the child has two keys', todo: 'let it finish its key rollover' };
   const { resources } = await api.ca(ca);
-  const { entitled_resources: entitled } = await api.child(ca, child);
-  if (resourcesText(entitled) !== '' && containsResources(resources, entitled)) return null;
+  const { entitled_resources: entitlement } = await api.child(ca, child);
+  if (resourcesText(entitlement) !== '' && containsResources(resources, entitlement)) return null;
   return {
     why: 'the child is entitled to no resources, or to some that the CA does not hold',
     todo: `correct them with "krillc children update --ca ${ca} --child ${child}"`,

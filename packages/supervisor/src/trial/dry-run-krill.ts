@@ -11,8 +11,8 @@ import { exerciseKrill } from './exercise-krill.ts';
 import { scratchKeys, withScratchKrill } from './scratch-krill.ts';
 
 /**
- * Starts Krill on a copy of data. Each CA must load, and those that publish in this Krill publish.
- * The caller keeps it from the network, because it would talk to the real parents.
+ * Starts Krill on a copy of data. Each CA must load, and those that publish in this Krill publish. The
+ * caller keeps this Krill off the network, because it would talk to the real parents.
  * @param exercises see `exerciseKrill`
  */
 export async function dryRunKrill(
@@ -21,12 +21,12 @@ export async function dryRunKrill(
   exercises = false,
 ): Promise<DryRun> {
   // Another version of Krill may refuse the operator's keys. Signers and logins are out of reach.
-  const tried = Object.entries(exercises ? (settings.krill.settings ?? {}) : {}).filter(
+  const testedEntries = Object.entries(exercises ? (settings.krill.settings ?? {}) : {}).filter(
     ([key]) => !/^auth_|signers?$|^rrdp_delta_interval/.test(key),
   );
-  const own = { settings: Object.fromEntries(tried), bgp: false };
-  const plain = { ...settings, krill: { ...settings.krill, ...own } };
-  const keys: KrillKeys = { ...scratchKeys(plain, { data, work }), log_level: 'warn' };
+  const overrides = { settings: Object.fromEntries(testedEntries), bgp: false };
+  const testSettings = { ...settings, krill: { ...settings.krill, ...overrides } };
+  const keys: KrillKeys = { ...scratchKeys(testSettings, { data, work }), log_level: 'warn' };
   await adoptRepository(data, AbortSignal.timeout(hourMs), join(data, 'repo'));
   let lastError: string | undefined;
   const onLine = (line: string): void => {
@@ -34,12 +34,12 @@ export async function dryRunKrill(
   };
   const tryAll = async (api: KrillApi, signal: AbortSignal): Promise<DryRun> => {
     const address = String(keys['service_uri']);
-    const { publishing, warnings } = await tryCas(await listCas(data), api, address);
+    const { publishing: publishingCas, warnings } = await tryCas(await listCas(data), api, address);
     if (settings.krill.mode === 'repository') await tryRepository(api);
     if (settings.krill.mode === 'testbed')
       await keepTrustAnchor({ paths: { trustAnchor }, api, signal });
     if (!exercises) return { refusal: null, warnings };
-    const withRoa = await exerciseKrill({ paths: { data }, api }, settings, publishing, signal);
+    const withRoa = await exerciseKrill({ paths: { data }, api }, settings, publishingCas, signal);
     return { refusal: null, warnings, withRoa };
   };
   const outcome = await withScratchKrill({ keys, work, timeoutMs: hourMs, onLine }, tryAll);
@@ -48,7 +48,7 @@ export async function dryRunKrill(
   return { refusal: exit === null ? failure : `it exits: ${lastError ?? exit}`, warnings: [] };
 }
 
-/** In the other modes, the CAs try it. */
+/** In the other modes, the CAs test the repository when they publish. */
 const tryRepository = (api: KrillApi) =>
   withErrorContext(
     'its repository does not load',
@@ -56,21 +56,21 @@ const tryRepository = (api: KrillApi) =>
   );
 
 async function tryCas(cas: readonly string[], api: KrillApi, address: string) {
-  const publishing: string[] = [];
+  const publishingCas: string[] = [];
   for (const ca of cas) {
     const info = await withErrorContext(`CA ${ca} does not load`, api.ca(ca));
     if (info.repo_info === null) continue;
     const { contact } = await api.repository(ca);
     if (!contact.server_info.service_uri.startsWith(address)) continue;
-    publishing.push(ca);
+    publishingCas.push(ca);
     await api.sync(ca, 'repo');
   }
   const warnings: string[] = [];
-  for (const ca of publishing) {
+  for (const ca of publishingCas) {
     const why = await whyNotPublished(ca, api);
     if (why !== null) warnings.push(`CA ${ca} does not publish: ${why}`);
   }
-  return { publishing, warnings };
+  return { publishing: publishingCas, warnings };
 }
 
 /** Krill does one task at a time, and may first renew the manifests of all CAs. */
@@ -82,7 +82,7 @@ async function whyNotPublished(ca: string, api: KrillApi): Promise<string | null
   }
 }
 
-/** The main function of a rehearsal's container. It reads the settings, and prints the result. */
+/** The main function of a dry run's container. It reads the settings, and prints the result. */
 export async function dryRunCommand(argv: readonly string[]): Promise<number> {
   const settings = (await json(process.stdin)) as ClusterSettings;
   const result = await dryRunKrill(settings, dryRunPaths, argv.includes('exercise'));

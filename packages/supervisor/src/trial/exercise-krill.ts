@@ -27,7 +27,7 @@ interface Krill {
 }
 
 /**
- * Asks of another version of Krill what the supervisor asks every day. It changes the data.
+ * Makes the supervisor's everyday calls to another version of Krill. They change its data.
  * @param publishing the CAs that publish in this Krill
  * @returns the CA that has got a ROA; null if none can sign one here
  * @throws Error that names the step
@@ -59,12 +59,14 @@ export async function exerciseKrill(
       const endMs = performance.now() + timeoutMs;
       while (await isOutdated(paths.data, ca, renewalMs)) {
         if (performance.now() > endMs) throw new Error('Krill does not renew it');
-        await pause(restsAfterMs, undefined, { signal });
+        await pause(idleAfterMs, undefined, { signal });
       }
     });
     // A private AS number, so the CA does not have this ROA yet.
-    const added = [{ asn: randomInt(4_200_000_000, 4_294_967_295), prefix, max_length: length }];
-    await step(`adding a ROA to CA ${ca}`, () => api.updateRoas(ca, { added, removed: [] }));
+    const newRoas = [{ asn: randomInt(4_200_000_000, 4_294_967_295), prefix, max_length: length }];
+    await step(`adding a ROA to CA ${ca}`, () =>
+      api.updateRoas(ca, { added: newRoas, removed: [] }),
+    );
   }
   if (publishes) await step('publishing', () => awaitSnapshot(krill, signal));
   return signer?.ca ?? null;
@@ -84,23 +86,24 @@ async function findSigner(api: KrillApi, cas: readonly string[]) {
   return null;
 }
 
-/** Krill looks for new tasks twice a second. */
-const restsAfterMs = 3000;
+/** Krill polls for new tasks twice a second. */
+const idleAfterMs = 3000;
 
 /** Waits until Krill has no change left to publish, and reads its snapshot. */
 async function awaitSnapshot({ api, paths }: Krill, signal: AbortSignal): Promise<void> {
   const endMs = performance.now() + timeoutMs;
-  for (let before = ''; ; await pause(restsAfterMs, undefined, { signal })) {
-    const now = await readPublication(api, paths);
-    if (now === null || Number.isNaN(now.recordedMs)) throw new Error('/stats/repo is not known');
+  for (let previousVersion = ''; ; await pause(idleAfterMs, undefined, { signal })) {
+    const publication = await readPublication(api, paths);
+    if (publication === null || Number.isNaN(publication.recordedMs))
+      throw new Error('/stats/repo is not known');
     // The statistics also count objects that wait for the next serial.
     const isBusy = (await readPendingPublishing(paths.data)).some(
       ({ dueMs, kind }) => dueMs < Date.now() || kind === 'update_rrdp_if_needed',
     );
-    const version = JSON.stringify(now);
-    if (!isBusy && !isUnwritten(now) && version === before) break;
+    const version = JSON.stringify(publication);
+    if (!isBusy && !isUnwritten(publication) && version === previousVersion) break;
     if (performance.now() > endMs) throw new Error('Krill does not write its RRDP files');
-    before = version;
+    previousVersion = version;
   }
   await using snapshot = await openSnapshot(paths.data, (await readNotification(paths.data)) ?? '');
   const { publishers } = await api.repositoryStats();

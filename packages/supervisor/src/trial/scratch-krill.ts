@@ -17,13 +17,13 @@ export function scratchKeys(
   secrets: KrillKeys = {},
 ): KrillKeys {
   const paths = { data, socket: socketIn(work), pid: join(work, 'pid') };
-  const given = { paths, adminToken: 'unused', secrets, secondsBetweenSerials: 0 };
+  const parameters = { paths, adminToken: 'unused', secrets, secondsBetweenSerials: 0 };
   const {
     benchmark: _b,
     rfc8181_log_dir: _p,
     rfc6492_log_dir: _q,
     ...keys
-  } = krillKeys(settings, given);
+  } = krillKeys(settings, parameters);
   return { ...keys, ip: '127.0.0.1', port: 0, https_mode: 'disable', bgp_riswhois_enabled: false };
 }
 
@@ -56,12 +56,12 @@ export async function withScratchKrill<T>(
   const signal = AbortSignal.any([stop.signal, AbortSignal.timeout(timeoutMs)]);
   const api = krillApi(overSocket(socketIn(work), timeoutMs, 512 * mebibyte));
   try {
-    const used = awaitAnswer(api.health, signal).then(() => use(api, signal));
-    return { value: await unlessAborted(signal, used) };
+    const result = awaitAnswer(api.health, signal).then(() => use(api, signal));
+    return { value: await unlessAborted(signal, result) };
   } catch (error) {
     // A call fails a moment before Krill's exit is known.
-    const ended = await Promise.race([krill.ended, pause(1000, null)]);
-    return { failure: messageOf(error), exit: ended?.how ?? null };
+    const exit = await Promise.race([krill.ended, pause(1000, null)]);
+    return { failure: messageOf(error), exit: exit?.how ?? null };
   } finally {
     krill.kill();
     await krill.ended;

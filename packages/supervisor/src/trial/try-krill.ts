@@ -15,7 +15,7 @@ import { scratchKeys, withScratchKrill } from './scratch-krill.ts';
 const noLogins =
   'this Krill was built without logins (its feature "multi-user"), as that of the quickstart is. Install a release from "scripts/build"';
 
-/** Krill asks an HSM again for 30 s. */
+/** Krill retries an HSM for 30 s. */
 const trialMs = 90_000;
 
 interface TrialDirectories {
@@ -34,14 +34,14 @@ export async function tryKrill(trial: KrillTrial, { work, kept }: TrialDirectori
   const data = join(work, 'data');
   await mkdir(data);
   await cp(kept, data, { recursive: true });
-  const known = await countSigners(data);
+  const signerCount = await countSigners(data);
   const refusal = await runKrill(trial, secrets, work);
   // With logins, Krill's message would name further values of auth_type.
   if (refusal?.includes('expected "admin-token", found')) return noLogins;
   if (refusal !== null) {
     return secretValues(secrets).reduce((text, each) => text.replaceAll(each, '[secret]'), refusal);
   }
-  if ((await countSigners(data)) === known) return null;
+  if ((await countSigners(data)) === signerCount) return null;
   if (!trial.isFirst) return 'its signer does not have the keys that the first node has made';
   for (const name of ['keys', 'signers']) {
     await orWhenMissing(undefined, cp(join(data, name), join(kept, name), { recursive: true }));
@@ -73,10 +73,12 @@ async function runKrill({ settings }: KrillTrial, secrets: KrillKeys, work: stri
     return (
       errors.at(-1) ?? (outcome.exit === null ? outcome.failure : `it has exited: ${outcome.exit}`)
     );
-  const unready = signersOf(keys).find(
+  const unreadySigner = signersOf(keys).find(
     ({ name }) => !log.some((line) => line.includes(`Signer '${name}' is ready for use`)),
   );
-  return unready ? `the signer "${unready['name']}" is not ready: ${errors[0] ?? noAnswer}` : null;
+  return unreadySigner
+    ? `the signer "${unreadySigner['name']}" is not ready: ${errors[0] ?? noAnswer}`
+    : null;
 }
 
 const noAnswer = 'its library, slot or server was not found';
@@ -86,18 +88,18 @@ const signersOf = ({ signers }: KrillKeys): readonly KrillKeys[] =>
 
 const ownSigner = { name: 'signer of this trial', type: 'OpenSSL' };
 
-/** It asks no server but its signers. */
+/** The configuration of a trial, in which Krill contacts no server but its signers. */
 function forTrial({ testbed: _t, ...keys }: KrillKeys): KrillKeys {
   const signers = signersOf(keys);
   const names = signers.map(({ name }) => name);
   // The CA's key must not stay in an HSM. If the operator's choice is wrong, Krill has to say so.
   const isChosen = names.includes(keys['default_signer'] ?? (names.length === 1 && names[0]));
-  const software = signers.find(({ type }) => /^openssl$/i.test(String(type)));
+  const softwareSigner = signers.find(({ type }) => /^openssl$/i.test(String(type)));
   return {
     ...keys,
     ...(isChosen && {
-      signers: software ? signers : [...signers, ownSigner],
-      default_signer: (software ?? ownSigner)['name'],
+      signers: softwareSigner ? signers : [...signers, ownSigner],
+      default_signer: (softwareSigner ?? ownSigner)['name'],
     }),
     log_level: 'info',
   };

@@ -1,8 +1,8 @@
 /*
  * An unpatched Krill runs one task at a time, the one that has been due longest. Nothing ends its wait
  * for a silent server, and a shorter timeout would break a slow one. But the other tasks for that
- * server can be kept in the near future. Then all else runs after one timeout, not after one for each CA.
- * No task is dropped, and they keep their order.
+ * server can be postponed a little, again and again. Then all other tasks run after one timeout, not
+ * after one for each CA. No task is dropped, and they keep their order.
  */
 import { postponeTasks, readExchange, readPending } from '@krillmanager/krill-data';
 import { type Actor, actionsOf } from '../actions.ts';
@@ -17,7 +17,7 @@ import {
 const minLeadMs = 15_000;
 const maxLeadMs = 45_000;
 
-/** A host may be both, and only one of its services may be silent. */
+/** A host may be both a parent and a repository, and only one of its services may be silent. */
 const serverOf = ({ parent, host }: Remote): string =>
   `the ${parent === undefined ? 'repository' : 'parent'} at ${host}`;
 
@@ -25,7 +25,7 @@ const serverOf = ({ parent, host }: Remote): string =>
 export function exchangePostponer(krill: ExchangingKrill & Actor, signal: AbortSignal) {
   const { data } = krill.paths;
   const findWaits = waitFinder(krill);
-  /** By the kind of task, for the present wait. */
+  /** The server that each kind of task contacts. Cached during the current wait. */
   const servers = new Map<string, string | null>();
   let loggedTask = '';
 

@@ -18,10 +18,10 @@ import type { Supervision } from '../supervision.ts';
 import { followManifests } from './same-second.ts';
 
 interface Krill extends Pick<Supervision, 'paths' | 'api' | 'log'> {
-  /** It has its own repository. */
+  /** Krill has its own repository. */
   readonly publishes: boolean;
   readonly can: KrillCapabilities;
-  /** Krill renews a manifest this long before its end. */
+  /** Krill renews a manifest this long before it expires. */
   readonly renewalMs: number;
 }
 
@@ -36,7 +36,7 @@ export class UnpatchedWorkarounds {
   #repeated = new Set<string>();
   #failure: { readonly why: string; readonly times: number } | null = null;
 
-  /** @param over aborts when Krill has exited, or the locks may be lost */
+  /** @param signal aborts when Krill has exited, or the locks may be lost */
   constructor(krill: Krill, signal: AbortSignal) {
     this.#krill = krill;
     this.#signal = signal;
@@ -58,9 +58,9 @@ export class UnpatchedWorkarounds {
   get findings(): { readonly faults: readonly Fault[]; readonly notes: readonly string[] } {
     const { why = '', times = 0 } = this.#failure ?? {};
     const what = `the supervisor cannot check Krill for the faults that patches prevent: ${why}`;
-    const unchecked = fault('krill-unchecked', what, 'see "krillmanager logs krill"');
+    const checkFault = fault('krill-unchecked', what, 'see "krillmanager logs krill"');
     return {
-      faults: times < lastingFailures ? [] : [unchecked],
+      faults: times < lastingFailures ? [] : [checkFault],
       notes: capabilityNotes(this.#krill.can),
     };
   }
@@ -78,16 +78,18 @@ export class UnpatchedWorkarounds {
     const publishers = [...this.#repeated].map(
       (uri) => uri.slice(stats.rsync_base.length).split('/')[0],
     );
-    const all = await api.cas();
-    const own = await findOwnPublishers(api, stats);
-    const cas = [...own].filter(([name]) => publishers.includes(name)).map(([, ca]) => ca);
+    const allCas = await api.cas();
+    const caByPublisher = await findOwnPublishers(api, stats);
+    const cas = [...caByPublisher]
+      .filter(([name]) => publishers.includes(name))
+      .map(([, ca]) => ca);
     for (const ca of cas) {
       log(`CA ${ca} reissues its manifest, because it may have the date of the one before`);
       await outdateManifests(paths.data, ca, { least: 0, renewalMs }, this.#signal);
     }
     this.#repeated.clear();
     // The task reads all CAs, and nothing is published meanwhile. It runs every five minutes anyway.
-    if (cas.length === 0 || all.length > reissuePace.cas) return;
+    if (cas.length === 0 || allCas.length > reissuePace.cas) return;
     const stopSignal = AbortSignal.any([this.#signal, AbortSignal.timeout(minuteMs)]);
     await runTasksNow(paths.data, [issuingTasks.cas], stopSignal);
   }

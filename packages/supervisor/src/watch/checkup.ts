@@ -45,7 +45,7 @@ export function checkup(krill: CheckedKrill, startedMs: number) {
       await ifAnswered(publishAgain(krill, unwritten, startedMs));
     // Krill repeats some failed exchanges only after hours.
     if (issueKeys.some((key) => streakOf(key) === lastingChecks / 2))
-      for (const whom of ['parent', 'repo'] as const) await ifAnswered(api.syncAll(whom));
+      for (const side of ['parent', 'repo'] as const) await ifAnswered(api.syncAll(side));
   };
 
   return async (): Promise<readonly Fault[] | null> => {
@@ -113,8 +113,8 @@ async function publishAgain(
 }
 
 /**
- * A Krill writes only versions that it recorded itself, and a large one takes minutes. A version
- * from an earlier Krill is published at the second check. One of this Krill is published only once
+ * A Krill writes only versions that it recorded itself, and a large one takes minutes. A version from
+ * an earlier Krill is republished at the second check. A version of this Krill is published only once
  * it has certainly failed.
  */
 const isAbandoned = ({ recordedMs }: Publication, checks: number, startedMs: number): boolean =>

@@ -7,8 +7,7 @@ import { maxStallMs, progressEveryMs } from '../policy.ts';
 import { replaceRecord } from '../records.ts';
 
 /**
- * Reports the progress of a starting Krill to the agent, until Krill answers or ends. Never
- * rejects.
+ * Reports the progress of a starting Krill to the agent, until Krill answers or exits. Never rejects.
  * @param describe if its text changes, Krill has made progress
  * @returns a signal that aborts if Krill makes no progress for long
  */
@@ -18,17 +17,17 @@ export function followStart(
   signal: AbortSignal,
   timeoutMs = maxStallMs,
 ): AbortSignal {
-  const stuck = new AbortController();
+  const stall = new AbortController();
   const follow = async (): Promise<void> => {
-    let last = '';
-    let movedAt = performance.now();
+    let lastProgress = '';
+    let progressedAt = performance.now();
     while (!signal.aborted) {
       // The volume may be silent, and this process may be ending.
-      const done = await describe().catch(() => last);
-      if (done !== last) movedAt = performance.now();
-      last = done;
-      if (performance.now() - movedAt >= timeoutMs) {
-        stuck.abort(new Error(`it has done nothing for ${timeoutMs / 1000} s (${done})`));
+      const done = await describe().catch(() => lastProgress);
+      if (done !== lastProgress) progressedAt = performance.now();
+      lastProgress = done;
+      if (performance.now() - progressedAt >= timeoutMs) {
+        stall.abort(new Error(`it has done nothing for ${timeoutMs / 1000} s (${done})`));
         break;
       }
       await replaceRecord(start, { done, atMs: Date.now() }).catch(() => undefined);
@@ -37,7 +36,7 @@ export function followStart(
     await rm(start, { force: true }).catch(() => undefined);
   };
   void follow();
-  return stuck.signal;
+  return stall.signal;
 }
 
 /** The unit in which the kernel reports CPU time. */
@@ -46,7 +45,7 @@ const megabyte = 1_000_000;
 
 /**
  * The progress in words. A change of the text means that Krill has made progress.
- * @throws Error if the process has ended
+ * @throws Error if the process has exited
  */
 export async function describeStart(pid: number, proc = '/proc'): Promise<string> {
   const work = await workOf(pid, proc);
@@ -62,20 +61,20 @@ async function workOf(pid: number, proc = '/proc'): Promise<readonly string[]> {
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const seconds = (Number(fields[11]) + Number(fields[12])) / ticksPerSecond;
   // A multiple of ten, because even a waiting Krill uses a second now and then.
-  const tens = 10 * Math.floor(seconds / 10);
+  const roundedSeconds = 10 * Math.floor(seconds / 10);
   const megabytes = (name: string): number =>
     Math.floor(Number(new RegExp(`^${name}: (\\d+)$`, 'm').exec(io)?.[1]) / megabyte);
   return [
     `${megabytes('rchar')} MB read`,
     `${megabytes('wchar')} MB written`,
-    `${tens} s of CPU time`,
+    `${roundedSeconds} s of CPU time`,
   ].filter((count) => !count.startsWith('0 '));
 }
 
 /** The same for a Krill that creates a test bed with this many CAs. */
 export async function describeTestbed(pid: number, data: string, cas: number): Promise<string> {
   // One more CA is the parent of the others.
-  const made = await listCas(data).catch(() => []);
-  const done = Math.max(0, made.length - 1);
+  const createdCas = await listCas(data).catch(() => []);
+  const done = Math.max(0, createdCas.length - 1);
   return [`Krill makes its test bed: ${done} of ${cas} CAs`, ...(await workOf(pid))].join(', ');
 }

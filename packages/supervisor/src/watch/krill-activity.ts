@@ -15,7 +15,7 @@ export interface Activity {
 
 const byPrecedence = ['running', 'storage', 'asleep', 'stopped'] as const;
 
-/** @throws Error if the process has ended */
+/** @throws Error if the process has exited */
 export async function readActivity(pid: number, proc = '/proc'): Promise<Activity> {
   const tasks = `${proc}/${pid}/task`;
   const threads = await Promise.all(

@@ -27,9 +27,9 @@ export async function readPublication(
   const stats = await ifAnswered(api.repositoryStats());
   // The volume hangs more often than Krill. So the file is read only if Krill answers.
   if (stats === null) return null;
-  // It is read from the volume, not from Krill: with restored data, Krill may write and read a place
-  // that no service uses. A version that is written in between is newer than the recorded one, which
-  // is no fault.
+  // The notification is read from the volume, not from Krill: with restored data, Krill may use a
+  // directory that no service uses. A version that is written in between is newer than the recorded
+  // one, which is no fault.
   const notification = await readNotification(data);
   const { session, serial, last_update: recordedAt } = stats;
   return {
@@ -50,32 +50,36 @@ const soonMs = 2000;
  * Changes that Krill accepted and has not published yet, by the task that must publish them: failed
  * tasks, and the next task. If a task is still there at a later check, it is stuck.
  * @param delayMs how long Krill may collect changes for one serial
- * @param blocked why no task can begin, if that is known
+ * @param blocker why no task can begin, if that is known
  */
 export async function waitingChanges(
   { data }: Pick<KrillPaths, 'data'>,
   delayMs: number,
-  blocked: Fault | undefined,
+  blocker: Fault | undefined,
 ): Promise<ReadonlyMap<string, Fault>> {
   const tasks = (await readPendingPublishing(data)).map((task) => ({
     ...task,
     ca: publishedCa(task),
   }));
   const now = Date.now();
-  const [next] = tasks.filter(({ dueMs }) => dueMs <= now).toSorted((a, b) => a.dueMs - b.dueMs);
-  const failed = tasks.filter(
+  const [nextTask] = tasks
+    .filter(({ dueMs }) => dueMs <= now)
+    .toSorted((a, b) => a.dueMs - b.dueMs);
+  const failedTasks = tasks.filter(
     ({ dueMs, ca }) => dueMs > now + soonMs + (ca === undefined ? delayMs : 0),
   );
   return new Map([
-    ...(next === undefined ? [] : [[next.name, blocked ?? worded(next.ca)] as const]),
-    ...failed.map(({ ca }) => [`failed ${ca}`, worded(ca)] as const),
+    ...(nextTask === undefined
+      ? []
+      : [[nextTask.name, blocker ?? unpublishedFault(nextTask.ca)] as const]),
+    ...failedTasks.map(({ ca }) => [`failed ${ca}`, unpublishedFault(ca)] as const),
   ]);
 }
 
 export const notPublishing = (what: string): Fault =>
   fault('krill-not-publishing', what, 'see "krillmanager logs krill"');
 
-const worded = (ca: string | undefined): Fault =>
+const unpublishedFault = (ca: string | undefined): Fault =>
   notPublishing(
     `Krill has accepted changes${ca === undefined ? '' : ` of its CA ${ca}`} and does not publish them`,
   );

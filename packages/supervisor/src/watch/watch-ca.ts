@@ -7,9 +7,9 @@ import { replaceRecord } from '../records.ts';
 import type { Supervision } from '../supervision.ts';
 
 /**
- * Reports to the agent what Krill's CA lacks, and which certificates end soon, until Krill
- * ends. While a request has to go to a parent or a repository, it is a file on the volume. For a
- * repository alone, it reports the number of publishers instead. Never rejects.
+ * Reports to the agent what Krill's CA lacks, and which certificates expire soon, until Krill exits. A
+ * request that the operator has to send to a parent or a repository is kept as a file on the volume.
+ * For a repository alone, it reports the number of publishers instead. Never rejects.
  */
 export async function watchCa(
   { paths, pollIntervalMs, api }: Pick<Supervision, 'paths' | 'pollIntervalMs' | 'api'>,
@@ -32,7 +32,7 @@ export async function watchCa(
       isComplete = 'publishers' in report ? report.publishers > 0 : report.lacks === null;
       await replaceRecord(paths.ca, { ...report, atMs: Date.now() }).catch(() => undefined);
     }
-    // The operator takes a step and looks at the status right after it.
+    // The operator checks the status right after each step of the setup.
     const pauseMs = isComplete ? pollIntervalMs : pollIntervalMs / 10;
     await pause(pauseMs, undefined, { signal }).catch(() => undefined);
   }
@@ -46,7 +46,7 @@ const countPublishers = async (api: KrillApi): Promise<PublisherCount> => ({
   publishers: (await api.publishers()).length,
 });
 
-function caChecker(configuredCa: string, { paths, api, signal }: Asked) {
+function caChecker(configuredCa: string, { paths, api, signal }: CaContext) {
   let ca = configuredCa;
   let isComplete = false;
   return async (): Promise<CaReport | null> => {
@@ -71,7 +71,7 @@ async function onlyCa(api: KrillApi): Promise<string | null> {
   return others.length === 0 ? only : null;
 }
 
-interface Asked extends Pick<Supervision, 'paths' | 'api'> {
+interface CaContext extends Pick<Supervision, 'paths' | 'api'> {
   readonly signal: AbortSignal;
 }
 
@@ -79,14 +79,14 @@ interface Asked extends Pick<Supervision, 'paths' | 'api'> {
 async function keepRequest(
   what: 'child' | 'publisher',
   ca: string,
-  { paths, api, signal }: Asked,
+  { paths, api, signal }: CaContext,
 ): Promise<void> {
   const request = await ifAnswered(api.request(ca, what));
   if (request === null) return;
   const path = what === 'child' ? paths.childRequest : paths.publisherRequest;
-  const kept = await readText(path).catch(() => '');
-  if (kept === request.toString('utf8')) return;
-  await writeDurably(path, request, { mode: 0o600, signal: signal });
+  const storedRequest = await readText(path).catch(() => '');
+  if (storedRequest === request.toString('utf8')) return;
+  await writeDurably(path, request, { mode: 0o600, signal });
 }
 
 interface CaReport extends CaProgress {
@@ -96,57 +96,63 @@ interface CaReport extends CaProgress {
 /** Parents normally renew weeks earlier. */
 const soonMs = 7 * dayMs;
 
-interface Judged {
+interface CaQuery {
   readonly ca: string;
-  /** It had a ROA before. The answer with all ROAs of a CA may be large. */
+  /** The CA had a ROA at an earlier check. Then its ROAs are not fetched, because that answer may be large. */
   readonly isComplete: boolean;
   readonly nowMs: number;
 }
 
 /**
- * Checks a CA and its certificates. Krill calls an exchange with a parent successful without any.
+ * Checks a CA and its certificates. Krill calls an exchange with a parent successful even if it brings
+ * no certificate.
  * @returns null if Krill does not answer, or does not have this CA
  */
 export async function judgeCa(
   api: KrillApi,
-  { ca, isComplete, nowMs }: Judged,
+  { ca, isComplete, nowMs }: CaQuery,
 ): Promise<CaReport | null> {
   const info = await ifAnswered(api.ca(ca));
   if (info === null) return null;
-  const ends = endsOf(info);
-  const leftMs = ({ at }: CertificateEnd) => Date.parse(at) - nowMs;
-  const told = ({ parent, at }: CertificateEnd) =>
+  const expiries = expiriesOf(info);
+  const remainingMs = ({ at }: CertificateExpiry) => Date.parse(at) - nowMs;
+  const describeExpiry = ({ parent, at }: CertificateExpiry) =>
     `the certificate of Krill's CA ${ca} from its parent ${parent} expires at ${at}`;
-  const lack = lackOf(info, ends);
+  const missingStep = findMissingStep(info, expiries);
   const routes =
-    lack === null && !isComplete && needsRoa(info) ? await ifAnswered(api.roas(ca)) : undefined;
+    missingStep === null && !isComplete && needsRoa(info)
+      ? await ifAnswered(api.roas(ca))
+      : undefined;
   if (routes === null) return null;
   return {
     handle: ca,
-    lacks: lack ?? (routes?.length === 0 ? 'roas' : null),
-    notes: ends
-      .filter((end) => leftMs(end) > 0 && leftMs(end) < soonMs)
-      .map((end) => `${told(end)}, and the parent has not renewed it. See ${where}`),
+    lacks: missingStep ?? (routes?.length === 0 ? 'roas' : null),
+    notes: expiries
+      .filter((expiry) => remainingMs(expiry) > 0 && remainingMs(expiry) < soonMs)
+      .map(
+        (expiry) =>
+          `${describeExpiry(expiry)}, and the parent has not renewed it. See ${parentAdvice}`,
+      ),
   };
 }
 
-const where = '"krillc parents statuses", and ask the parent';
+const parentAdvice = '"krillc parents statuses", and ask the parent';
 
-interface CertificateEnd {
+interface CertificateExpiry {
   readonly parent: string;
   readonly at: string;
 }
 
-const endsOf = ({ resource_classes: classes }: CaInfo): readonly CertificateEnd[] =>
+const expiriesOf = ({ resource_classes: classes }: CaInfo): readonly CertificateExpiry[] =>
   Object.values(classes).flatMap(({ parent_handle: parent, keys }) =>
     Object.values(keys).flatMap(({ active_key: key }) =>
       key === undefined ? [] : [{ parent, at: key.incoming_cert.validity.not_after }],
     ),
   );
 
-function lackOf(
+function findMissingStep(
   { repo_info, parents }: CaInfo,
-  certificates: readonly CertificateEnd[],
+  certificates: readonly CertificateExpiry[],
 ): CaProgress['lacks'] {
   if (repo_info === null) return 'repository';
   if (parents.length === 0) return 'parent';

@@ -10,7 +10,7 @@ import { crashFaults, reportFaults } from '../records.ts';
 import type { StartPlan, Supervision } from '../supervision.ts';
 import { checkup } from './checkup.ts';
 
-/** Reports the problems of a running Krill to the agent until Krill ends. Never rejects. */
+/** Reports the problems of a running Krill to the agent until Krill exits. Never rejects. */
 export async function watchKrill(
   { paths, pollIntervalMs, api, log: logLine }: Supervision,
   { settings, delayMs }: StartPlan,
@@ -37,7 +37,7 @@ export async function watchKrill(
   let otherFindings: Awaited<ReturnType<typeof readOtherFindings>> = { faults: [], notes: [] };
   let oldKeys: typeof otherFindings = { faults: [], notes: [] };
   let searchState: 'due' | 'running' | 'done' = 'due';
-  // Checks fail when Krill ends.
+  // Checks fail when Krill exits.
   const log = (line: string): void => (exitSignal.aborted ? undefined : logLine(line));
   const answers = failureCounter('Krill', log, unansweredChecks);
   const checks = failureCounter('Krill', log, failedChecks);
@@ -73,9 +73,9 @@ export async function watchKrill(
   };
   const report = async (): Promise<void> => {
     const checkFaults = [answers, checks, searches, rollovers].flatMap((each) => each.faults());
-    const ends = await crashFaults(paths);
+    const crashes = await crashFaults(paths);
     const faults = [
-      ...ends,
+      ...crashes,
       ...checkFaults,
       ...otherFindings.faults,
       ...deletions,
