@@ -25,7 +25,7 @@ export function checkPeers(ports: HealthTaskPorts & Writes<HealthState, 'peerVer
   const { served, monotonicMs, actions, local, clock, state, peers } = ports;
   const { peerReports } = ports.state.peerTable;
   const trackLag = lagTracker();
-  const keepLasting = lastingFaults();
+  const filterLasting = lastingFaults();
   return {
     name: 'peers',
     roles: membersOnly,
@@ -35,51 +35,63 @@ export function checkPeers(ports: HealthTaskPorts & Writes<HealthState, 'peerVer
       const nodes = settings?.nodes ?? [];
       const self = ownAddress(nodes, addresses);
       const others = cluster === null || self === null ? [] : nodes.filter((ip) => ip !== self);
-      const count = others.length + 1;
+      const nodeCount = others.length + 1;
       peerReports.nodes = others;
       await peerReports.poll(peers.report, monotonicMs());
       const [reports, claims] = [peerReports.authenticated(), peerReports.claims()];
       const allReports = [...reports.values(), ...claims.values()];
       const isOurs = (report: PeerReport | undefined) => report?.cluster?.id === cluster?.id;
-      const ours = [...reports].filter(([, report]) => isOurs(report));
-      for (const [, { pause }] of ours) if (pause) void actions.offerPause(pause);
+      const clusterReports = [...reports].filter(([, report]) => isOurs(report));
+      for (const [, { pause }] of clusterReports) if (pause) void actions.offerPause(pause);
       actions.awaitPeers(false);
 
       const ownReport =
-        self && ours.some(([, { floating }]) => floating?.length) && (await peers.report(self));
+        self &&
+        clusterReports.some(([, { floating }]) => floating?.length) &&
+        (await peers.report(self));
       const ownFloating = (ownReport && !isUnverified(ownReport) && ownReport.floating) || [];
       const peerFaults = others.flatMap((ip) => {
         const address = reports.get(ip)?.floating?.find((each) => ownFloating.includes(each));
         if (address !== undefined) return [duplicateFault(ip, address)];
         return isOurs(claims.get(ip)) ? [unverifiedFault(ip)] : [];
       });
-      const faults = keepLasting(peerFaults, monotonicMs());
+      const faults = filterLasting(peerFaults, monotonicMs());
 
-      const versions = ours.flatMap(([, { serves }]) => serves ?? []);
-      const own = await served.rrdp();
-      const lag = trackLag(own, versions, { rule: majorityOfCluster(count), nowMs: monotonicMs() });
-      const foreignBy = (evidence: readonly PeerReport[]) =>
-        cluster && foreignClusterFault(cluster, evidence, count);
+      const versions = clusterReports.flatMap(([, { serves }]) => serves ?? []);
+      const ownVersion = await served.rrdp();
+      const lag = trackLag(ownVersion, versions, {
+        rule: majorityOfCluster(nodeCount),
+        nowMs: monotonicMs(),
+      });
+      const foreignFault = (evidence: readonly PeerReport[]) =>
+        cluster && foreignClusterFault(cluster, evidence, nodeCount);
       const isOutdated = allReports.some(
         (report) => isOurs(report) && (report.cluster?.epoch ?? 0) > (cluster?.epoch ?? 0),
       );
-      state.peerVerdict = { lag, isOutdated, isForeign: foreignBy([...reports.values()]) !== null };
+      state.peerVerdict = {
+        lag,
+        isOutdated,
+        isForeign: foreignFault([...reports.values()]) !== null,
+      };
 
       // Krill's supervisor lets an old key be revoked only when the nodes serve the new key's objects.
       const nodeVersions = [
-        ...(own && self ? [{ ip: self, ...own }] : []),
-        ...ours.flatMap(([ip, { serves }]) => (serves ? [{ ip, ...serves }] : [])),
+        ...(ownVersion && self ? [{ ip: self, ...ownVersion }] : []),
+        ...clusterReports.flatMap(([ip, { serves }]) => (serves ? [{ ip, ...serves }] : [])),
       ];
       const record: ServedVersions = { atMs: clock.now(), nodes: nodeVersions };
       if (nodeVersions.length > 0)
         await local.write(servedFile, JSON.stringify(record), readableToAll);
-      const worstFault = foreignBy(allReports) ?? (lag && lagFault(lag));
+      const worstFault = foreignFault(allReports) ?? (lag && lagFault(lag));
       return { faults: worstFault === null ? faults : [worstFault, ...faults] };
     },
   };
 }
 
-/** Longer than an agent's start, a round of `replace-keys`, or an election of VRRP. */
+/**
+ * A fault is reported once it has lasted this long: longer than an agent's start, a round of
+ * `replace-keys`, or an election of VRRP.
+ */
 const lastingAfterMs = 30_000;
 
 function lastingFaults() {

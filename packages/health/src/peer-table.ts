@@ -38,7 +38,7 @@ class Column<Value extends object> {
     for (const ip of this.#answers.keys()) if (!nodes.includes(ip)) this.#answers.delete(ip);
   }
 
-  /** Takes an authenticated answer, unless a newer one is known. */
+  /** Stores an authenticated answer, unless a newer one is known. */
   note(ip: Ip, value: Value, atMs: number): void {
     if (this.#nodes.includes(ip) && atMs > (this.of(ip)?.atMs ?? 0))
       this.#answers.set(ip, { value, atMs, isAuthenticated: true });

@@ -12,31 +12,40 @@ const noContactCodes = ['ABORT_ERR', 'ETIMEDOUT', ...noRouteCodes];
 
 interface PulseOptions<Answer> {
   /** How to reach the other agent; called for each connection. */
-  readonly way: () => RequestOptions;
+  readonly dialer: () => RequestOptions;
   readonly protocol: string;
   /** A connection without an answer for this long is replaced. TCP alone would wait for minutes. */
   readonly silentMs: number;
   /** For a new connection with its TLS handshake. */
   readonly handshakeMs: number;
-  /** The least time between two connections. */
+  /** The minimum time between two connections. */
   readonly retryMs: number;
   readonly question: (askedAt: number) => Buffer | string;
-  /** Gives the reader for one connection. */
+  /** Returns the reader for one connection. */
   readonly answers: (take: (answer: Answer) => void) => (chunk: Buffer) => void;
-  readonly heard: (answer: Answer) => void;
+  readonly onReply: (answer: Answer) => void;
   readonly monotonicMs: () => number;
 }
 
 export type Pulse = ReturnType<typeof pulse>;
 
-/** Regular questions to one node. The connection is opened again whenever it is lost. */
+/** A persistent connection that pings one other agent. The connection is opened again whenever it is lost. */
 export function pulse<Answer extends { readonly askedAt: number }>(options: PulseOptions<Answer>) {
-  const { way, protocol, silentMs, handshakeMs, retryMs, question, answers, heard, monotonicMs } =
-    options;
+  const {
+    dialer,
+    protocol,
+    silentMs,
+    handshakeMs,
+    retryMs,
+    question,
+    answers,
+    onReply,
+    monotonicMs,
+  } = options;
   let pendingRequest: ClientRequest | null = null;
   let socket: Duplex | null = null;
   /** The time of the newest answer; at first, the time of the connection. */
-  let heardAt = 0;
+  let lastAnswerAt = 0;
   let retryAt = 0;
   /** Why there is no connection. */
   let problem = 'not asked yet';
@@ -54,8 +63,8 @@ export function pulse<Answer extends { readonly askedAt: number }>(options: Puls
     const now = monotonicMs();
     // An echo of a question that was never sent is not a sign of life.
     if (!(answer.askedAt >= connectedAt && answer.askedAt <= now)) return drop('a false answer');
-    heardAt = now;
-    heard(answer);
+    lastAnswerAt = now;
+    onReply(answer);
   };
 
   const onUpgrade = (connection: Duplex): void => {
@@ -64,7 +73,7 @@ export function pulse<Answer extends { readonly askedAt: number }>(options: Puls
     problem = 'no answer in time';
     failureCode = null;
     const connectedAt = monotonicMs();
-    heardAt = connectedAt;
+    lastAnswerAt = connectedAt;
     (connection as TLSSocket).setNoDelay(true);
     const readAnswers = answers((answer) => onAnswer(answer, connectedAt));
     const onLoss = (why: string) => socket === connection && drop(why);
@@ -77,12 +86,12 @@ export function pulse<Answer extends { readonly askedAt: number }>(options: Puls
   const connect = (now: number): void => {
     retryAt = now + retryMs;
     const upgradeRequest = request({
-      ...way(),
+      ...dialer(),
       path: '/heartbeats',
       headers: { connection: 'Upgrade', upgrade: protocol },
       signal: AbortSignal.timeout(handshakeMs),
     });
-    // TCP would repeat its first packet ever more slowly.
+    // Give up early, because TCP would retransmit its SYN ever more slowly.
     upgradeRequest.once('socket', (newSocket) => {
       const timeout = Object.assign(new Error('no connection'), { code: 'ETIMEDOUT' });
       setTimeout(() => newSocket.connecting && upgradeRequest.destroy(timeout), connectMs).unref();
@@ -113,7 +122,7 @@ export function pulse<Answer extends { readonly askedAt: number }>(options: Puls
       const now = monotonicMs();
       if (socket === null) {
         if (pendingRequest === null && now >= retryAt) connect(now);
-      } else if (now - heardAt > silentMs) drop('no answer');
+      } else if (now - lastAnswerAt > silentMs) drop('no answer');
       else if (socket.writableLength === 0) socket.write(question(now));
     },
     close: (): void => {

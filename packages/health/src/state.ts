@@ -26,7 +26,7 @@ export interface HealthState extends SharedState {
   readonly peerTable: PeerTable;
   peerVerdict: PeerVerdict;
   krillLastSeen: KrillLastSeen;
-  /** The disk from which this node serves. */
+  /** Whether the disk from which this node serves is stalled. */
   isDiskStalled: boolean;
 }
 

@@ -9,12 +9,14 @@ import { isSeen } from './heartbeats/seen-nodes.ts';
 import type { PeerTable } from './peer-table.ts';
 import { type HealthPorts, watchHealth } from './shut-out/health-watch.ts';
 
-export type WatchPorts = Omit<HealthPorts, 'way' | 'hears' | 'warn'> & { readonly logger: Logger };
+export type WatchPorts = Omit<HealthPorts, 'dialer' | 'hasHeartbeats' | 'warn'> & {
+  readonly logger: Logger;
+};
 
-interface WatchOptions extends Pick<HealthPorts, 'way'> {
+interface WatchOptions extends Pick<HealthPorts, 'dialer'> {
   readonly self: Ip;
   readonly settings: ClusterSettings;
-  /** The cluster's present nodes, with this one. */
+  /** The cluster's current nodes, with this one. */
   readonly nodes: () => readonly Ip[];
   /** Called at every heartbeat that shows a majority. */
   readonly onMajority: () => void;
@@ -36,12 +38,12 @@ export type PeerWatch = ReturnType<typeof watchPeers>;
 /** Starts the timers that watch the other nodes: their health, their heartbeats, and calls to their Krill. */
 export function watchPeers(ports: WatchPorts, options: WatchOptions) {
   const { peerTable, observeSoon, logger } = ports;
-  const { self, settings, nodes, way, onMajority } = options;
+  const { self, settings, nodes, dialer, onMajority } = options;
   const warn = (line: string) => logger.warn(line);
-  const hears = (peer: Ip): boolean => isSeen(peerTable, peer, monotonicMs());
-  const health = watchHealth({ ...ports, way, hears, warn }, self, settings);
+  const hasHeartbeats = (peer: Ip): boolean => isSeen(peerTable, peer, monotonicMs());
+  const health = watchHealth({ ...ports, dialer, hasHeartbeats, warn }, self, settings);
 
-  const tellSupervisor = (record: MajorityRecord): void => {
+  const recordMajority = (record: MajorityRecord): void => {
     try {
       writeMajority(`${paths.heartbeats}/majority.json`, {
         ...record,
@@ -56,11 +58,11 @@ export function watchPeers(ports: WatchPorts, options: WatchOptions) {
 
   const heartbeats = startHeartbeats({
     peerTable,
-    way,
+    dialer,
     monotonicMs,
     layout: () => ({ self, bricks: health.bricks() }),
     majority: (record) => {
-      tellSupervisor(record);
+      recordMajority(record);
       // A failover may wait for the new leader's agent.
       if (expectsElection(peerTable, monotonicMs())) observeSoon();
       onMajority();
@@ -75,7 +77,7 @@ export function watchPeers(ports: WatchPorts, options: WatchOptions) {
   const checkKrillCalls = krillCallsWatch({
     sockets: krillSockets(self, krillPortOf(settings)),
     readPhase: readKrillPhase,
-    suspects: () => nodes().filter((ip) => ip !== self && (!hears(ip) || isShutOut(ip))),
+    suspects: () => nodes().filter((ip) => ip !== self && (!hasHeartbeats(ip) || isShutOut(ip))),
     record: ports.actions.record,
     warn,
   });

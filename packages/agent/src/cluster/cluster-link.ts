@@ -94,7 +94,13 @@ export function clusterLink(ports: LinkPorts) {
       membership: () => lastView && membershipIn(lastView, ports.clock.now()),
     });
     if (way !== null) {
-      peers ??= watchPeers(ports, { self: own, settings, nodes: () => nodes, way, onMajority });
+      peers ??= watchPeers(ports, {
+        self: own,
+        settings,
+        nodes: () => nodes,
+        dialer: way,
+        onMajority,
+      });
       peers.heartbeats.setOthers(nodes.filter((ip) => ip !== own));
       await peers.health.follow(settings, view);
       fitnessFault = checkOwnFitness(seenNodes(), own, monotonicMs());

@@ -19,7 +19,9 @@ export interface SeenNode {
   readonly majority: boolean;
   /** How far its clock is ahead of this one. */
   readonly skewMs: number;
-  /** It is shut out, or has a failing link. This counts at once, because the vote has waited. */
+  /**
+   * It is shut out, or has a failing link. This counts at once, because the shut-out vote has its own delay.
+   */
   readonly isDegraded?: boolean;
   readonly krillPortTaken?: true;
   readonly krillImageDamaged?: true;
@@ -27,7 +29,7 @@ export interface SeenNode {
 
 /** Certificates and manifests depend on the time. With a larger difference, a node may not sign. */
 const maxSkewMs = 30_000;
-/** Removing the label ends a running Krill, so a short loss or a busy machine must not cause it. */
+/** Removing the label stops a running Krill, so a short loss or a busy machine must not cause it. */
 const lostAfterMs = 30_000;
 const recoveredAfterMs = 5000;
 
@@ -51,7 +53,7 @@ const isMajorityTime = (time: number, nodes: readonly SeenNode[]): boolean =>
 /** Whether a majority of the nodes is seen, and their clocks agree with this one. */
 export const sharesTime = (nodes: readonly SeenNode[]): boolean => isMajorityTime(0, nodes);
 
-/** Gives the nodes whose fitness has lasted: a loss for 30 s, a recovery for 5 s. */
+/** Debounces the fitness. It returns the nodes whose state has lasted: a loss for 30 s, a recovery for 5 s. */
 export function steadyFitness() {
   const periods = new Map<Ip, { readonly isOk: boolean; readonly sinceMs: number }>();
   return (fitnessByNode: ReadonlyMap<Ip, Fitness>, nowMs: number): ReadonlyMap<Ip, Fitness> => {
@@ -81,7 +83,7 @@ const faultByFitness: Partial<Record<Fitness, Fault>> = {
   ),
 };
 
-/** Tells why Krill may not run on this node, by the rule by which the leader sets the labels. */
+/** Reports why Krill may not run on this node, by the rule by which the leader sets the labels. */
 export function ownFitness() {
   const steadyFitnessOf = steadyFitness();
   let fitness: Fitness = 'ok';

@@ -26,7 +26,7 @@ export interface LabelPorts {
 
 interface Member extends SwarmNode {
   readonly ip: Ip;
-  /** Undefined until it has lasted. */
+  /** Undefined until the node's state has been stable for long enough. */
   readonly fitness: Fitness | undefined;
   readonly isImageDamaged: boolean;
 }
@@ -54,7 +54,7 @@ export function labelKeeper(
   let dueAtMs = 0;
   let krillSeenAtMs = Number.NEGATIVE_INFINITY;
 
-  /** By the id that the node itself recorded on the volume. */
+  /** Finds the node's Swarm entry by the id that the node itself recorded on the volume. */
   const findEntry = async (ip: Ip, entries: readonly SwarmNode[]) => {
     const isItsEntry = ({ id }: SwarmNode): boolean => id === swarmIds.get(ip);
     if (!entries.some(isItsEntry))
@@ -65,7 +65,7 @@ export function labelKeeper(
   return async (nodes: readonly SeenNode[], nowMs: number): Promise<void> => {
     const fitnessByNode = new Map(steadyFitnessOf(fitnessNow(nodes), nowMs));
     for (const { ip, krillPortTaken, isDegraded } of nodes) {
-      // At once, because no Krill runs there that this could end.
+      // At once, because no Krill runs there that this could stop.
       if (krillPortTaken) fitnessByNode.set(ip, 'port-taken');
       if (isDegraded) fitnessByNode.set(ip, 'degraded');
     }
@@ -78,7 +78,7 @@ export function labelKeeper(
     const asMember = async (node: SeenNode): Promise<Member[]> => {
       const entry = await findEntry(node.ip, entries);
       if (entry === undefined) return [];
-      // A new leader would wait 30 s for a node that neither it nor the agents hear.
+      // A new leader would wait 30 s for a node that neither Swarm nor the agents reach.
       const isLost = isNewlySilent(node) && !entry.ready;
       const fitness = isLost ? 'lost-quorum' : fitnessByNode.get(node.ip);
       return [{ ...entry, ip: node.ip, fitness, isImageDamaged: node.krillImageDamaged === true }];

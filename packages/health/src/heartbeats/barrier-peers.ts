@@ -1,6 +1,7 @@
 /*
- * Tells krillsync which other nodes are at the barrier, so that their markers on the volume can rest
- * (docs/adr/0022). In doubt a node is left out: krillsync then asks it through the volume.
+ * Tells krillsync which other nodes are at the barrier, so that the nodes need not keep rewriting their
+ * markers on the volume (docs/adr/0022). In doubt a node is left out: krillsync then checks that node
+ * through the volume.
  */
 import { renameSync, utimesSync, writeFileSync } from 'node:fs';
 import { heartbeatTimeoutMs, type SeenByHeartbeats } from '@krillmanager/tasks';

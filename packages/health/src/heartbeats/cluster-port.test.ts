@@ -126,7 +126,7 @@ describe('heartbeats', () => {
     const peerTable = newPeerTable();
     const heartbeats = startHeartbeats({
       peerTable,
-      way: (peer) => {
+      dialer: (peer) => {
         nowMs += 1000;
         return dial({ self: second, peer, port: there, identity });
       },
@@ -164,8 +164,13 @@ describe('heartbeats', () => {
 });
 
 test('a former member gets the membership in place of a route, and no heartbeats', async () => {
-  const way = dial({ self: stranger, peer: first, port, identity: identities[2] as Identity });
-  expect(JSON.parse(await ask(way))).toEqual({ cluster: null, nodes: [first] });
+  const dialer = dial({
+    self: stranger,
+    peer: first,
+    port,
+    identity: identities[2] as Identity,
+  });
+  expect(JSON.parse(await ask(dialer))).toEqual({ cluster: null, nodes: [first] });
   const headers = { connection: 'Upgrade', upgrade: 'krillmanager-heartbeat' };
-  expect(await ask({ ...way, headers })).toMatch(/^refused/);
+  expect(await ask({ ...dialer, headers })).toMatch(/^refused/);
 });

@@ -30,7 +30,7 @@ const pulseOptions = {
 
 interface HeartbeatOptions {
   readonly peerTable: PeerTable;
-  readonly way: (peer: Ip) => RequestOptions;
+  readonly dialer: (peer: Ip) => RequestOptions;
   readonly monotonicMs: () => number;
   readonly layout: () => Layout;
   /** Called at every beat that shows a majority with a newer time. */
@@ -40,7 +40,7 @@ interface HeartbeatOptions {
 
 /** Asks every other node twice a second whether it is alive. */
 export function startHeartbeats(options: HeartbeatOptions) {
-  const { peerTable, way, monotonicMs, layout, majority, log } = options;
+  const { peerTable, dialer, monotonicMs, layout, majority, log } = options;
   const pulses = new Map<Ip, Pulse>();
   const livePeers = new Set<Ip>();
   const startedAtMs = monotonicMs();
@@ -72,8 +72,16 @@ export function startHeartbeats(options: HeartbeatOptions) {
         pulses.delete(ip);
       }
       for (const ip of others.filter((each) => !pulses.has(each))) {
-        const heard = (echo: Echo): void => noteEcho(peerTable, ip, echo, monotonicMs());
-        pulses.set(ip, pulse({ ...pulseOptions, way: () => way(ip), heard, monotonicMs }));
+        const onReply = (echo: Echo): void => noteEcho(peerTable, ip, echo, monotonicMs());
+        pulses.set(
+          ip,
+          pulse({
+            ...pulseOptions,
+            dialer: () => dialer(ip),
+            onReply,
+            monotonicMs,
+          }),
+        );
       }
     },
     seesMajority: (): boolean =>

@@ -13,8 +13,8 @@ export interface Layout {
 /**
  * The latest time at which a majority was alive, including this node at `nowMs`; null if never.
  *
- * The bricks keep Krill's locks. So of more than three nodes, only those with a brick count. Hearing
- * all nodes is enough, too: the bricks may be unknown, or on nodes that `init` is removing.
+ * The bricks keep Krill's locks. So of more than three nodes, only those with a brick count. Heartbeats
+ * from all nodes are enough, too: the bricks may be unknown, or on nodes that `init` is removing.
  */
 export function majorityAt({ heartbeats }: PeerTable, nowMs: number, { self, bricks }: Layout) {
   const seenAt = (ip: Ip) => (ip === self ? nowMs : (heartbeats.of(ip)?.atMs ?? []));
@@ -33,7 +33,7 @@ export function extendMajority(record: MajorityRecord | null, seenAt: number): M
   return { seenAt, since: hasGap ? seenAt : record.since };
 }
 
-/** Replaced as a whole, on a tmpfs, so that the write never waits for a disk. */
+/** The file is replaced atomically. It is on a tmpfs, so that the write never waits for a disk. */
 export function writeMajority(path: string, record: MajorityRecord): void {
   writeFileSync(`${path}.new`, JSON.stringify(record), { mode: 0o644 });
   renameSync(`${path}.new`, path);

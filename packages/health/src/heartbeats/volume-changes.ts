@@ -1,8 +1,8 @@
 /**
  * Tells the agent and krillsync when the volume changes, so that they need not poll it (docs/adr/0022).
  *
- * Invariant: silence means "no change" only while this node's brick gets every change. Otherwise the
- * agent is told nothing, krillsync's hints are empty, and both poll.
+ * Invariant: the lack of an event means "no change" only while this node's brick gets every change.
+ * Otherwise the agent is told nothing, krillsync's hints are empty, and both poll.
  */
 import { utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -35,50 +35,52 @@ export const majorityOfReported: SessionRule = (supporters, versions) => support
 export function lagTracker() {
   let target: { readonly version: RepositoryVersion; readonly sinceMs: number } | null = null;
   return (
-    own: RepositoryVersion | null,
+    ownVersion: RepositoryVersion | null,
     others: readonly RepositoryVersion[],
     { rule, nowMs }: { readonly rule: SessionRule; readonly nowMs: number },
   ): Lag | null => {
-    const newerVersion = own === null ? null : findNewerVersion(own, others, rule);
-    if (own === null || newerVersion === null) {
+    const newerVersion = ownVersion === null ? null : findNewerVersion(ownVersion, others, rule);
+    if (ownVersion === null || newerVersion === null) {
       target = null;
       return null;
     }
-    if (target === null || !isBehind(own, target.version)) {
+    if (target === null || !isBehind(ownVersion, target.version)) {
       target = { version: newerVersion, sinceMs: nowMs };
     }
-    return { own, other: target.version, forMs: nowMs - target.sinceMs };
+    return { own: ownVersion, other: target.version, forMs: nowMs - target.sinceMs };
   };
 }
 
-export const isBehind = (own: RepositoryVersion, other: RepositoryVersion): boolean =>
-  own.session !== other.session || own.serial < other.serial;
+export const isBehind = (ownVersion: RepositoryVersion, other: RepositoryVersion): boolean =>
+  ownVersion.session !== other.session || ownVersion.serial < other.serial;
 
-/** The newest version that is ahead of `own`. Another session counts only if no peer shares the own. */
+/** The newest version that is ahead of `own`. Another session counts only if no peer has our session. */
 function findNewerVersion(
-  own: RepositoryVersion,
+  ownVersion: RepositoryVersion,
   others: readonly RepositoryVersion[],
   rule: SessionRule,
 ): RepositoryVersion | null {
-  const isAloneInSession = !others.some(({ session }) => session === own.session);
+  const isAloneInSession = !others.some(({ session }) => session === ownVersion.session);
   const hasMajority = (session: string): boolean =>
     rule(others.filter((other) => other.session === session).length, others.length);
   const newerVersions = others.filter(({ session, serial }) =>
-    session === own.session ? serial > own.serial : isAloneInSession && hasMajority(session),
+    session === ownVersion.session
+      ? serial > ownVersion.serial
+      : isAloneInSession && hasMajority(session),
   );
   return newerVersions.toSorted((a, b) => b.serial - a.serial)[0] ?? null;
 }
 
-export function lagFault({ own, other, forMs }: Lag): Fault | null {
+export function lagFault({ own: ownVersion, other, forMs }: Lag): Fault | null {
   if (forMs < lagAfterMs) return null;
   const seconds = Math.round(forMs / 1000);
-  const [here, there] =
-    own.session === other.session
-      ? [`serial ${own.serial}`, `serial ${other.serial}`]
-      : [`session ${own.session}`, `session ${other.session}`];
+  const [ownText, otherText] =
+    ownVersion.session === other.session
+      ? [`serial ${ownVersion.serial}`, `serial ${other.serial}`]
+      : [`session ${ownVersion.session}`, `session ${other.session}`];
   return fault(
     'node-behind',
-    `this node is behind: it has served ${here} for ${seconds} s since others served ${there}`,
+    `this node is behind: it has served ${ownText} for ${seconds} s since others served ${otherText}`,
     'if it stays so, see "krillmanager logs krillsync"',
   );
 }

@@ -79,7 +79,7 @@ function storedMembership({ localState, addresses }: Observation) {
   return { cluster, self, peers: nodes.filter((ip) => ip !== self) };
 }
 
-const listed = (replies: ReadonlyMap<Ip, Membership>): readonly Answer[] =>
+const toAnswers = (replies: ReadonlyMap<Ip, Membership>): readonly Answer[] =>
   [...replies].map(([from, reply]) => ({ ...reply, from }));
 
 export type MembershipWatch = ReturnType<typeof membershipWatch>;
@@ -115,7 +115,10 @@ export function membershipWatch(ports: WatchPorts) {
     };
     memberships.nodes = peers;
     await memberships.poll(ask, monotonicMs());
-    return { answers: listed(memberships.authenticated()), claims: listed(memberships.claims()) };
+    return {
+      answers: toAnswers(memberships.authenticated()),
+      claims: toAnswers(memberships.claims()),
+    };
   };
 
   const determineStanding = async (

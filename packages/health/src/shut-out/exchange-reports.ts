@@ -8,7 +8,7 @@ const reportValidMs = 8000;
 /** The last report of a voter counts for this long while its agent restarts. */
 const restartMs = 30_000;
 /** A third node's report proves for this long that a node is up. */
-const hearsayValidMs = 4000;
+const relayedValidMs = 4000;
 
 export function noteReports({ healthReports }: PeerTable, { askedAt, reports }: HealthAnswer) {
   for (const { ip, ageMs, report } of reports) healthReports.note(ip, report, askedAt - ageMs);
@@ -18,7 +18,7 @@ export const recentReports = (table: PeerTable, nowMs: number, maxAgeMs = report
   table.healthReports.authenticated(({ atMs }) => nowMs - atMs <= maxAgeMs);
 
 export const isHeardByOthers = (table: PeerTable, ip: Ip, nowMs: number): boolean =>
-  [...recentReports(table, nowMs, hearsayValidMs)].some(
+  [...recentReports(table, nowMs, relayedValidMs)].some(
     ([by, { unheard }]) => by !== ip && !unheard.includes(ip),
   );
 

@@ -26,18 +26,18 @@ export const answerSchema = recordOf(() => ({
   }),
 }));
 
-/** One line of JSON, filled with spaces up to a size. */
+/** One line of JSON, padded with spaces up to a size. */
 export const lineOf = (value: HealthQuestion | HealthAnswer, bytes = 0): string =>
   `${JSON.stringify(value).padEnd(bytes)}\n`;
 
-const longestLine = 1_000_000;
+const maxLineLength = 1_000_000;
 
-/** Cuts a stream into lines. One that is not valid is left out, so it counts as no answer. */
-export function readLines<T>(isValid: (value: unknown) => value is T, take: (value: T) => void) {
+/** Cuts a stream into lines. A line that is not valid is left out, so it counts as no answer. */
+export function readLines<T>(isValid: (value: unknown) => value is T, onValue: (value: T) => void) {
   let rest = '';
   return (chunk: Buffer): void => {
     const lines = `${rest}${chunk.toString('latin1')}`.split('\n');
-    rest = (lines.pop() ?? '').slice(0, longestLine);
-    for (const value of lines.flatMap((line) => parseOrNull(line, isValid) ?? [])) take(value);
+    rest = (lines.pop() ?? '').slice(0, maxLineLength);
+    for (const value of lines.flatMap((line) => parseOrNull(line, isValid) ?? [])) onValue(value);
   };
 }

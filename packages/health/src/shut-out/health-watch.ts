@@ -33,11 +33,13 @@ import { measureNode } from './measure/measure-node.ts';
 import { shutOutVoter } from './shut-out-voter.ts';
 import { failingScore } from './thresholds.ts';
 
-export interface HealthPorts extends HandOverPorts, Pick<LinkPorts, 'way' | 'hears' | 'peerTable'> {
+export interface HealthPorts
+  extends HandOverPorts,
+    Pick<LinkPorts, 'dialer' | 'hasHeartbeats' | 'peerTable'> {
   readonly brick: OwnBrick;
   readonly actions: Actions & { readonly isPauseAssumed: () => boolean };
   readonly state: Writes<HealthState, 'isDiskStalled'>['state'];
-  /** Ends the pause of the agent's loop. */
+  /** Wakes the agent's loop. */
   readonly observeSoon: () => void;
 }
 
@@ -105,20 +107,21 @@ export function watchHealth(ports: HealthPorts, self: Ip, firstSettings: Cluster
     record: ports.actions.record,
   });
 
-  const act = (decision: Decision, before: Decision | null): void => {
-    if (decision.causes.length > (before?.causes.length ?? 0))
+  const act = (decision: Decision, formerDecision: Decision | null): void => {
+    if (decision.causes.length > (formerDecision?.causes.length ?? 0))
       for (const { what } of degradedFaults(decision)) ports.warn(what);
     // From the proposal on, so that the supervisor knows it before any lock is free.
-    const begins = decision.proposal?.kind === 'node' && before?.shutOut?.kind !== 'node';
-    if (begins) nodeShutOutAtMs = monotonicMs();
-    // A node that is shut out sets no rules, and its view of the vote may come and go.
+    const isBeginning =
+      decision.proposal?.kind === 'node' && formerDecision?.shutOut?.kind !== 'node';
+    if (isBeginning) nodeShutOutAtMs = monotonicMs();
+    // A node that is shut out sets no rules, and its view of the vote may flap.
     const isSubject = decision.shutOut?.kind === 'node' && decision.shutOut.nodes.includes(self);
     firewall.follow(isSubject ? { ...decision, shutOut: null } : decision);
     void handOver.check();
-    const isNews = decision.unfit.join() !== (before?.unfit.join() ?? '');
-    if (isNews) unfitChangedAtMs = monotonicMs();
+    const hasUnfitChanged = decision.unfit.join() !== (formerDecision?.unfit.join() ?? '');
+    if (hasUnfitChanged) unfitChangedAtMs = monotonicMs();
     const awaitsLeader = isManager && !isLeader && decision.shutOut?.kind === 'node';
-    if (isNews || (awaitsLeader && monotonicMs() - unfitChangedAtMs < electionMs))
+    if (hasUnfitChanged || (awaitsLeader && monotonicMs() - unfitChangedAtMs < electionMs))
       ports.observeSoon();
   };
 
@@ -135,10 +138,10 @@ export function watchHealth(ports: HealthPorts, self: Ip, firstSettings: Cluster
     if (monotonicMs() - tickedAtMs < 1.5 * tickMs) node.tick();
     ports.state.isDiskStalled = (node.health().disks[0]?.strain ?? 0) >= failingScore / 2;
     tickedAtMs = monotonicMs();
-    const before = voter.decision();
+    const formerDecision = voter.decision();
     voter.tick();
     const decision = voter.decision();
-    if (decision !== null) act(decision, before);
+    if (decision !== null) act(decision, formerDecision);
   }, tickMs);
 
   return {

@@ -1,7 +1,7 @@
 /**
  * One agent's part in the vote on a shut-out: it reports, reads the other reports, and decides.
  *
- * Invariant: the restart of an agent ends no shut-out. The new agent takes over the memory of another
+ * Invariant: the restart of an agent ends no shut-out. The new agent takes over the history of another
  * one, and reports nothing until it has. Meanwhile the others count its last report.
  */
 
@@ -14,7 +14,7 @@ import { lineOf, questionSchema, readLines } from './health-frames.ts';
 import { type LinkPorts, measureLinks } from './measure/measure-links.ts';
 import type { Connect } from './measure/peer-link.ts';
 
-/** Enough to measure the own brick, and to connect to the other agents. */
+/** The ticks before the first vote: enough to measure this node's brick, and to connect to the other agents. */
 const startTicks = 6;
 
 interface VoterOptions extends LinkPorts {
@@ -27,7 +27,7 @@ const nodesIn = ({ held, causes, last }: ShutOutHistory): readonly Ip[] =>
   held?.shutOut.nodes ?? causes[0]?.nodes ?? last.nodes;
 
 export function shutOutVoter(options: VoterOptions, connect: Connect) {
-  const { self, peerTable, hears, measured, cluster, monotonicMs } = options;
+  const { self, peerTable, hasHeartbeats, measured, cluster, monotonicMs } = options;
   const links = measureLinks(options, connect);
   const peerReports = () => [...recentReports(peerTable, monotonicMs())];
   let decision: Decision | null = null;
@@ -37,7 +37,7 @@ export function shutOutVoter(options: VoterOptions, connect: Connect) {
   const ownReport = (): HealthReport => ({
     ...measured(),
     links: links.degradedLinks(),
-    unheard: cluster().nodes.filter((ip) => ip !== self && !hears(ip)),
+    unheard: cluster().nodes.filter((ip) => ip !== self && !hasHeartbeats(ip)),
     proposal: decision?.proposal ?? null,
     suspicions: links.suspicions(),
     ...(nodesIn(memory).length > 0 && { memory: shiftHistory(memory, -monotonicMs()) }),
@@ -50,7 +50,7 @@ export function shutOutVoter(options: VoterOptions, connect: Connect) {
     const offers = peerReports().flatMap(([ip, report]) =>
       report.memory ? [{ ip, memory: report.memory }] : [],
     );
-    // The degraded node's own memory is the last choice: it may have missed the vote.
+    // The degraded node's own history is the last choice: it may have missed the vote.
     const offer = offers.find((each) => !nodesIn(each.memory).includes(each.ip)) ?? offers[0];
     return offer === undefined ? noShutOuts : shiftHistory(offer.memory, monotonicMs());
   };
@@ -58,7 +58,7 @@ export function shutOutVoter(options: VoterOptions, connect: Connect) {
   return {
     links,
     ownReport,
-    /** Gives the reader for a connection of another agent. */
+    /** Returns the reader for a connection of another agent. */
     answer: (socket: { readonly write: (line: string) => unknown }) =>
       readLines(questionSchema, (question) => {
         const report = sharedReport();
@@ -71,8 +71,8 @@ export function shutOutVoter(options: VoterOptions, connect: Connect) {
     tick: (): void => {
       ticks += 1;
       links.tick(sharedReport()?.disks.at(-1)?.usualMs ?? 0);
-      const before = decision === null ? historyOfPeer() : memory;
-      const shutOut = before.held?.shutOut;
+      const formerHistory = decision === null ? historyOfPeer() : memory;
+      const shutOut = formerHistory.held?.shutOut;
       const voters = cluster().nodes.filter(
         (ip) => shutOut && !(shutOut.kind === 'node' && shutOut.nodes.includes(ip)),
       );
@@ -82,21 +82,21 @@ export function shutOutVoter(options: VoterOptions, connect: Connect) {
         (ip, report) => voters.includes(ip) && links.isRestarting(ip, report),
       );
       const picture = { ...cluster(), reports: new Map([[self, ownReport()], ...otherReports]) };
-      const next = decideShutOut(picture, before, monotonicMs());
-      if (decision === null && next.memory.held === null && ticks < startTicks) return;
-      [decision, memory] = [next, next.memory];
+      const nextDecision = decideShutOut(picture, formerHistory, monotonicMs());
+      if (decision === null && nextDecision.memory.held === null && ticks < startTicks) return;
+      [decision, memory] = [nextDecision, nextDecision.memory];
     },
     /** A drained node may be off for its repair. */
     faults: (): readonly Fault[] => {
       const isInRepair = (ip: Ip): boolean =>
-        ip !== self && cluster().drained.includes(ip) && !hears(ip);
+        ip !== self && cluster().drained.includes(ip) && !hasHeartbeats(ip);
       return decision === null
         ? []
         : degradedFaults(decision).filter(({ about }) => !about?.every(isInRepair));
     },
     /** For `undrain`. What still fails is shut out again. */
     readmit: (ip: Ip): void => {
-      links.forgive(ip);
+      links.resetScores(ip);
       memory = forgetNode(memory, ip);
     },
     /** Whether this node was drained while it is shut out. */

@@ -1,12 +1,12 @@
 /**
  * A node that cannot be current steps aside: it refuses clients, so that they ask another node.
  *
- * A node has an *obstacle* if its disk stalls, or if its krillsync fails or is silent. Load and holds
- * are none. It is *troubled* if it has fallen behind with an obstacle, or if its requests fail on a
- * stalled disk. A *substitute* is a peer that is ready, undrained and not troubled.
+ * A node has an *obstacle* if its disk stalls, or if its krillsync fails or is silent. Load and holds are not
+ * obstacles. A node is *impaired* if it has fallen behind with an obstacle, or if its requests fail on a
+ * stalled disk. A *substitute* is a peer that is ready, undrained and not impaired.
  *
- * Invariant: a node refuses only while a substitute answers, and it is troubled before it asks for one.
- * So two nodes never rely on each other. Nothing here waits for a disk, Docker or the agent's loop.
+ * Invariant: a node refuses only while a substitute answers, and it counts as impaired before it asks for
+ * one. So two nodes never rely on each other. Nothing here waits for a disk, Docker or the agent's loop.
  */
 import {
   type Actions,
@@ -36,7 +36,7 @@ export interface StepAsidePorts {
   readonly isDiskStalled: () => boolean;
   /** Why krillsync cannot take an update; null if it can. */
   readonly syncProblem: () => Promise<string | null>;
-  /** By real requests to this node's NGINX and rsyncd. */
+  /** This node's state, by real requests to this node's NGINX and rsyncd. */
   readonly askSelf: () => Promise<ServingReport & { readonly answers: boolean }>;
   /** Null unless the answer is authenticated. */
   readonly askPeer: (ip: Ip) => Promise<ServingReport | null>;
@@ -55,7 +55,7 @@ export function stepAside(ports: StepAsidePorts) {
   /** The peers' versions that this node lacks, oldest first, with the time when each was first seen. */
   let missedVersions: (RepositoryVersion & { readonly seenAtMs: number })[] = [];
   let lag: Lag | null = null;
-  let hangs = false;
+  let isHanging = false;
   /** Why this node refuses clients; null if it does not. */
   let reason: string | null = null;
   let firewallError: string | null = null;
@@ -78,7 +78,7 @@ export function stepAside(ports: StepAsidePorts) {
   const trackStaleMs = (own: RepositoryVersion, versions: readonly RepositoryVersion[]): number => {
     const nowMs = monotonicMs();
     for (const version of versions) {
-      const isNew = missedVersions.every((missed) => isBehind(missed, version));
+      const isNew = missedVersions.every((missedVersion) => isBehind(missedVersion, version));
       if (isNew) missedVersions.push({ ...version, seenAtMs: nowMs });
     }
     const isAloneInSession = versions.every(({ session }) => session !== own.session);
@@ -91,20 +91,20 @@ export function stepAside(ports: StepAsidePorts) {
   const findReason = async (peers: readonly Ip[]): Promise<string | null> => {
     const isStalled = ports.isDiskStalled();
     const obstacle = isStalled ? 'its disk stalls' : await ports.syncProblem();
-    hangs &&= isStalled;
+    isHanging &&= isStalled;
     if (lag === null) {
       substituteVersions.nodes = [];
       missedVersions = [];
     }
     if (obstacle === null && lag === null) return null;
     const ownReport = await askSelf();
-    // It stays set, because some of NGINX's workers may still answer.
-    hangs ||= isStalled && !ownReport.answers;
+    // `isHanging` stays set, because some of NGINX's workers may still answer.
+    isHanging ||= isStalled && !ownReport.answers;
     const substitutes = await findSubstitutes(peers);
     const versions = peers.flatMap((ip) => substituteVersions.of(ip)?.value ?? []);
     lag = trackLag(ownReport.version, versions, { rule: majorityOfReported, nowMs: monotonicMs() });
     const staleMs = lag === null ? 0 : trackStaleMs(lag.own, versions);
-    if (hangs) return substitutes.length > 0 ? 'its requests hang on a stalled disk' : null;
+    if (isHanging) return substitutes.length > 0 ? 'its requests hang on a stalled disk' : null;
     const hasNewerPeer = substitutes.some(
       ({ version }) => version && lag && isBehind(lag.own, version),
     );
@@ -130,7 +130,7 @@ export function stepAside(ports: StepAsidePorts) {
       const { self, settings } = ports.node() ?? {};
       if (settings === undefined || !mayStepAside(settings)) {
         lag = trackLag(null, [], { rule: majorityOfReported, nowMs: monotonicMs() });
-        hangs = false;
+        isHanging = false;
         return enforce(null, admitClientsRules);
       }
       const nextReason = await findReason(settings.nodes.filter((ip) => ip !== self));
@@ -139,7 +139,7 @@ export function stepAside(ports: StepAsidePorts) {
     /** The answer to a peer that looks for a substitute. */
     report: async (): Promise<ServingReport> => {
       const { isSubstitute, version } = await askSelf();
-      return { isSubstitute: isSubstitute && !hangs && lag === null, version };
+      return { isSubstitute: isSubstitute && !isHanging && lag === null, version };
     },
     faults: (): readonly Fault[] => (reason === null ? [] : asideFaults(reason, firewallError)),
   };

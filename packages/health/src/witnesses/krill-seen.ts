@@ -1,3 +1,5 @@
+// Records whether this node has seen Krill run since its boot. Such a node is a witness: it rules out
+// that Krill's data was reverted to a snapshot meanwhile (witnesses.ts).
 import {
   agentReports,
   glusterdPort,
@@ -68,7 +70,7 @@ export function recordKrillSeen(ports: HealthTaskPorts & WritesLastSeen): readon
     const { offsetMs } = state.krillLastSeen;
     return offsetMs !== undefined && !hasClockJumped(clockOffsetMs(), offsetMs);
   };
-  /** It has not booted since it saw Krill, and its GlusterFS is not stopped. */
+  /** Whether a node has not booted since it saw Krill, and its GlusterFS is not stopped. */
   const hasStayedUp = async (ip: Ip, { addresses }: NodeView): Promise<boolean> => {
     // Asked anew: the report in the table of the peers may be from before a reboot.
     const report = addresses.includes(ip)

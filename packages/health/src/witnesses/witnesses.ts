@@ -29,7 +29,7 @@ const hasBooted = 'has booted';
 const hasLostVolume = 'was without the volume';
 const hasFoundRevert = 'has found a reverted brick';
 
-const describeDoubt = (facts: readonly string[]): string =>
+const describeRisk = (facts: readonly string[]): string =>
   `a revert cannot be ruled out: ${facts.join(', and ')}`;
 
 /** Tells Krill's supervisor what the other nodes have seen, until this node sees Krill itself. */
@@ -43,32 +43,35 @@ export function askWitnesses(ports: HealthTaskPorts): Task {
     isNeeded: (view) => state.krillLastSeen.is !== 'seen' && hasSettings(view),
     run: async (view) => {
       const askedAtMs = monotonicMs();
-      const report: WitnessReport = { askedAtMs, doubt: await findDoubt(ports, view) };
+      const report: WitnessReport = { askedAtMs, doubt: await findRevertRisk(ports, view) };
       await local.write(file, JSON.stringify(report), readableToAll);
     },
   };
 }
 
-async function findDoubt(ports: HealthTaskPorts, view: NodeView): Promise<string | null> {
+async function findRevertRisk(ports: HealthTaskPorts, view: NodeView): Promise<string | null> {
   const doubt = await askPeers(ports, view);
   if (doubt !== null) return doubt;
-  // Any node may be the one that finds a reverted brick. After this exchange of stamps, it has.
+  // Any node may be the one that finds a reverted brick. After this exchange of stamps, this node knows
+  // of any.
   const stamps = await ports.reverts.check();
-  if (stamps?.hasSilentPeer) return describeDoubt(['another brick does not answer']);
+  if (stamps?.hasSilentPeer) return describeRisk(['another brick does not answer']);
   if (ports.state.krillLastSeen.hasFoundRevert)
-    return describeDoubt([`this node ${hasFoundRevert}`]);
+    return describeRisk([`this node ${hasFoundRevert}`]);
   return askPeers(ports, view);
 }
 
 async function askPeers(ports: HealthTaskPorts, view: NodeView): Promise<string | null> {
   const { nodes } = settingsOf(view);
   const peers = nodes.filter((ip) => !view.addresses.includes(ip));
-  const ownLimitation = ports.state.krillLastSeen.is === 'lost' ? hasLostVolume : hasBooted;
-  const limitations = await Promise.all(peers.map((ip) => whyNoWitness(ports, ip)));
-  if ([ownLimitation, ...limitations].every((each) => each === hasBooted)) return allNodesWereDown;
-  const facts = peers.flatMap((ip, at) => (limitations[at] ? [`${ip} ${limitations[at]}`] : []));
+  const ownReason = ports.state.krillLastSeen.is === 'lost' ? hasLostVolume : hasBooted;
+  const peerReasons = await Promise.all(peers.map((ip) => whyNoWitness(ports, ip)));
+  if ([ownReason, ...peerReasons].every((each) => each === hasBooted)) return allNodesWereDown;
+  const facts = peers.flatMap((ip, index) =>
+    peerReasons[index] ? [`${ip} ${peerReasons[index]}`] : [],
+  );
   if (allowsRevert(1, nodes.length)) facts.push('the cluster has fewer than three nodes');
-  return facts.length === 0 ? null : describeDoubt([`this node ${ownLimitation}`, ...facts]);
+  return facts.length === 0 ? null : describeRisk([`this node ${ownReason}`, ...facts]);
 }
 
 /** Why this peer is no witness; null if it is one. */

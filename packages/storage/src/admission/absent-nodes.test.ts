@@ -9,7 +9,7 @@ function watchNode() {
   const peer = { isHeard: true, answer: 'proved' as KeyCheck | Error, checks: 0, greetings: 0 };
   let nowMs = 0;
   const absent = absentNodes({
-    hears: () => peer.isHeard,
+    hasHeartbeats: () => peer.isHeard,
     checkKey: async () => {
       peer.checks += 1;
       if (peer.answer instanceof Error) throw peer.answer;
@@ -69,9 +69,9 @@ test('a new agent knows nothing at first, and opens a node that is heard without
   const { peer, absent, after } = watchNode();
   Object.assign(peer, { isHeard: false, answer: 'silent' });
   const checks = absent.follow([node]);
-  expect(absent.knowsAll()).toBe(false);
+  expect(absent.isAllChecked()).toBe(false);
   await Promise.all(checks);
-  expect([absent.knowsAll(), absent.closed()]).toEqual([true, [node]]);
+  expect([absent.isAllChecked(), absent.closed()]).toEqual([true, [node]]);
   expect(await after(1, { isHeard: true })).toEqual([]);
 });
 

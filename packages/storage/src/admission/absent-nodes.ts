@@ -1,7 +1,7 @@
 /**
- * Decides which addresses are closed to GlusterFS because their nodes are absent (docs/adr/0044).
- * A single failed handshake ends GlusterFS's healthy connections. So an address is closed before a
- * stranger can have it.
+ * Decides which addresses are closed to GlusterFS because their nodes are absent (docs/adr/0044). A
+ * single failed TLS handshake ends GlusterFS's healthy connections. So an address is closed before
+ * another server (a stranger) can take it.
  *
  * Invariant: an address is closed only while its glusterd does not prove its key, and either its
  * heartbeats are missing or its handshakes fail. After an absence, a heartbeat does not end the checks:
@@ -11,17 +11,17 @@ import type { Ip } from '@krillmanager/core';
 import type { KeyCheck } from './check-key.ts';
 
 interface AbsencePorts {
-  /** Whether its heartbeats arrive. */
-  readonly hears: (node: Ip) => boolean;
+  /** Whether the node's heartbeats arrive. */
+  readonly hasHeartbeats: (node: Ip) => boolean;
   readonly checkKey: (node: Ip) => Promise<KeyCheck>;
-  /** Runs between the proof and the opening. */
+  /** Runs after the node has proved its key, and before its address is opened. */
   readonly beforeOpening: (node: Ip) => Promise<void>;
   readonly monotonicMs: () => number;
 }
 
 interface Address {
   state: 'open' | 'absent' | 'suspect' | 'stranger';
-  /** When the node was last known to have it. */
+  /** When the node was last known to have this address. */
   provedAtMs: number;
   checkedAtMs: number;
   isChecking: boolean;
@@ -32,7 +32,7 @@ const pausesMs = { open: 3000, absent: 0, suspect: 0, stranger: 5000 } as const;
 /** A node that has just proved its key may be restarting its glusterd. */
 const graceMs = 2000;
 
-export function absentNodes({ hears, checkKey, beforeOpening, monotonicMs }: AbsencePorts) {
+export function absentNodes({ hasHeartbeats, checkKey, beforeOpening, monotonicMs }: AbsencePorts) {
   let addresses = new Map<Ip, Address>();
   const never = Number.NEGATIVE_INFINITY;
 
@@ -50,7 +50,7 @@ export function absentNodes({ hears, checkKey, beforeOpening, monotonicMs }: Abs
   };
 
   const follow = async (node: Ip, address: Address): Promise<void> => {
-    if (address.state === 'open' && hears(node)) address.provedAtMs = monotonicMs();
+    if (address.state === 'open' && hasHeartbeats(node)) address.provedAtMs = monotonicMs();
     else if (
       !address.isChecking &&
       monotonicMs() - address.checkedAtMs >= pausesMs[address.state]
@@ -63,23 +63,28 @@ export function absentNodes({ hears, checkKey, beforeOpening, monotonicMs }: Abs
     }
   };
 
-  const nodesWith = (holds: (node: Ip, address: Address) => boolean): readonly Ip[] =>
-    [...addresses].flatMap(([node, address]) => (holds(node, address) ? node : []));
+  const nodesWith = (predicate: (node: Ip, address: Address) => boolean): readonly Ip[] =>
+    [...addresses].flatMap(([node, address]) => (predicate(node, address) ? node : []));
 
   return {
     /** Begins the checks that are due. @returns one promise for each node */
     follow: (otherNodes: readonly Ip[]): readonly Promise<void>[] => {
-      const unknown = { state: 'open', provedAtMs: never, checkedAtMs: never } as const;
+      const initialState = { state: 'open', provedAtMs: never, checkedAtMs: never } as const;
       addresses = new Map(
-        otherNodes.map((node) => [node, addresses.get(node) ?? { ...unknown, isChecking: false }]),
+        otherNodes.map((node) => [
+          node,
+          addresses.get(node) ?? { ...initialState, isChecking: false },
+        ]),
       );
       return [...addresses].map(([node, address]) => follow(node, address));
     },
     closed: () =>
-      nodesWith((node, { state }) => (state === 'absent' ? !hears(node) : state !== 'open')),
+      nodesWith((node, { state }) =>
+        state === 'absent' ? !hasHeartbeats(node) : state !== 'open',
+      ),
     strangers: () => nodesWith((_node, { state }) => state === 'stranger'),
-    /** Whether each address was checked, or its node heard. */
-    knowsAll: (): boolean =>
+    /** Whether each address was checked, or its node has sent a heartbeat. */
+    isAllChecked: (): boolean =>
       [...addresses.values()].every((each) => Math.max(each.provedAtMs, each.checkedAtMs) > never),
   };
 }

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { type Ip, type NodeFacts, parseIp, paths, rootOnly } from '@krillmanager/core';
 import { FakeHostFiles } from '@krillmanager/testkit/fakes/fake-host-files';
 import { generationFileOf, isBarred } from '../brick/generation.ts';
-import { barKeeper, noBarredBricks, type Place } from './bar-keeper.ts';
+import { barKeeper, type ClusterPosition, noBarredBricks } from './bar-keeper.ts';
 import type { Bars } from './bars.ts';
 
 const nodes = [1, 2, 3].map((host) => parseIp(`10.0.0.${host}`));
@@ -18,7 +18,7 @@ function serverAt(self: Ip) {
   return {
     local,
     /** Each call is that of a new process. @returns what the firewall gets */
-    update: async (told?: Bars, place: Partial<Place> = {}) => {
+    update: async (told?: Bars, position: Partial<ClusterPosition> = {}) => {
       let enforced = null;
       const keeper = barKeeper({
         local,
@@ -27,7 +27,7 @@ function serverAt(self: Ip) {
           enforced = barred;
         },
       });
-      await keeper.update({ clusterId: 'one', nodes, self, ...place }, (ours) => told ?? ours);
+      await keeper.update({ clusterId: 'one', nodes, self, ...position }, (ours) => told ?? ours);
       return enforced;
     },
     snapshot: brickFiles,

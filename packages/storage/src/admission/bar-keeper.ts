@@ -1,9 +1,10 @@
 /**
- * Keeps this node's record of the bars current: from its own brick, from `init`, and from the other
- * nodes. The record is on the system disk, so nodes without a brick have it, too (docs/adr/0044).
+ * A bar keeps a brick offline whose changes were given up (brick/generation.ts). This keeps the node's
+ * record of the bars current: from its own brick, from `init`, and from the other nodes. The record is
+ * on the system disk, so nodes without a brick have it, too (docs/adr/0044).
  *
  * Invariant: the firewall has a bar before any other node hears of it from this one. A barred brick
- * never gets the present generation.
+ * never gets the current generation.
  */
 import {
   field,
@@ -19,10 +20,10 @@ import {
   rootOnly,
 } from '@krillmanager/core';
 import { firstGeneration, generationFileOf, generationSchema } from '../brick/generation.ts';
-import { type Bars, barsFields, endBars, mergeBars, noBars, standingBars } from './bars.ts';
+import { activeBars, type Bars, barsFields, endBars, mergeBars, noBars } from './bars.ts';
 import { brickIdentity } from './brick-identity.ts';
 
-export interface Place {
+export interface ClusterPosition {
   readonly clusterId: string;
   readonly nodes: readonly Ip[];
   /** Null while this server lacks its address. */
@@ -32,7 +33,7 @@ export interface Place {
 export interface BarredBricks {
   /** The nodes whose bricks `--from` has barred. It may include this one. */
   readonly nodes: readonly Ip[];
-  /** This node has a disk that another one has replaced. */
+  /** This node has mounted an old disk that a newer one had replaced. */
   readonly hasFormerBrick: boolean;
 }
 
@@ -41,7 +42,7 @@ export const noBarredBricks: BarredBricks = { nodes: [], hasFormerBrick: false }
 interface KeeperPorts {
   readonly local: Pick<HostFiles, 'read' | 'write' | 'list' | 'remove'>;
   readonly brickState: () => Promise<NodeFacts['brick']>;
-  readonly enforce: (barred: BarredBricks, place: Place) => Promise<void>;
+  readonly enforce: (barred: BarredBricks, position: ClusterPosition) => Promise<void>;
 }
 
 const storedSchema = recordOf(() => ({
@@ -58,45 +59,45 @@ export function barKeeper({ local, brickState, enforce }: KeeperPorts) {
   const enqueue = oneAtATime();
   const hasBrick = async (): Promise<boolean> => (await brickState()) === 'used';
 
-  const readBars = async ({ clusterId }: Place): Promise<Bars> => {
-    const stored = parseOrNull(await local.read(paths.bars), storedSchema);
-    if (stored?.clusterId !== clusterId) return noBars;
+  const readBars = async ({ clusterId }: ClusterPosition): Promise<Bars> => {
+    const storedBars = parseOrNull(await local.read(paths.bars), storedSchema);
+    if (storedBars?.clusterId !== clusterId) return noBars;
     return {
-      number: stored.number,
-      barredNodes: stored.barredNodes,
-      endedNodes: stored.endedNodes,
+      number: storedBars.number,
+      barredNodes: storedBars.barredNodes,
+      endedNodes: storedBars.endedNodes,
     };
   };
 
-  const update = async (place: Place, change: (bars: Bars) => Bars): Promise<Bars> => {
-    const { self, clusterId } = place;
+  const update = async (position: ClusterPosition, change: (bars: Bars) => Bars): Promise<Bars> => {
+    const { self, clusterId } = position;
     // A failed disk must not keep this node from barring the others.
     const state = await brickState();
     const isUsed = state === 'used';
     const text = isUsed ? await local.read(generationFile).catch(() => null) : null;
-    const ofBrick = parseOrNull(text, generationSchema) ?? firstGeneration;
-    const oldBars = await readBars(place);
+    const brickGeneration = parseOrNull(text, generationSchema) ?? firstGeneration;
+    const oldBars = await readBars(position);
     let bars = oldBars;
     if (self !== null) {
       // A brick with the generation that has barred its node is a new one.
-      bars = mergeBars(bars, endBars({ ...ofBrick, endedNodes: [] }, [self]), self, self);
-    } else if (ofBrick.number > bars.number) bars = { ...ofBrick, endedNodes: [] };
+      bars = mergeBars(bars, endBars({ ...brickGeneration, endedNodes: [] }, [self]), self, self);
+    } else if (brickGeneration.number > bars.number) bars = { ...brickGeneration, endedNodes: [] };
     const newServers = bars.number === 0 ? [] : await local.list(paths.newServers);
     bars = endBars(change(bars), newServers.filter(isIp).map(parseIp));
-    const isOwnBarred = self !== null && standingBars(bars).includes(self);
+    const isOwnBarred = self !== null && activeBars(bars).includes(self);
     if (isOwnBarred && isBrickGone(state)) {
-      // Its disk may only be unmounted.
+      // The disk may only be unmounted, so its id is retired.
       await identity.retire();
       bars = endBars(bars, [self]);
     }
     const hasFormerBrick = isUsed && (await identity.isFormer(hasBrick).catch(() => false));
-    const nodes = standingBars(bars).filter((node) => place.nodes.includes(node));
-    await enforce({ nodes, hasFormerBrick }, place);
+    const nodes = activeBars(bars).filter((node) => position.nodes.includes(node));
+    await enforce({ nodes, hasFormerBrick }, position);
     if (JSON.stringify(bars) !== JSON.stringify(oldBars))
       await local.write(paths.bars, JSON.stringify({ ...bars, clusterId }), rootOnly);
     for (const name of newServers) await local.remove(`${paths.newServers}/${name}`);
     const isAdmitted = isUsed && self !== null && !isOwnBarred && !hasFormerBrick;
-    if (isAdmitted && ofBrick.number < bars.number) {
+    if (isAdmitted && brickGeneration.number < bars.number) {
       const { number, barredNodes } = bars;
       await local.write(generationFile, JSON.stringify({ number, barredNodes }), rootOnly);
     }
@@ -104,8 +105,10 @@ export function barKeeper({ local, brickState, enforce }: KeeperPorts) {
   };
 
   return {
-    /** @param change adds what another node has told */
-    update: (place: Place, change: (bars: Bars) => Bars = (bars) => bars): Promise<Bars> =>
-      enqueue(() => update(place, change)),
+    /** @param change adds what another node has sent */
+    update: (
+      position: ClusterPosition,
+      change: (bars: Bars) => Bars = (bars) => bars,
+    ): Promise<Bars> => enqueue(() => update(position, change)),
   };
 }

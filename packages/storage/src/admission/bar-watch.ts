@@ -1,4 +1,7 @@
-/** Enforces the bars in this node's firewall, and exchanges them with the other nodes. */
+/**
+ * A bar keeps a brick offline whose changes were given up (brick/generation.ts). This enforces the bars
+ * in the node's firewall, and exchanges them with the other nodes.
+ */
 import { json } from 'node:stream/consumers';
 import type { Agents, Ip } from '@krillmanager/core';
 import { ownAddress, parseIp, parseOrNull, paths, servedPorts } from '@krillmanager/core';
@@ -13,8 +16,8 @@ import {
   ownedTable,
 } from '@krillmanager/host';
 import { type AskingMachine, askNode } from '@krillmanager/peers/cluster-port/ask-agent';
-import { barKeeper, isBrickGone, noBarredBricks, type Place } from './bar-keeper.ts';
-import { type Bars, barsSchema, endBars, mergeBars, standingBars } from './bars.ts';
+import { barKeeper, type ClusterPosition, isBrickGone, noBarredBricks } from './bar-keeper.ts';
+import { activeBars, type Bars, barsSchema, endBars, mergeBars } from './bars.ts';
 import { keepRules } from './keep-rules.ts';
 import type { Membership } from './member-lists.ts';
 
@@ -31,25 +34,25 @@ export function barWatch(machine: BarPorts, membership: () => Promise<Membership
   const holdRules = ownedTable('inet krillmanager_barred_held');
   const heldFirewall = keepRules((rules) => holdRules(rules || null), monotonicMs);
   let isHolding = false;
-  let place: Place | null = null;
-  let served: Parameters<typeof barredBrickRules>[2];
-  let barred = noBarredBricks;
+  let position: ClusterPosition | null = null;
+  let ports: Parameters<typeof barredBrickRules>[2];
+  let barredBricks = noBarredBricks;
   let isExpiring = false;
-  /** What each node was last told, and when it is told again. */
-  const toldNodes = new Map<Ip, { readonly text: string; readonly againAtMs: number }>();
+  /** What was last sent to each node, and when it is sent again. */
+  const sentBars = new Map<Ip, { readonly text: string; readonly againAtMs: number }>();
 
   const isOwnBarred = (): boolean =>
-    barred.hasFormerBrick || barred.nodes.some((node) => node === place?.self);
+    barredBricks.hasFormerBrick || barredBricks.nodes.some((node) => node === position?.self);
 
   const applyRules = async (): Promise<void> => {
     const addresses: BarredAddresses = {
-      nodes: barred.nodes.filter((node) => node !== place?.self),
-      clients: isOwnBarred() ? (place?.nodes ?? []) : [],
+      nodes: barredBricks.nodes.filter((node) => node !== position?.self),
+      clients: isOwnBarred() ? (position?.nodes ?? []) : [],
     };
     const closesAny = addresses.nodes.length + addresses.clients.length > 0;
     // The first table outlasts this process, and the second a reload of the firewall.
-    await firewall.set(barredBrickRules(addresses, isExpiring, served), closesAny);
-    const heldRules = isHolding ? ownedBarRules(addresses, served) : null;
+    await firewall.set(barredBrickRules(addresses, isExpiring, ports), closesAny);
+    const heldRules = isHolding ? ownedBarRules(addresses, ports) : null;
     await heldFirewall.set(heldRules ?? '', heldRules !== null);
   };
 
@@ -57,7 +60,7 @@ export function barWatch(machine: BarPorts, membership: () => Promise<Membership
     local,
     brickState: () => brickState(paths.brick),
     enforce: (newBarred) => {
-      barred = newBarred;
+      barredBricks = newBarred;
       return applyRules();
     },
   });
@@ -66,71 +69,74 @@ export function barWatch(machine: BarPorts, membership: () => Promise<Membership
   const update = async (): Promise<Bars | null> => {
     const { cluster, settings } = await membership();
     if (cluster === null || settings === null) {
-      [place, barred] = [null, noBarredBricks];
+      [position, barredBricks] = [null, noBarredBricks];
       return applyRules().then(() => null);
     }
     const { nodes } = settings;
-    place = { clusterId: cluster.id, nodes, self: ownAddress(nodes, machine.addresses()) };
-    served = servedPorts(settings);
-    return keeper.update(place);
+    position = { clusterId: cluster.id, nodes, self: ownAddress(nodes, machine.addresses()) };
+    ports = servedPorts(settings);
+    return keeper.update(position);
   };
 
-  const take = async (theirs: Bars, sender: Ip): Promise<Bars | null> => {
-    const self = place?.self ?? null;
-    if (place === null || self === null) return null;
-    return keeper.update(place, (ours) => mergeBars(ours, theirs, sender, self));
+  const mergePeerBars = async (peerBars: Bars, sender: Ip): Promise<Bars | null> => {
+    const self = position?.self ?? null;
+    if (position === null || self === null) return null;
+    return keeper.update(position, (ownBars) => mergeBars(ownBars, peerBars, sender, self));
   };
 
-  /** @returns whether it need not be repeated */
+  /** @returns whether the exchange is complete */
   const swapBars = async (self: Ip, node: Ip, bars: Bars): Promise<boolean> => {
     const query = new URLSearchParams({ for: self, bars: JSON.stringify(bars) });
     const answer = await askNode(machine, node, `${barsPath}?${query}`, answerTimeoutMs);
-    const theirs = await json(answer).catch(() => null);
-    if (barsSchema(theirs)) return (await take(theirs, node)) !== null;
+    const peerBars = await json(answer).catch(() => null);
+    if (barsSchema(peerBars)) return (await mergePeerBars(peerBars, node)) !== null;
     if (answer.statusCode !== 404) return false;
     // Release 1.5.0 knows no bars, but it tells whether it has a brick.
-    if (!standingBars(bars).includes(node)) return true;
-    if (isBrickGone((await agents.facts(node))?.brick)) await take(endBars(bars, [node]), node);
+    if (!activeBars(bars).includes(node)) return true;
+    if (isBrickGone((await agents.facts(node))?.brick))
+      await mergePeerBars(endBars(bars, [node]), node);
     return false;
   };
 
   /** Never rejects. */
-  const tell = async (node: Ip, bars: Bars): Promise<void> => {
-    const self = place?.self ?? null;
+  const sendBars = async (node: Ip, bars: Bars): Promise<void> => {
+    const self = position?.self ?? null;
     if (self === null || node === self) return;
     const text = JSON.stringify(bars);
-    toldNodes.set(node, { text, againAtMs: monotonicMs() + retryMs });
+    sentBars.set(node, { text, againAtMs: monotonicMs() + retryMs });
     const isDone = await swapBars(self, node, bars).catch(() => false);
-    if (isDone && toldNodes.get(node)?.text === text)
-      toldNodes.set(node, { text, againAtMs: Number.POSITIVE_INFINITY });
+    if (isDone && sentBars.get(node)?.text === text)
+      sentBars.set(node, { text, againAtMs: Number.POSITIVE_INFINITY });
   };
 
   const route: Route = async (query, response) => {
-    const theirs = parseOrNull(query.get('bars'), barsSchema);
-    const ours = theirs && (await take(theirs, parseIp(query.get('for') ?? '')));
-    response.writeHead(ours === null ? 503 : 200).end(JSON.stringify(ours));
+    const peerBars = parseOrNull(query.get('bars'), barsSchema);
+    const ownBars = peerBars && (await mergePeerBars(peerBars, parseIp(query.get('for') ?? '')));
+    response.writeHead(ownBars === null ? 503 : 200).end(JSON.stringify(ownBars));
   };
 
   return {
     update,
-    tell,
-    /** Tells the nodes that are heard and may not know these bars. At rest it sends nothing. */
-    spread: async (bars: Bars, hears: (node: Ip) => boolean): Promise<void> => {
-      const nodes = place?.nodes ?? [];
-      for (const node of nodes.filter((each) => !hears(each))) toldNodes.delete(node);
+    sendBars,
+    /** Sends the bars to the live nodes that may not know them. At rest it sends nothing. */
+    broadcast: async (bars: Bars, hasHeartbeats: (node: Ip) => boolean): Promise<void> => {
+      const nodes = position?.nodes ?? [];
+      for (const node of nodes.filter((each) => !hasHeartbeats(each))) sentBars.delete(node);
       const isDue = (node: Ip): boolean => {
-        const told = toldNodes.get(node);
-        return told?.text !== JSON.stringify(bars) || monotonicMs() >= told.againAtMs;
+        const lastSent = sentBars.get(node);
+        return lastSent?.text !== JSON.stringify(bars) || monotonicMs() >= lastSent.againAtMs;
       };
       await Promise.all(
-        nodes.filter((node) => hears(node) && isDue(node)).map((node) => tell(node, bars)),
+        nodes
+          .filter((node) => hasHeartbeats(node) && isDue(node))
+          .map((node) => sendBars(node, bars)),
       );
     },
     routes: { [barsPath]: route },
-    place: () => place,
-    barred: () => barred,
+    position: () => position,
+    barred: () => barredBricks,
     isBarred: (node: Ip): boolean =>
-      node === place?.self ? isOwnBarred() : barred.nodes.includes(node),
+      node === position?.self ? isOwnBarred() : barredBricks.nodes.includes(node),
     failure: () => firewall.failure() ?? heldFirewall.failure(),
     /** From the next update on, a child process holds a copy of the rules. `release` ends it. */
     hold: (): void => {

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { type Ip, parseIp } from '@krillmanager/core';
-import { type Bars, mergeBars, noBars, standingBars } from './bars.ts';
+import { activeBars, type Bars, mergeBars, noBars } from './bars.ts';
 
 const [a, b, c, d] = [1, 2, 3, 4].map((host) => parseIp(`10.0.0.${host}`)) as [Ip, Ip, Ip, Ip];
 const bars = (number: number, barredNodes: Ip[], endedNodes: Ip[] = []): Bars => ({
@@ -19,5 +19,5 @@ test.each<readonly [string, Bars, Bars, Ip, readonly Ip[]]>([
   ['lets a barred node end only its own bar', bars(1, [c, d]), bars(1, [c, d], [c, d]), c, [d]],
   ['accepts its own bar, if both have begun a generation', bars(1, [c]), bars(1, [a]), b, [a]],
 ])('a node %s', (_what, ours, theirs, sender, expected) => {
-  expect(standingBars(mergeBars(ours, theirs, sender, a))).toEqual(expected);
+  expect(activeBars(mergeBars(ours, theirs, sender, a))).toEqual(expected);
 });

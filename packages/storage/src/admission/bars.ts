@@ -1,8 +1,9 @@
 /**
- * What a node knows of the newest generation, and what it takes from another node.
+ * The bars of the newest generation that a node knows, and how it merges them with those of another
+ * node. A bar keeps a brick offline whose changes were given up (brick/generation.ts).
  *
- * Invariant: within one generation a bar only ends. So all nodes come to the same result, in
- * whichever order they meet.
+ * Invariant: within one generation, a bar can end but not begin. So all nodes come to the same result,
+ * in whichever order they meet.
  */
 import { field, type Ip, type RecordOf, recordOf } from '@krillmanager/core';
 import { firstGeneration } from '../brick/generation.ts';
@@ -19,7 +20,7 @@ export const barsFields = () => ({
 export type Bars = RecordOf<typeof barsSchema>;
 export const barsSchema = recordOf(barsFields);
 
-export const standingBars = ({ barredNodes, endedNodes }: Bars): readonly Ip[] =>
+export const activeBars = ({ barredNodes, endedNodes }: Bars): readonly Ip[] =>
   barredNodes.filter((node) => !endedNodes.includes(node));
 
 export const endBars = (bars: Bars, nodes: readonly Ip[]): Bars => ({
@@ -27,16 +28,20 @@ export const endBars = (bars: Bars, nodes: readonly Ip[]): Bars => ({
   endedNodes: bars.barredNodes.filter((node) => [...bars.endedNodes, ...nodes].includes(node)),
 });
 
-export function mergeBars(ours: Bars, theirs: Bars, sender: Ip, self: Ip): Bars {
-  const isSenderBarred = standingBars(ours).includes(sender);
-  const isSameNumber = theirs.number === ours.number;
-  if (isSameNumber && theirs.barredNodes.join() === ours.barredNodes.join()) {
+export function mergeBars(ownBars: Bars, peerBars: Bars, sender: Ip, self: Ip): Bars {
+  const isSenderBarred = activeBars(ownBars).includes(sender);
+  const isSameNumber = peerBars.number === ownBars.number;
+  if (isSameNumber && peerBars.barredNodes.join() === ownBars.barredNodes.join()) {
     // A barred node speaks only for its own brick.
-    const endedNodes = theirs.endedNodes.filter((node) => !isSenderBarred || node === sender);
-    return endBars(ours, endedNodes);
+    const endedNodes = peerBars.endedNodes.filter((node) => !isSenderBarred || node === sender);
+    return endBars(ownBars, endedNodes);
   }
   // An interrupted `--from` may have begun a generation that only this node knows.
-  const isOutvoted = isSameNumber && standingBars(theirs).includes(self);
-  if (isSenderBarred || !(theirs.number > ours.number || isOutvoted)) return ours;
-  return { number: theirs.number, barredNodes: theirs.barredNodes, endedNodes: theirs.endedNodes };
+  const isOutvoted = isSameNumber && activeBars(peerBars).includes(self);
+  if (isSenderBarred || !(peerBars.number > ownBars.number || isOutvoted)) return ownBars;
+  return {
+    number: peerBars.number,
+    barredNodes: peerBars.barredNodes,
+    endedNodes: peerBars.endedNodes,
+  };
 }

@@ -1,6 +1,6 @@
 /**
- * Tells a disk that was replaced from one that was reverted to a snapshot. Each brick gets a random
- * id, and the system disk lists the ids of this node's former bricks. A snapshot has the present id.
+ * Tells a disk that was replaced from one that was reverted to a snapshot. Each brick gets a random id,
+ * and the system disk lists the ids of this node's former bricks. A snapshot has the current id.
  */
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
@@ -34,15 +34,16 @@ export function brickIdentity(local: Pick<HostFiles, 'read' | 'write'>) {
 
   return {
     /**
-     * Takes the brick for this node's present one, unless it is a former one.
-     * @param hasBrick is asked again before a write, which would make the directory of a brick that was just moved
+     * Whether the brick is a former one. If not, it is recorded as this node's current brick.
+     * @param hasBrick is asked again before a write, which would make the directory of a brick that was
+     * just moved
      */
     isFormer: async (hasBrick: () => Promise<boolean>): Promise<boolean> => {
       const storedId = await local.read(idFile);
       const { present, former } = await readIds();
       if (storedId !== null && former.includes(storedId)) return true;
       if (storedId !== null && storedId === present) return false;
-      // The bricks may be changing places at this moment.
+      // The operator may be swapping the bricks at this moment.
       const isMoving = async () => !(await hasBrick()) || (await local.read(idFile)) !== null;
       if (storedId === null && (await isMoving())) return false;
       const id = storedId ?? randomUUID();
@@ -50,7 +51,7 @@ export function brickIdentity(local: Pick<HostFiles, 'read' | 'write'>) {
       await replaceCurrent(id);
       return false;
     },
-    /** The last brick must never return. */
+    /** Records the current brick as a former one, so that it can never return. */
     retire: (): Promise<void> => replaceCurrent(null),
   };
 }

@@ -5,7 +5,7 @@ import { glusterdPort, type Ip } from '@krillmanager/core';
 import { keyCheckPorts } from '@krillmanager/host';
 
 /**
- * - `proved`: it has a key that GlusterFS trusts. Without TLS, any listener passes.
+ * - `proved`: the server has a key that GlusterFS trusts. Without TLS, any listener passes.
  * - `stranger`: it accepts the connection, and the handshake fails.
  * - `silent`: nothing listens, or it does not answer in time.
  */

@@ -1,6 +1,7 @@
 /**
- * Decides with whom this node's GlusterFS may talk (docs/adr/0044). It has its own timer, because the
- * agent's loop waits for the volume. The two halves do not wait for each other: a brick's disk may hang.
+ * Decides with whom this node's GlusterFS may talk (docs/adr/0044). It has two parts: it closes the
+ * addresses of absent nodes, and it enforces the bars on bricks. It has its own timer, because the
+ * agent's loop waits for the volume. The two parts do not wait for each other: a brick's disk may hang.
  */
 import type { Actions, Fault, Glusterd, Ip } from '@krillmanager/core';
 import { messageOf } from '@krillmanager/core';
@@ -51,33 +52,36 @@ export function watchAdmission(ports: AdmissionPorts) {
   let loggedClosed = '';
   let recordedTexts: readonly string[] = [];
 
-  const hears = (node: Ip): boolean =>
+  const hasHeartbeats = (node: Ip): boolean =>
     (link.seen().nodes[node]?.seenMs ?? Number.POSITIVE_INFINITY) <= heartbeatTimeoutMs;
 
   const checkNode = async (node: Ip): Promise<KeyCheck> => {
     // The operator's own certificates may follow rules that this check does not know.
-    if ((await glusterd.tls()) !== 'on') return hears(node) ? 'proved' : checkKey(node, null);
+    if ((await glusterd.tls()) !== 'on')
+      return hasHeartbeats(node) ? 'proved' : checkKey(node, null);
     const [cert, key] = [await readTlsFile('pem'), await readTlsFile('key')];
     return checkKey(node, { cert, key, ca: await readTlsFile('ca') });
   };
 
-  const absent = absentNodes({
-    hears,
+  const absentWatch = absentNodes({
+    hasHeartbeats,
     checkKey: checkNode,
-    // Its client must not join this brick with a barred one.
+    // That node's client must learn of the bars first, or it would heal between this brick and a barred one.
     beforeOpening: async (node) => {
       if (bars.barred().nodes.length === 0) return;
       const knownBars = await within(everyMs, bars.update()).catch(() => null);
-      if (knownBars !== null) await bars.tell(node, knownBars);
+      if (knownBars !== null) await bars.sendBars(node, knownBars);
     },
     monotonicMs,
   });
 
-  const findings = (): readonly Fault[] => {
+  const currentFaults = (): readonly Fault[] => {
     const { nodes, hasFormerBrick } = bars.barred();
-    const self = bars.place()?.self ?? null;
+    const self = bars.position()?.self ?? null;
     // A server that joins or leaves may be changing its keys.
-    const strangers = absent.strangers().filter((node) => bars.place()?.nodes.includes(node));
+    const strangers = absentWatch
+      .strangers()
+      .filter((node) => bars.position()?.nodes.includes(node));
     return [
       ...strangers.map(strangerFault),
       ...nodes.map(barredFault),
@@ -86,21 +90,21 @@ export function watchAdmission(ports: AdmissionPorts) {
   };
 
   const applyRules = async (): Promise<void> => {
-    const closed = absent.closed();
-    if (closed.join() !== loggedClosed)
-      log(`absent, and closed to GlusterFS: ${closed.join(', ') || 'no address'}`);
-    loggedClosed = closed.join();
-    const faults = findings();
+    const closedAddresses = absentWatch.closed();
+    if (closedAddresses.join() !== loggedClosed)
+      log(`absent, and closed to GlusterFS: ${closedAddresses.join(', ') || 'no address'}`);
+    loggedClosed = closedAddresses.join();
+    const faults = currentFaults();
     for (const { code, what } of faults.filter((each) => !recordedTexts.includes(each.what)))
       actions.record(code === 'brick-barred' ? 'brick-bar' : 'address-close', what);
     recordedTexts = faults.map(({ what }) => what);
     // The rules of the former agent may still keep a stranger away.
-    if (closed.length === 0 && !absent.knowsAll()) return;
-    await firewall.set(absentNodeRules(closed), closed.length > 0);
+    if (closedAddresses.length === 0 && !absentWatch.isAllChecked()) return;
+    await firewall.set(absentNodeRules(closedAddresses), closedAddresses.length > 0);
   };
 
   const followAbsent = async (): Promise<void> => {
-    const checks = absent.follow(await lists.otherNodes());
+    const checks = absentWatch.follow(await lists.otherNodes());
     await Promise.all(
       [...checks, null].map(async (check) => {
         await check;
@@ -115,7 +119,7 @@ export function watchAdmission(ports: AdmissionPorts) {
     const knownBars = await bars.update().finally(() => {
       isUpdating = false;
     });
-    if (knownBars !== null) await bars.spread(knownBars, isAsked);
+    if (knownBars !== null) await bars.broadcast(knownBars, isAsked);
   };
 
   const logError = (error: unknown): void => {
@@ -135,7 +139,7 @@ export function watchAdmission(ports: AdmissionPorts) {
         firstRoundMs,
         tick(() => true),
       );
-      timer = setInterval(tick, everyMs, hears);
+      timer = setInterval(tick, everyMs, hasHeartbeats);
     },
     /** The agent of another release may not know the bars, and would never open their addresses. */
     close: async (ownRelease: string): Promise<void> => {
@@ -148,7 +152,7 @@ export function watchAdmission(ports: AdmissionPorts) {
     isBarred: bars.isBarred,
     faults: (): readonly Fault[] => {
       const failure = bars.failure() ?? firewall.failure();
-      return [...findings(), ...(failure === null ? [] : [firewallFault(failure)])];
+      return [...currentFaults(), ...(failure === null ? [] : [firewallFault(failure)])];
     },
   };
 }

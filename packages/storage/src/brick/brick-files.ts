@@ -5,20 +5,23 @@ import { type Listing, paths } from '@krillmanager/core';
 import { getfattrParser, isGfid } from './parse-getfattr.ts';
 import { runListing } from './run-listing.ts';
 
-/** Which files a listing has. Without a field, all. */
+/** Which files a listing has. Without any field, it has all files. */
 export interface ListingScope {
   /** These files and directories. */
   readonly only?: readonly string[];
-  /** Of each CA's old commands, those whose number leaves this remainder by `historyShares`. */
+  /** Of each CA's old commands, those whose number modulo `historyShares` is this. */
   readonly share?: number;
 }
 
-/** So the daily comparison reads each command in this many days. */
+/**
+ * The daily comparison reads one share of Krill's old commands, so it reaches each command within this
+ * many days.
+ */
 export const historyShares = 60;
-/** It reads this many of each CA's last commands every day. */
+/** The comparison reads this many of each CA's last commands every day. */
 const recentCommandCount = 100;
 
-/** By their names alone, so that all bricks choose the same files. */
+/** Chooses the commands by their names alone, so that all bricks choose the same files. */
 const chooseShareAwk = `match($0, /\\/command-[0-9]+[.]json$/) {
   ca = substr($0, 1, RSTART); number = substr($0, RSTART + 9) + 0
   if (number > last[ca]) last[ca] = number
@@ -27,7 +30,7 @@ const chooseShareAwk = `match($0, /\\/command-[0-9]+[.]json$/) {
 { print }
 END { for (at in cas) if (numbers[at] > last[cas[at]] - ${recentCommandCount}) print cas[at] "command-" numbers[at] ".json" }`;
 
-/** A file may be replaced meanwhile, or its disk may fail. It then lacks a line. */
+/** A file may be replaced meanwhile, or its disk may fail. The listing then lacks its line. */
 const listFilesScript = `share=$1; shift
   find "$@" -path ./.glusterfs -prune -o -type f -print |
   if [ -n "$share" ]; then awk -v share="$share" '${chooseShareAwk}'; else cat; fi |

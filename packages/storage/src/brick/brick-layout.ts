@@ -1,17 +1,22 @@
+// Paths inside a GlusterFS brick. Each file and directory has an id, its GFID, and a link under that id
+// in `.glusterfs`.
 import { basename, join } from 'node:path';
 
-/** GlusterFS does not replicate this directory, and it goes with the brick. */
+/** GlusterFS does not replicate this directory, and it is lost with the brick. */
 export const metaDirOf = (brick: string): string => join(brick, '.glusterfs');
 
-/** The second name of each file, by its id. */
+/** The hard link that each file has under its GFID. */
 export const gfidLinkOf = (brick: string, gfid: string): string =>
   join(metaDirOf(brick), gfid.slice(0, 2), gfid.slice(2, 4), gfid);
 
-/** The second name of a directory is a symbolic link, which leads through that of its parent. */
+/** The GFID link of a directory is a symbolic link, which leads through the GFID link of its parent. */
 export const directoryLinkTarget = (parentGfid: string, path: string): string =>
   join('../..', parentGfid.slice(0, 2), parentGfid.slice(2, 4), parentGfid, basename(path));
 
-/** Ids, layouts and times. `trusted.afr` says what other bricks lack, and is each brick's own. */
+/**
+ * tar's options to keep GFIDs, layouts and times. `trusted.afr` says what other bricks lack, so it must
+ * not be copied to another brick.
+ */
 export const tarAttributes = [
   '--xattrs',
   '--xattrs-include=trusted.g*',

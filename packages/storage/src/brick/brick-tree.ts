@@ -1,4 +1,7 @@
-/** All entries of one brick, with GlusterFS's ids and marks, read from the brick's own disk. */
+/**
+ * All entries of one brick, read from the brick's own disk. A mark is one of GlusterFS's `trusted.afr`
+ * attributes: it counts the changes of an entry that another brick has missed.
+ */
 import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
@@ -69,9 +72,9 @@ export const awaitsFullHeal = (marks: Entry['marks']): boolean =>
   Object.values(marks).some((hex) => !hex.startsWith('00000000'));
 
 /**
- * The marks are read first, so none is younger than the names and contents that it is judged by.
- * An entry may vanish meanwhile. Any other error leaves out the last line.
- * The uptime is that of the first process, which also holds in a container.
+ * The marks are read first, so no mark is newer than the names and contents that it is compared with.
+ * An entry may vanish meanwhile. Any other error leaves out the last line. The uptime is that of the
+ * first process, which also holds in a container.
  */
 const listScript = `export LC_ALL=C
   each() { find . '(' -path './.glusterfs*' -o -name '*[\\\\
@@ -101,7 +104,7 @@ export function listTree(onlyDirectories: boolean, brick: string = paths.brick):
 const ticksPerSecond = 100;
 
 /**
- * An entry without a GFID is none of the volume, or was being made. It is left out.
+ * An entry without a GFID does not belong to the volume, or was being created. It is left out.
  * @throws Error if the text ends early, because all other entries would seem to be missing
  */
 export async function parseTree(text: Readable): Promise<BrickTree> {

@@ -4,15 +4,15 @@ import { readBrickIds } from './own-brick.ts';
 
 /** For each brick, how many milliseconds this node's oldest call to it has been waiting. */
 export async function readBrickWaits(): Promise<ReadonlyMap<Ip, number>> {
-  // The read itself waits for a slow brick. A time limit would only make room for another such process.
+  // The read itself waits for a slow brick. With a time limit, such hanging processes would pile up.
   const frames = await runCommand(['cat', `${paths.volume}/.meta/frames`], { timeoutMs: dayMs });
   const waits = parseFrames(frames.stdout);
   return new Map([...(await readBrickIds())].map(([ip, id]) => [ip, waits.get(id) ?? 0]));
 }
 
 /**
- * Reads the open calls of GlusterFS's client. The newest is about as old as the list, because the
- * list includes its own read. A lock is left out: it waits for its holder, which may wait for any brick.
+ * Reads the open calls of GlusterFS's client. The newest call gives the current time, because the list
+ * includes its own read. A lock is left out: it waits for its holder, which may wait for any brick.
  * @returns the age of the oldest call in milliseconds, by the translator that has to answer it
  */
 export function parseFrames(text: string): ReadonlyMap<string, number> {

@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { oneAtATime } from '@krillmanager/core';
 import { segmentsOf } from '@krillmanager/host';
 
-interface Watched {
+interface DirectoryWatch {
   readonly watcher: FSWatcher;
   readonly identity: string;
   changedAtMs: number;
@@ -20,7 +20,10 @@ interface Watched {
   check: 'none' | 'open' | 'outdated';
 }
 
-/** Null unless it is a directory. A new one may get the inode number of a removed one. */
+/**
+ * Null unless the path is a directory. It includes the birth time, because a new directory may reuse an
+ * inode number.
+ */
 async function identityOf(path: string): Promise<string | null> {
   const stats = await lstat(path, { bigint: true }).catch(() => null);
   return stats?.isDirectory() ? `${stats.dev} ${stats.ino} ${stats.birthtimeNs}` : null;
@@ -37,22 +40,25 @@ export function brickWatch(
   monotonicMs: () => number,
   onName: (directory: string, name: string) => void,
 ) {
-  const watched = new Map<string, Watched>();
+  const watches = new Map<string, DirectoryWatch>();
   // One after the other, because each may wait for the disk in one of Node's four file threads.
   const enqueue = oneAtATime();
-  const opening = new Set<string>();
+  const pendingDirectories = new Set<string>();
 
   const drop = (directory: string): void => {
-    for (const [path, { watcher }] of watched) {
+    for (const [path, { watcher }] of watches) {
       if (directory !== '' && path !== directory && !path.startsWith(`${directory}/`)) continue;
       watcher.close();
-      watched.delete(path);
+      watches.delete(path);
     }
   };
 
-  /** Node reports a directory's new attributes like its replacement. */
+  /**
+   * Node reports a change of a directory's attributes in the same way as its replacement, so the
+   * identity decides.
+   */
   const dropIfReplaced = async (directory: string): Promise<void> => {
-    const entry = watched.get(directory);
+    const entry = watches.get(directory);
     if (entry === undefined) return;
     const isOpen = entry.check !== 'none';
     entry.check = 'outdated';
@@ -65,26 +71,29 @@ export function brickWatch(
     entry.check = 'none';
   };
 
-  const open = (directory: string, identity: string): Watched => {
+  const open = (directory: string, identity: string): DirectoryWatch => {
     const watcher = watch(join(brick, directory), { persistent: false }, (event, name) => {
       entry.changedAtMs = monotonicMs();
       if (event !== 'rename' || name === null) return;
       void dropIfReplaced(join(directory, name));
       onName(directory, name);
     });
-    const entry: Watched = { watcher, identity, changedAtMs: monotonicMs(), check: 'none' };
+    const entry: DirectoryWatch = { watcher, identity, changedAtMs: monotonicMs(), check: 'none' };
     watcher.on('error', () => drop(directory));
     return entry;
   };
 
   const begin = async (directory: string): Promise<void> => {
-    const parts = segmentsOf(directory);
+    const segments = segmentsOf(directory);
     let parent: string | null = null;
-    for (const path of ['', ...parts.map((_, index) => parts.slice(0, index + 1).join('/'))]) {
+    for (const path of [
+      '',
+      ...segments.map((_, index) => segments.slice(0, index + 1).join('/')),
+    ]) {
       // After this call the kernel has the name cached, so a stalled disk cannot block `watch`.
-      const identity = watched.get(path)?.identity ?? (await identityOf(join(brick, path)));
-      if (identity === null || (parent !== null && !watched.has(parent))) return;
-      if (!watched.has(path)) watched.set(path, open(path, identity));
+      const identity = watches.get(path)?.identity ?? (await identityOf(join(brick, path)));
+      if (identity === null || (parent !== null && !watches.has(parent))) return;
+      if (!watches.has(path)) watches.set(path, open(path, identity));
       parent = path;
     }
   };
@@ -95,14 +104,14 @@ export function brickWatch(
      * @returns null if it is not watched. The watch then begins, if the directory exists
      */
     changedAt: (directory: string): number | null => {
-      const entry = watched.get(directory);
+      const entry = watches.get(directory);
       if (entry !== undefined) return entry.changedAtMs;
-      if (opening.has(directory)) return null;
-      opening.add(directory);
+      if (pendingDirectories.has(directory)) return null;
+      pendingDirectories.add(directory);
       // Without a watch, the caller asks the volume.
       void enqueue(() => begin(directory))
         .catch(() => undefined)
-        .finally(() => opening.delete(directory));
+        .finally(() => pendingDirectories.delete(directory));
       return null;
     },
     /** Ends all watches. */

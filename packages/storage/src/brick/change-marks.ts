@@ -1,4 +1,7 @@
-/** Sets and clears GlusterFS's marks on chosen entries of a brick. */
+/**
+ * Sets and clears GlusterFS's marks on chosen entries of a brick. A mark is a `trusted.afr` attribute
+ * that counts the changes that another brick has missed.
+ */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { minuteMs } from '@krillmanager/core';
@@ -25,45 +28,49 @@ const pendingDirectory = '000000010000000100000001';
 const pendingFile = '000000010000000100000000';
 const nothingPending = '0'.repeat(24);
 
-/** A file's name may belong to another file by now. The link of a directory cannot be followed in a view. */
-const placeOf = ({ path, gfid, isDirectory }: EntryName): string =>
+/**
+ * A file is addressed by its GFID, because its name may belong to another file by now. A directory is
+ * addressed by its path, because its GFID link is a symlink, which a view does not follow.
+ */
+const targetOf = ({ path, gfid, isDirectory }: EntryName): string =>
   isDirectory ? path : gfidLinkOf('', gfid);
 
 /** The new marks are durable before any is cleared. An entry that is gone needs none. */
 export async function changeMarks(brick: string, changes: readonly MarkChange[]): Promise<void> {
-  const marked = changes.filter(({ set }) => set.length > 0);
-  for (const { entry } of marked) await writeFile(join(indexOf(brick, 'xattrop'), entry.gfid), '');
+  const changesWithMarks = changes.filter(({ set }) => set.length > 0);
+  for (const { entry } of changesWithMarks)
+    await writeFile(join(indexOf(brick, 'xattrop'), entry.gfid), '');
   await writeMarks(
     brick,
-    marked.flatMap(({ entry, set }) =>
-      set.map((id) => [placeOf(entry), id, entry.isDirectory ? pendingDirectory : pendingFile]),
+    changesWithMarks.flatMap(({ entry, set }) =>
+      set.map((id) => [targetOf(entry), id, entry.isDirectory ? pendingDirectory : pendingFile]),
     ),
   );
   const listedMarks = changes.flatMap(({ entry, clear }) =>
-    Object.entries(clear).map(([key, hex]) => [placeOf(entry), key, hex] as const),
+    Object.entries(clear).map(([key, hex]) => [targetOf(entry), key, hex] as const),
   );
-  const places = new Set(listedMarks.map(([place]) => place));
+  const targets = new Set(listedMarks.map(([target]) => target));
   const dump = `xargs -0r getfattr -h -d -e hex -m '^trusted\\.afr\\.' --`;
   const currentMarks = new Set(
-    parseGetfattr(await runIn(brick, dump, [...places].join('\0'))).map(
+    parseGetfattr(await runIn(brick, dump, [...targets].join('\0'))).map(
       ({ path, name, hex }) => `${path} ${name} ${hex}`,
     ),
   );
   await writeMarks(
     brick,
     listedMarks
-      .filter(([place, key, hex]) => currentMarks.has(`${place} trusted.afr.${key} ${hex}`))
-      .map(([place, key]) => [place, key, nothingPending]),
+      .filter(([target, key, hex]) => currentMarks.has(`${target} trusted.afr.${key} ${hex}`))
+      .map(([target, key]) => [target, key, nothingPending]),
   );
 }
 
 async function writeMarks(
   brick: string,
-  marks: readonly (readonly [place: string, key: string, hex: string])[],
+  marks: readonly (readonly [target: string, key: string, hex: string])[],
 ): Promise<void> {
   if (marks.length === 0) return;
   const dump = marks.map(
-    ([place, key, hex]) => `# file: ${place}\ntrusted.afr.${key}=0x${hex}\n\n`,
+    ([target, key, hex]) => `# file: ${target}\ntrusted.afr.${key}=0x${hex}\n\n`,
   );
   await runIn(brick, 'setfattr -h --restore=-', dump.join(''));
   await syncFileSystem(brick);

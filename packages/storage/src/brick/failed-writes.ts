@@ -1,4 +1,5 @@
-// What a write leaves on a brick if it misses its quorum, e.g. on full disks. GlusterFS never heals it.
+// Finds the split-brains that a write leaves if it misses its quorum, e.g. on full disks. GlusterFS
+// never heals them.
 import { readdir, realpath } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { minuteMs } from '@krillmanager/core';
@@ -6,7 +7,10 @@ import { orWhenMissing } from '@krillmanager/host';
 import { ownVolume, startVolumeChild, volumeError } from '../volume/volume-child.ts';
 import { gfidLinkOf, indexOf } from './brick-layout.ts';
 
-/** In a dirty directory, GlusterFS trusts no brick. So it cannot choose between two files of one name. */
+/**
+ * The entries of the directories with an unfinished change. There GlusterFS trusts no brick, so it
+ * cannot choose between two files of one name.
+ */
 export async function listDirtyDirectories(brick: string): Promise<readonly string[]> {
   const root = await realpath(brick);
   const entriesOf = async (gfid: string): Promise<readonly string[]> => {
@@ -19,10 +23,10 @@ export async function listDirtyDirectories(brick: string): Promise<readonly stri
   return entries.flat().filter((path) => !path.startsWith('.glusterfs'));
 }
 
-/** The second is the answer below a directory in split-brain. */
+/** A lookup fails with EIO for a file in split-brain, and with ENOTCONN below a directory in split-brain. */
 const refusalCodes: readonly unknown[] = ['EIO', 'ENOTCONN'];
 
-/** Those of these files that the volume refuses. If all bricks run, they are in split-brain. */
+/** The files whose lookup the volume refuses. If all bricks run, they are in split-brain. */
 export async function refusedFiles(
   files: readonly string[],
   volume = ownVolume,
@@ -39,7 +43,7 @@ export async function refusedFiles(
     const refusedPaths: string[] = [];
     for (const file of files) {
       if (!(await isRefused(file))) continue;
-      // A client that has lost the volume says nothing about its files.
+      // If the root is refused too, the client has lost the volume, and its errors prove nothing.
       if (await isRefused('')) return [];
       refusedPaths.push(file);
     }

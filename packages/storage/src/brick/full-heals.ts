@@ -1,14 +1,14 @@
 /**
  * Chooses the cheaper kind of heal for each directory that an absent or lost brick lacks changes of.
  *
- * - A granular heal visits each name that was created or removed since the brick was lost. The other
- *   bricks list these names in an index. That suits Krill's history, which is large and grows slowly.
- * - A full heal visits the names that exist now, on both bricks. That suits `.tmp` and the task queue,
- *   which are nearly empty, but use a new name for each write.
+ * - A granular heal visits each name that was created or removed since the brick was lost. The other bricks
+ *   list these names in an index. That suits Krill's history, which is large and grows slowly.
+ * - A full heal visits the names that exist now, on both bricks. That suits `.tmp` and the task queue, which
+ *   are nearly empty, but use a new name for each write.
  *
- * Invariant: a directory is marked for a full heal only if a heal of its names is already pending,
- * because only that heal removes the mark. The mark goes on a seed, or on the running bricks. A name
- * leaves the index only while such a mark covers it.
+ * Invariant: a directory is marked for a full heal only if a heal of its names is already pending, because
+ * only that heal removes the mark. The mark, a `trusted.afr` attribute, goes on a seed (a new brick that is
+ * filled in advance), or on the running bricks. A name leaves the index only while such a mark covers it.
  */
 import { opendir, readdir, realpath } from 'node:fs/promises';
 import { join, relative } from 'node:path';
@@ -49,10 +49,10 @@ const surplusNames = 1_000_000;
 /**
  * Marks the directories of a running brick, and empties their indexes. GlusterFS would keep those if
  * one more change missed the brick during its full heal, and then visit all their names after all.
- * @returns how many had no such mark yet
+ * @returns how many directories had no such mark yet
  */
 export async function orderFullHeals(brick: string, brickId: string): Promise<number> {
-  let marked = 0;
+  let markedCount = 0;
   for await (const { gfid, mark } of findFullHeals(brick, brickId, minChangedNames.runningBrick)) {
     // The link of a GFID leads through directories that Krill could replace by links.
     const path = relative(await realpath(brick), await realpath(gfidLinkOf(brick, gfid)));
@@ -66,9 +66,9 @@ export async function orderFullHeals(brick: string, brickId: string): Promise<nu
     });
     // A heal that has begun meanwhile may have missed the last of these names.
     await order();
-    if (mark.data === 0) marked += 1;
+    if (mark.data === 0) markedCount += 1;
   }
-  return marked;
+  return markedCount;
 }
 
 /** One index serves all bricks that lack names of a directory, so each of them gets a full heal. */

@@ -15,12 +15,16 @@ export const generationSchema = recordOf(() => ({
   barredNodes: field.ips,
 }));
 
-/** Of a brick without the file. */
+/** The generation of a brick without a generation file. */
 export const firstGeneration: Generation = { number: 0, barredNodes: [] };
 
 export const generationFileOf = (brick: string): string =>
   join(metaDirOf(brick), 'krillmanager-generation.json');
 
-/** A new brick on a barred node gets the present generation, which ends the bar. */
-export const isBarred = (node: Ip, ofNode: Generation, known: Generation): boolean =>
-  known.barredNodes.includes(node) && ofNode.number < known.number;
+/** A new brick on a barred node gets the current generation, which ends the bar. */
+export const isBarred = (
+  node: Ip,
+  nodeGeneration: Generation,
+  latestGeneration: Generation,
+): boolean =>
+  latestGeneration.barredNodes.includes(node) && nodeGeneration.number < latestGeneration.number;

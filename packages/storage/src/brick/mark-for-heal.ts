@@ -5,13 +5,13 @@ import { runCommand, syncFileSystem, withoutLinks } from '@krillmanager/host';
 import { indexOf, metaDirOf, uuidOf } from './brick-layout.ts';
 import { isGfid, parseGetfattr } from './parse-getfattr.ts';
 
-/** Each mark counts pending changes of data, metadata and entries. */
+/** A mark is a `trusted.afr` attribute. It counts pending changes of data, metadata and entries. */
 const marks = [
   // On a directory, the first count demands a heal of all its names.
-  { of: ['-type', 'd'], pending: '0x000000010000000000000001' },
+  { findTests: ['-type', 'd'], pending: '0x000000010000000000000001' },
   // Krill replaces its many files, so their directories cover them. Locks are changed in place.
   {
-    of: ['-type', 'f', '!', '-empty', '!', '-path', `*/${onVolume.krillData}*`],
+    findTests: ['-type', 'f', '!', '-empty', '!', '-path', `*/${onVolume.krillData}*`],
     pending: '0x000000010000000000000000',
   },
 ];
@@ -33,9 +33,17 @@ export const markForHeal = (
 ): Promise<void> => withoutLinks(brick, (view) => markAll(brickIds, view));
 
 async function markAll(brickIds: readonly string[], brick: string): Promise<void> {
-  for (const { of, pending } of marks) {
-    const find = ['find', brick, '-path', `${metaDirOf(brick)}*`, '-prune', '-o', ...of] as const;
-    // 1: a file is gone meanwhile.
+  for (const { findTests, pending } of marks) {
+    const find = [
+      'find',
+      brick,
+      '-path',
+      `${metaDirOf(brick)}*`,
+      '-prune',
+      '-o',
+      ...findTests,
+    ] as const;
+    // find exits with 1 if a file is gone meanwhile.
     const runOnEach = (...argv: readonly string[]) =>
       runCommand([...find, '-exec', ...argv, '{}', '+'], { accept: [1], timeoutMs: 5 * minuteMs });
     for (const id of brickIds) {

@@ -9,7 +9,7 @@ const anyOf = (...patterns: readonly string[]): RegExp => new RegExp(`^(?:${patt
 
 const data = onVolume.krillData;
 
-/** Krill's former and restored data have the same layout, and share files with the present data. */
+/** Krill's former and restored data have the same layout, and share files with the current data. */
 const inCurrentData = (path: string): string => path.replace(/^krill\/data-[^/]+/, data);
 
 /** A private key, or the directory of the keys. An extra key harms nobody. */
@@ -27,7 +27,7 @@ const scratchAreas = [onVolume.barrier, onVolume.status, dirname(onVolume.lock)]
 /** The top directory of the volume that has this name. */
 export const areaOf = (path: string): string => path.replace(/\/.*/s, '');
 
-/** Their writers renew these files, so any state will do. */
+/** Their writers renew these files, so any brick's version is acceptable. */
 export const isScratch = (path: string): boolean => scratchAreas.includes(areaOf(path));
 
 const workDirectory = `${data}/(?:\\.tmp|\\.locks|tasks|status|repo)`;
@@ -47,7 +47,7 @@ const expendableNames = anyOf(
   temporaryFile,
 );
 
-/** Its writer deletes it routinely and without a sync, and copes with its return. */
+/** Whether the file's writer deletes it routinely and without a sync, and copes with its return. */
 export const isExpendable = (path: string): boolean => expendableNames.test(path);
 
 const derivedNames = anyOf(
@@ -60,12 +60,15 @@ const derivedNames = anyOf(
   temporaryFile,
 );
 
-/** Its writer makes it again from Krill's state. So a brick that has missed it lacks no accepted change. */
+/**
+ * Whether the file's writer makes it again from Krill's state. So a brick that has missed it lacks no
+ * accepted change.
+ */
 export const isDerived = (path: string): boolean => derivedNames.test(path);
 
 /**
- * A key, or state in JSON. Its writer syncs such a file before it names it, and never rewrites it. So
- * one GFID has one right content, and `check-content.ts` can tell damage.
+ * Whether the file is a key, or state in JSON. Its writer syncs such a file before the rename, and
+ * never rewrites it. So one GFID has one right content, and `check-content.ts` can tell damage.
  */
 export const hasContentCheck = (path: string): boolean =>
   keyIdOf(path) !== null ||
@@ -86,7 +89,7 @@ export const snapshotFor = (path: string): string | null =>
     ? `${onVolume.krillRepository}/snapshot.json`
     : null;
 
-/** For a name that goes when a CA is deleted, all such names of that CA. Otherwise none. */
+/** For a name that is removed when a CA is deleted, all such names of that CA. Otherwise none. */
 export function namesOfSameCa(path: string): readonly string[] {
   const [, directory, file] =
     /^krill\/data\/(?:cas\/([^/]+)|ca_objects\/([^/]+)\.json)$/.exec(path) ?? [];

@@ -1,3 +1,5 @@
+// Reads the heal state of this server's brick. A mark is a `trusted.afr` attribute that counts the changes
+// that another brick has missed. A brick with such marks is ahead of the other one: it has a lead.
 import { existsSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -18,10 +20,10 @@ import { removeWithoutGfid } from './rewrite/remove-without-gfid.ts';
 
 const brickDefinitions = `/var/lib/glusterd/vols/${volumeName}/bricks`;
 
-/** A file may be marked for one more brick without a change of the index. */
+/** The cache expires, because a file may be marked for one more brick without a change of the index. */
 const cacheMs = 30_000;
 const largeIndexSize = 1000;
-/** Steady writes leave single marks. The self-heal daemon looks for them every 10 s. */
+/** Steady writes leave single marks. The self-heal daemon heals them every 10 s. */
 const briefLead = { files: 5, ms: 30_000 };
 
 /** This server's brick. It needs neither glusterd nor the mount. */
@@ -80,7 +82,7 @@ export function ownBrick(brick: string = paths.brick, definitions = brickDefinit
      */
     lookUpUnhealed: async (): Promise<void> => {
       const files = (await lastUnhealedFiles(brick)).map((file) => join(paths.volume, file));
-      // In another process, because the volume may hang. 1: a file is gone meanwhile.
+      // In another process, because the volume may hang. stat exits with 1 if a file is gone meanwhile.
       if (files.length > 0) await runCommand(['stat', '--', ...files], { accept: [1] });
     },
     renewFullHeals: (): Promise<void> => renewFullHeals(brick),
@@ -98,7 +100,7 @@ export function ownBrick(brick: string = paths.brick, definitions = brickDefinit
   };
 }
 
-/** While more files wait, GlusterFS is still at work. */
+/** While more files than this are unhealed, GlusterFS's own heal is still running. */
 const maxFilesToLookUp = 200;
 
 /** The files that this brick's indexes list, by their paths below the brick. None if they are many. */
@@ -116,7 +118,10 @@ export async function lastUnhealedFiles(brick: string): Promise<readonly string[
   return stdout.split('\0').filter((path) => path !== '');
 }
 
-/** Each attribute counts the changes of one file that one other brick lacks. */
+/**
+ * The ids of the bricks that lack changes of these files. Each attribute counts the changes of one file
+ * that one other brick lacks.
+ */
 export async function markedBricks(files: readonly string[]): Promise<ReadonlySet<string>> {
   if (files.length === 0) return new Set();
   const dumpMarks = [
@@ -126,7 +131,7 @@ export async function markedBricks(files: readonly string[]): Promise<ReadonlySe
     '--encoding=hex',
     '--match=^trusted\\.afr\\.',
   ];
-  // 123: a file was healed and removed meanwhile.
+  // xargs exits with 123 if a file was healed and removed meanwhile.
   const { stdout } = await runCommand(['xargs', ...dumpMarks], {
     input: files.join('\n'),
     accept: [123],

@@ -35,13 +35,14 @@ export async function readBrickPort(): Promise<number> {
 export async function connectToBrick(host: string, port: number): Promise<Socket> {
   const options = await readText(`/var/lib/glusterd/vols/${volumeName}/info`);
   if (!/^server\.ssl=on$/m.test(options)) return connect({ host, port });
-  // It gets only pings. A false answer could prevent a shut-out, but not cause one.
+  // The brick's certificate is not checked, because it gets only pings. A false answer could prevent a
+  // shut-out, but not cause one.
   const [cert, key] = [await readTlsFile('pem'), await readTlsFile('key')];
   return connectTls({ host, port, cert, key, rejectUnauthorized: false });
 }
 
 /**
- * Pings a brick over one lasting connection, because the brick logs each new one. The kernel accepts
+ * Pings a brick over one persistent connection, because the brick logs each new one. The kernel accepts
  * connections for a process that hangs, so only an answer proves that it works.
  */
 export function brickPinger(open: () => Promise<Socket>) {

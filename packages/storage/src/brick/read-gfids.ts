@@ -35,7 +35,7 @@ export async function readGfids(
   return gfids;
 }
 
-/** The same for chosen entries of a brick that is in use. One that is missing is left out. */
+/** The GFIDs of chosen entries of a brick that is in use. One that is missing is left out. */
 export async function listGfids(
   brick: string,
   {

@@ -1,7 +1,7 @@
 /**
- * On a directory, the first counter of a mark demands a heal of all its names. GlusterFS reads that
- * demand only on the heal's source. If another brick was the source, the demand stays behind with
- * nothing else pending. GlusterFS then never visits it again, and the other brick stays blamed.
+ * On a directory, the first counter of a mark (a `trusted.afr` attribute) demands a heal of all its names.
+ * GlusterFS reads that demand only on the heal's source. If another brick was the source, the demand stays
+ * behind with nothing else pending. GlusterFS then never visits it again, and the other brick stays blamed.
  */
 import { readdir, realpath } from 'node:fs/promises';
 import { basename, relative } from 'node:path';
@@ -12,7 +12,7 @@ import { changeMarks, type MarkChange } from './change-marks.ts';
 import { isKey } from './name-kinds.ts';
 import { parseGetfattr } from './parse-getfattr.ts';
 
-/** While more entries wait, GlusterFS is still at work. */
+/** While more entries than this are unhealed, GlusterFS's own heal is still running. */
 const maxEntries = 200;
 const onlyFirstCounter = /^(?!0{8})[\da-f]{8}0{16}$/;
 
@@ -20,7 +20,8 @@ const onlyFirstCounter = /^(?!0{8})[\da-f]{8}0{16}$/;
 export async function renewFullHeals(brick: string = paths.brick): Promise<void> {
   const gfids = (await readdir(indexOf(brick, 'xattrop'))).filter((name) => !name.startsWith('x'));
   if (gfids.length === 0 || gfids.length > maxEntries) return;
-  // With the slash, only directories are read. 1: the others, and those that are gone meanwhile.
+  // With the slash, only directories are read. getfattr exits with 1 for files, and for entries that
+  // are gone meanwhile.
   const links = gfids.map((gfid) => `${gfidLinkOf(brick, gfid)}/`);
   const dump = ['--absolute-names', '--dump', '--encoding=hex', '--match=-client-'];
   const { stdout } = await runCommand(['getfattr', ...dump, ...links], { accept: [1] });

@@ -1,11 +1,11 @@
-/** What the repairs beside an absent brick have decided. Each running brick stores it on its own disk. */
+/** What the repairs have decided while a brick was absent. Each running brick stores it on its own disk. */
 import { join } from 'node:path';
 import { field, type RecordOf, recordOf } from '@krillmanager/core';
 import { metaDirOf } from './brick-layout.ts';
 
 export type RepairRecord = RecordOf<typeof repairRecordSchema>;
 export const repairRecordSchema = recordOf(() => ({
-  /** The GFIDs that an unfinished repair removes. The next one needs no other evidence for that. */
+  /** The GFIDs that an unfinished repair removes. The next repair needs no other evidence for that. */
   droppedGfids: field.texts,
   /** The operator's choice changes Krill's data, and is not finished. */
   isReissueDue: field.flag,

@@ -7,7 +7,8 @@ import { orWhenMissing, runCommand, withoutLinks } from '@krillmanager/host';
  * option dirsync for that. New files and directories inherit it, and each write to such a file is synced.
  */
 export function synchronousDirectories(root: string) {
-  // Exit code 1: a directory was removed meanwhile. The top one shows whether the file system can do it.
+  // Exit code 1: a directory was removed meanwhile. The top directory shows whether the file system can
+  // do it.
   const changeAll = (change: '+S' | '-S', order: readonly string[]) =>
     withoutLinks(root, (view) =>
       runCommand(
@@ -34,7 +35,7 @@ export function synchronousDirectories(root: string) {
       await runCommand(['chattr', '+S', root]);
       await changeAll('+S', []);
     },
-    /** The top one comes last, so an interrupted run is repeated. */
+    /** The top directory comes last, so an interrupted run is repeated. */
     clear: async (): Promise<void> => {
       if (await isSet()) await changeAll('-S', ['-depth']);
     },

@@ -15,9 +15,9 @@ export interface Repair {
   readonly path: string;
   /** The version that stays, from a listing. */
   readonly right: string;
-  /** A brick that has it. */
+  /** A brick that has the right version. */
   readonly source: Ip;
-  /** The version that goes; undefined if the brick lacks the file. */
+  /** The version that is replaced; undefined if the brick lacks the file. */
   readonly wrong: string | undefined;
   /** The file is in split-brain. */
   readonly isSplit: boolean;
@@ -72,28 +72,28 @@ function bySplitBrain(evidence: Evidence, path: string): Choice {
 function byContent(evidence: Evidence, choice: Choice): Choice {
   const { listings, arbiter, aheadOf, damagedPaths, splitBrains } = evidence;
   const { path } = choice;
-  const copies = [...withData(listings, arbiter)].flatMap(([node, files]) => {
+  const replicas = [...withData(listings, arbiter)].flatMap(([node, files]) => {
     const version = files.get(path);
     const isDamaged = damagedPaths.get(node)?.has(path) === true;
     return version === undefined ? [] : [{ node, version, isDamaged }];
   });
-  const damaged = copies.filter(({ isDamaged }) => isDamaged);
-  const intact = copies.filter(({ isDamaged }) => !isDamaged);
-  if (damaged.length === 0) return choice;
+  const damagedReplicas = replicas.filter(({ isDamaged }) => isDamaged);
+  const intactReplicas = replicas.filter(({ isDamaged }) => !isDamaged);
+  if (damagedReplicas.length === 0) return choice;
   // Without its split-brain, the volume at least takes another file of that name.
-  if (intact.length === 0) return splitBrains.has(path) ? choice : undecided(path);
+  if (intactReplicas.length === 0) return splitBrains.has(path) ? choice : undecided(path);
 
   // A majority or a split-brain may have settled which file is the current one.
   const chosenGfid = choice.losers.length > 0 ? gfidOf(choice.right ?? '') : null;
-  const current = intact.filter(({ version }) => gfidOf(version) === chosenGfid);
-  const candidates = current.length > 0 ? current : intact;
+  const currentReplicas = intactReplicas.filter(({ version }) => gfidOf(version) === chosenGfid);
+  const candidates = currentReplicas.length > 0 ? currentReplicas : intactReplicas;
   const isUnanimous = isKey(path) || new Set(candidates.map(({ version }) => version)).size === 1;
   const hasMissedNothing = (node: Ip): boolean =>
     [...aheadOf.values()].every((staleNodes) => staleNodes?.includes(node) === false);
-  const isCurrent = ({ node, version }: (typeof copies)[number]): boolean =>
+  const isCurrent = ({ node, version }: (typeof replicas)[number]): boolean =>
     isKey(path) ||
-    current.length > 0 ||
-    damaged.every((copy) => gfidOf(copy.version) === gfidOf(version)) ||
+    currentReplicas.length > 0 ||
+    damagedReplicas.every((replica) => gfidOf(replica.version) === gfidOf(version)) ||
     hasMissedNothing(node);
   const winner = isUnanimous ? candidates.find(isCurrent) : undefined;
   if (winner === undefined) return undecided(path);

@@ -6,7 +6,7 @@ import { type Comparison, readComparison, recordComparison } from './comparison-
 import { examineBricks } from './examine-bricks.ts';
 import { type ComparisonContext, notRepaired, repairBricks } from './repair-bricks.ts';
 
-/** More are no single damage. The disk has to be replaced. */
+/** With more differences than this, the disk is failing and has to be replaced. */
 const maxRepairs = 100;
 
 export interface ComparisonResult {

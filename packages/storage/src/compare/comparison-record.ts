@@ -17,6 +17,7 @@ const comparisonSchema = recordOf(() => ({
   awaitsHeal: field.extra<true>(),
   /** The share of the old history that the next daily comparison reads. */
   nextShare: field.number.optional(),
+  /** The files that were repaired. */
   mended: field.list({ node: field.ip, path: field.text }).optional(),
   /** Files for which no majority was found, or that could not be replaced. */
   differing: field.texts.optional(),

@@ -23,13 +23,13 @@ export interface BrickPorts {
 
 interface Examination {
   readonly files: number;
-  /** With the postponed ones. */
+  /** Includes the postponed differences. */
   readonly allDifferences: readonly Difference[];
   readonly dueDifferences: readonly Difference[];
   readonly repairs: readonly Repair[];
   /** Why further differences are left out; null if none is. */
   readonly postponed: string | null;
-  /** An operator may repair a brick that is behind, once its heal stands still. */
+  /** An operator may repair a brick that is behind, once its heal has stalled. */
   readonly mayBeBehind: boolean;
 }
 

@@ -1,8 +1,8 @@
 /**
  * Replaces corrupt files of a brick.
  *
- * Invariant: a file goes only if it is still the wrong one *after* its brick was found to lack no
- * change. A file that was merely behind has been healed by then.
+ * Invariant: a file is replaced only if it is still the wrong one *after* its brick was found to lack
+ * no change. A file that was merely behind has been healed by then.
  */
 import {
   type ClusterSettings,
@@ -51,7 +51,7 @@ export async function repairBricks(
 ) {
   if (repairs.length === 0) return { finishedRepairs: [], pendingRepairs: [] };
   let startedRepairs: readonly Repair[] = [];
-  // It may be the lock's own file. Then no command can have that lock.
+  // The damaged file may be the cluster's lock itself. Then no command can hold that lock.
   const isLocal = repairs.some(({ path }) => path.startsWith(onVolume.lock));
   await runSteps({ holder: repairOfBricks, isLocal }, settings, async () => {
     const answers = await statusOfAll(settings.nodes, machine.agents);
@@ -59,13 +59,13 @@ export async function repairBricks(
       const why = whyUnsettled(node, answers, mayBeBehind || isSplit);
       if (why !== null) throw notRepaired(`the brick on ${node} ${why}`);
     }
-    startedRepairs = await stillWrong(machine, repairs);
+    startedRepairs = await filterStillWrong(machine, repairs);
     if (isAutomatic && startedRepairs.length > 0) await announce(machine, startedRepairs);
     return stepsOf(startedRepairs);
   });
   let pendingRepairs = startedRepairs;
   const areBack = async (): Promise<boolean> => {
-    pendingRepairs = await stillMissing(machine, settings, pendingRepairs);
+    pendingRepairs = await filterStillMissing(machine, settings, pendingRepairs);
     return pendingRepairs.length === 0;
   };
   await waitAWhile(areBack, { clock: machine.clock, timeoutMs: returnTimeoutMs, everyMs: 2000 });
@@ -94,8 +94,8 @@ const nodesOf = (repairs: readonly Repair[]): readonly Ip[] => [
 async function listFiles({ bricks }: BrickPorts, nodes: readonly Ip[], repairs: readonly Repair[]) {
   const listings = new Map<Ip, Listing>();
   for (const node of new Set(nodes)) {
-    for (let at = 0; at < repairs.length; at += maxPathsPerRequest) {
-      const only = repairs.slice(at, at + maxPathsPerRequest).map(({ path }) => path);
+    for (let offset = 0; offset < repairs.length; offset += maxPathsPerRequest) {
+      const only = repairs.slice(offset, offset + maxPathsPerRequest).map(({ path }) => path);
       listings.set(
         node,
         new Map([...(listings.get(node) ?? []), ...(await bricks.list(node, { only }))]),
@@ -106,7 +106,7 @@ async function listFiles({ bricks }: BrickPorts, nodes: readonly Ip[], repairs: 
 }
 
 /** The former holder of the lock may have repaired a file, and Krill may have replaced it. */
-async function stillWrong(ports: BrickPorts, repairs: readonly Repair[]) {
+async function filterStillWrong(ports: BrickPorts, repairs: readonly Repair[]) {
   const refusedPaths = await ports.bricks.refused(
     repairs.filter(({ isSplit }) => isSplit).map(({ path }) => path),
   );
@@ -117,7 +117,7 @@ async function stillWrong(ports: BrickPorts, repairs: readonly Repair[]) {
 }
 
 /** The file may have changed on all bricks since. An arbiter has no content. */
-async function stillMissing(
+async function filterStillMissing(
   ports: BrickPorts,
   { storage }: ClusterSettings,
   repairs: readonly Repair[],

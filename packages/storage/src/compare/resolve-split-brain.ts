@@ -24,9 +24,9 @@ export interface BrickMarks {
 }
 
 /**
- * The bricks that have to give up their version of a file in split-brain; none if that is not clear.
- * An accepted write has reached a majority of the bricks, and these have marked the others. So the
- * majority has it, and so has a brick that no other has marked.
+ * The bricks that have to give up their version of a file in split-brain; none if that is not clear. An
+ * accepted write has reached a majority of the bricks, and these have marked the others. A mark records
+ * a missed change. So the majority has the write, and so has a brick that no other has marked.
  */
 export function resolveSplitBrain(
   path: string,

@@ -66,8 +66,8 @@ export function opVersionIn(identity: string): number | null {
 }
 
 /**
- * Does nothing if the options are set already. Otherwise glusterd restarts, and with it this
- * server's bricks, because Debian's unit ends all processes that it started.
+ * Does nothing if the options are set already. Otherwise glusterd restarts, and with it this server's
+ * bricks, because Debian's unit kills all processes that it started.
  */
 export const tuneGlusterd = (files: HostFiles, units: Units): Promise<void> =>
   editVolfile(files, units, (text) => withGlusterdOptions(text, glusterdOptions));
@@ -136,7 +136,7 @@ const secureAccess = `${stateDir}/secure-access`;
 const unitTimeoutMs = 90_000;
 
 /** Sends SIGTERM to all processes of the unit, because bricks may outlast a stopped glusterd. */
-const endAllArgv: Argv = ['systemctl', 'kill', unit];
+const killAllArgv: Argv = ['systemctl', 'kill', unit];
 
 /** The files of glusterd: one name for each peer or volume of its pool. */
 const listRecords = (
@@ -158,8 +158,8 @@ export const forgetPool = (files: Pick<HostFiles, 'remove'>, run: Run = runComma
   });
 
 /**
- * glusterd's peers know a lost server by its UUID. They refuse another UUID at its address, and
- * cannot remove the server while it has a brick.
+ * Gives this server the identity of a lost one, because glusterd's peers know that server by its UUID.
+ * They refuse another UUID at its address, and cannot remove the server while it has a brick.
  * @param self the address of the lost server, which this server has now
  */
 export async function assumeIdentity(
@@ -191,14 +191,14 @@ export async function assumeIdentity(
 
 async function writePeers(peers: PoolRecord['members'], files: Pick<HostFiles, 'write'>) {
   for (const { ip, uuid } of peers) {
-    // It comes from another server, and becomes the name of a file.
+    // The UUID comes from another server, and becomes the name of a file.
     if (!/^[\da-f-]{36}$/.test(uuid)) throw new Error(`${ip} has no valid identity in the pool`);
     const peer = `uuid=${uuid}\nstate=${peerInCluster}\nhostname1=${hostName(ip)}\n`;
     await files.write(`${stateDir}/peers/${uuid}`, peer, rootOnly);
   }
 }
 
-/** The peers usually accept it, and tell their volumes, within a few seconds. */
+/** The peers usually accept a server, and send it their volumes, within a few seconds. */
 const acceptTimeoutMs = 120_000;
 
 /** "Peer in Cluster" of glusterd's friend state machine (glusterd-sm.h). */
@@ -206,7 +206,7 @@ const peerInCluster = 3;
 
 /** Changes glusterd's records while neither it nor a brick runs. */
 async function whileStopped(run: Run, change: () => Promise<void>): Promise<void> {
-  await run(endAllArgv, { accept: [1] });
+  await run(killAllArgv, { accept: [1] });
   await run(systemctl('stop', unit), { timeoutMs: unitTimeoutMs });
   await change();
   // systemd limits the unit to six starts an hour.

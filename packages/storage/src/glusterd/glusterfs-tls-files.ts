@@ -2,7 +2,10 @@ import { readFile, readlink, symlink } from 'node:fs/promises';
 import { paths } from '@krillmanager/core';
 import { errorCode, syncFileSystem } from '@krillmanager/host';
 
-/** GlusterFS of Debian 12 looks in the first, that of Debian 13 in the second, for each new connection. */
+/**
+ * GlusterFS of Debian 12 reads its TLS files from the first directory, and that of Debian 13 from the
+ * second, at each new connection.
+ */
 const directories = ['/usr/lib/ssl', '/etc/ssl'];
 
 const filesWith = (...endings: readonly string[]): readonly string[] =>

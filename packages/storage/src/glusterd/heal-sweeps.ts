@@ -30,7 +30,7 @@ export async function setHealSweeps(
   if (!text?.includes(from)) return false;
   await local.write(volfile, text.replace(from, to), rootOnly);
   const pid = Number.parseInt((await local.read(pidFile)) ?? '', 10);
-  // If the daemon has exited, another process may have its number. The next daemon reads the file.
+  // If the daemon has exited, another process may have its PID. The next daemon reads the file.
   const [program = ''] = (await readProcFile(`/proc/${pid}/cmdline`)).split('\0');
   if (basename(program) === 'glusterfs') process.kill(pid, 'SIGHUP');
   return true;

@@ -41,7 +41,7 @@ export function storageTls({ local, glusterd, selfSigned }: TlsPorts) {
     return certificate;
   };
 
-  /** Its own certificate is always among them, because its client asks its own glusterd. */
+  /** This server's own certificate is always trusted, because its client asks its own glusterd. */
   const writeTrusted = async (trustList: StorageTrust | null): Promise<void> => {
     const certificates = [
       (await ownCertificate()) ?? '',

@@ -13,7 +13,7 @@ const readCopy = (brick: BrickFiles, path: string): Promise<string | null> =>
 
 /**
  * @param which `new` reads only the keys that the store does not list. `all` also replaces damaged ones there
- * @returns those of these keys that are damaged on the brick
+ * @returns the ids of the keys that are damaged on the brick
  */
 export async function storeKeys(
   store: KeyStore,

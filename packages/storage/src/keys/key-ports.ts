@@ -32,7 +32,7 @@ const keysSchema = schemaOf(() => field.map(field.text));
 /** The other agent keeps its answer in memory. */
 const keysPerRequest = 500;
 
-/** In another process, which reads thousands of keys in a few milliseconds. A restore changes the inode. */
+/** A script, because it reads thousands of keys in a few milliseconds. A restore changes the inode. */
 const fingerprintScript = `{ stat -c %i ${onVolume.krillData}
   find ${onVolume.krillKeys} "$1" -type f -exec cksum -- {} +; } 2>&1 | sha256sum`;
 
@@ -42,15 +42,15 @@ export function keyPorts(machine: AskingMachine, brick: string = paths.brick) {
   const openStore = async () =>
     keyStore(machine.local, (await loadMembership(machine.local)).cluster.id);
   const listOn = async (node: Ip) => readNames(await ask(node, '/stored-keys', minuteMs));
-  /** By their ids, those of these keys that a node's store has intact. */
+  /** Fetches the requested keys that a node's store has intact. */
   const fetchFrom = async (
     node: Ip,
     ids: readonly string[],
   ): Promise<ReadonlyMap<string, string>> => {
     const copies = new Map<string, string>();
-    for (let at = 0; at < ids.length; at += keysPerRequest) {
-      const someIds = ids.slice(at, at + keysPerRequest);
-      const texts = await json(await ask(node, '/stored-keys', 20_000, someIds));
+    for (let offset = 0; offset < ids.length; offset += keysPerRequest) {
+      const batch = ids.slice(offset, offset + keysPerRequest);
+      const texts = await json(await ask(node, '/stored-keys', 20_000, batch));
       if (!keysSchema(texts)) throw new Error(`${node} has sent no keys`);
       for (const [id, text] of Object.entries(texts)) {
         if (!isIntactKey(id, text)) throw new Error(`${node} has sent a damaged key`);
@@ -70,10 +70,10 @@ export function keyPorts(machine: AskingMachine, brick: string = paths.brick) {
       if (self === null || brickIds.size === 0) return null;
       return brickIds.has(self) && self !== settings?.storage.arbiter;
     },
-    /** When a name last came or went among the brick's keys; null without their directory. */
+    /** When a key was last added to the brick or removed; null without their directory. */
     changedAt: async (): Promise<number | null> =>
       (await orWhenMissing(null, lstat(join(brick, onVolume.krillKeys))))?.ctimeMs ?? null,
-    /** It changes with any key in the brick or in the store. */
+    /** A hash that changes with any key in the brick or in the store. */
     fingerprint: async (): Promise<string> =>
       text(runListing(brick, fingerprintScript, [(await openStore()).directory])),
     /** The keys that the brick's data uses, and that the brick lacks or has damaged. Only for a job. */
@@ -84,7 +84,7 @@ export function keyPorts(machine: AskingMachine, brick: string = paths.brick) {
     },
     listOn,
     fetchFrom,
-    /** The same from all nodes that answer. Empty on a server that is no member. */
+    /** Fetches the requested keys from all nodes that answer. Empty on a server that is no member. */
     findCopies: async (ids: readonly string[]): Promise<ReadonlyMap<string, string>> => {
       const { settings } = await localStore(machine.local).load();
       const answers = (settings?.nodes ?? []).map((node) => fetchFrom(node, ids).catch(() => []));

@@ -23,7 +23,10 @@ export function keyStore(local: HostFiles, cluster: string, isIntact = isIntactK
       const text = await readFile(id);
       return text !== null && isIntact(id, text) ? text : null;
     },
-    /** Stores the text durably, if it is that key, and the store needs it. @returns whether it is that key */
+    /**
+     * Stores the text durably, if it is the intact key with this id, and the store lacks it.
+     * @returns whether the text is that intact key
+     */
     offer: async (id: string, text: string | null): Promise<boolean> => {
       if (text === null || !isIntact(id, text)) return false;
       const storedText = await readFile(id);

@@ -2,8 +2,8 @@
  * Puts back the keys that this node's brick lacks or has damaged. It writes them through the volume,
  * which repairs all running bricks.
  *
- * Invariant: it writes only a key that the present data uses or has a file for. That is judged by a brick
- * with all changes, under the cluster's lock, so no `restore` replaces the data meanwhile.
+ * Invariant: it writes only a key that the current data uses or has a file for. That is judged by a
+ * brick with all changes, under the cluster's lock, so no `restore` replaces the data meanwhile.
  */
 import { join } from 'node:path';
 import {
@@ -47,7 +47,7 @@ type Machine = LockContext['machine'] & {
 export type KeyContext = JobContext<Machine> & Pick<LockContext, 'lockCluster'>;
 
 export interface KeyReport {
-  /** Krill uses them, and no node that answers has an intact copy. */
+  /** The keys that Krill uses, and of which no reachable node has an intact copy. */
   readonly lostKeys: readonly KrillKey[];
   readonly isRestartDue: boolean;
 }
@@ -110,20 +110,20 @@ async function findDamage(
     : null;
 }
 
-const ofKrill = { uid: krillUid, gid: krillUid };
+const krillOwner = { uid: krillUid, gid: krillUid };
 
 async function putBack({ files, local, clock }: Machine, damage: Damage): Promise<void> {
   const usedKeys = damage.missingKeys.filter(({ id }) => damage.copies.has(id));
   const what =
     usedKeys.length > 0 ? describeKeys(usedKeys) : count(damage.copies.size, 'unused key');
-  // Krill reads every other key each time that it signs.
+  // Only the signer's key needs a restart: Krill reads all other keys each time that it signs.
   if (usedKeys.some(({ owner }) => owner === 'signer'))
     await local.write(paths.restartDue, '', rootOnly);
   const write = async (): Promise<void> => {
     if ((await files.list(onVolume.krillKeys)).length === 0)
       await files.directory(onVolume.krillKeys, accessOf(onVolume.krillKeys));
     for (const [id, text] of damage.copies)
-      await files.write(join(onVolume.krillKeys, id), text, { ...ofKrill, mode: 0o600 });
+      await files.write(join(onVolume.krillKeys, id), text, { ...krillOwner, mode: 0o600 });
   };
   await withErrorContext(`cannot put back ${what}`, write());
   const text = `put back from the key store, because this node's brick had no intact copy: ${what}`;

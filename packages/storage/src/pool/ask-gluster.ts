@@ -25,7 +25,7 @@ export const runGluster: RunGluster = async ([program = '', ...argv], { timeoutM
   return { stdout, exitCode: exitCode ?? -1 };
 };
 
-interface Question {
+interface GlusterRequest {
   /** The beginning of an error message, e.g. "creating the volume". */
   readonly what: string;
   readonly argv: readonly string[];
@@ -37,17 +37,20 @@ interface Question {
 }
 
 /**
- * Asks glusterd. Repeats the question while another transaction runs or a peer is behind.
+ * Asks glusterd. Retries while another transaction runs or a peer is behind.
  * @throws UserError with gluster's message; returns null for an accepted error number.
  */
-export async function askGluster(run: RunGluster, question: Question): Promise<Element | null> {
+export async function askGluster(
+  run: RunGluster,
+  request: GlusterRequest,
+): Promise<Element | null> {
   const beganMs = performance.now();
   for (;;) {
-    const output = await askOnce(run, question);
+    const output = await askOnce(run, request);
     if (output.opRet === 0) return output.body;
-    if (question.accept?.includes(output.opErrno)) return null;
-    if (performance.now() - beganMs > retryTimeoutMs(output, question))
-      throw refusal(question, output);
+    if (request.accept?.includes(output.opErrno)) return null;
+    if (performance.now() - beganMs > retryTimeoutMs(output, request))
+      throw refusal(request, output);
     await sleep(busyPauseMs + Math.random() * busyJitterMs);
   }
 }
@@ -61,7 +64,7 @@ const peerBehindPattern = /^(Locking|Staging|Pre Validation) failed on (?!localh
 const brickInUsePattern = /Source brick must be stopped|contained by an existing brick/;
 
 /** In milliseconds from the first attempt. */
-function retryTimeoutMs(output: CliOutput, { busyMs = busyTimeoutMs }: Question): number {
+function retryTimeoutMs(output: CliOutput, { busyMs = busyTimeoutMs }: GlusterRequest): number {
   if (output.opErrno === errnos.busy) return busyMs;
   if (brickInUsePattern.test(output.opErrstr)) return -1;
   // A peer that has just joined or restarted is connected before it knows the pool and the volume.
@@ -74,7 +77,10 @@ export const runXml = (run: RunGluster, argv: readonly string[], seconds: number
     timeoutMs: seconds * 1000 + killMarginMs,
   });
 
-async function askOnce(run: RunGluster, { what, argv, seconds }: Question): Promise<CliOutput> {
+async function askOnce(
+  run: RunGluster,
+  { what, argv, seconds }: GlusterRequest,
+): Promise<CliOutput> {
   const { stdout, exitCode } = await runXml(run, argv, seconds);
   const output = parseCliOutput(stdout);
   if (output) return output;
@@ -90,7 +96,7 @@ const hints: Readonly<Record<number, string>> = {
   [errnos.unreachable]: 'check that glusterd runs there and that port 24007 is open to this server',
 };
 
-const refusal = ({ what }: Question, { opErrno, opErrstr }: CliOutput): UserError => {
+const refusal = ({ what }: GlusterRequest, { opErrno, opErrstr }: CliOutput): UserError => {
   const hint = hints[opErrno];
   return new UserError(`${what}: gluster says "${opErrstr}"`, {
     ...(hint && { hint }),

@@ -33,7 +33,7 @@ const notAPeer = 2;
 
 /** The pool of the glusterd that `run` reaches. By default it is this machine's. */
 export function glusterPool({ run = runGluster }: { run?: RunGluster } = {}): StoragePool {
-  const question = (what: string, argv: readonly string[], accept: readonly number[] = []) =>
+  const query = (what: string, argv: readonly string[], accept: readonly number[] = []) =>
     askGluster(run, { what, argv, seconds: questionSeconds, accept });
   const change = async (what: string, argv: readonly string[], accept: readonly number[] = []) => {
     const busyMs = busyChangeTimeoutMs;
@@ -42,7 +42,7 @@ export function glusterPool({ run = runGluster }: { run?: RunGluster } = {}): St
 
   const volume = async (name: string): Promise<VolumeState | null> => {
     const what = `asking for the volume ${name}`;
-    const body = await question(what, ['volume', 'info', name], [errnos.noVolume]);
+    const body = await query(what, ['volume', 'info', name], [errnos.noVolume]);
     return body && parseVolume(body);
   };
 
@@ -54,7 +54,7 @@ export function glusterPool({ run = runGluster }: { run?: RunGluster } = {}): St
   };
 
   const status = (name: string) =>
-    question(`asking for the bricks of ${name}`, ['volume', 'status', name]);
+    query(`asking for the bricks of ${name}`, ['volume', 'status', name]);
 
   const restartBricks = (name: string) =>
     change(`starting the bricks of the volume ${name}`, ['volume', 'start', name, 'force']);
@@ -82,7 +82,7 @@ export function glusterPool({ run = runGluster }: { run?: RunGluster } = {}): St
       });
     },
     peers: async () => {
-      const body = await question('asking for the pool', ['peer', 'status']);
+      const body = await query('asking for the pool', ['peer', 'status']);
       return body ? parsePeers(body) : [];
     },
     peersOf: async (ip) => {
@@ -140,7 +140,7 @@ export function glusterPool({ run = runGluster }: { run?: RunGluster } = {}): St
         status(name).catch(() => null),
       ]);
       if (volumeState?.status !== 'started') return [];
-      // The first question fails if a peer has just died. The next one leaves that peer out.
+      // The first query fails if a peer has just died. The next one leaves that peer out.
       const body = answer ?? (await status(name));
       return body ? onlineOf(volumeState, body) : [];
     },
@@ -158,7 +158,7 @@ export function glusterPool({ run = runGluster }: { run?: RunGluster } = {}): St
       const countOutput = await runXml(run, [...heal, 'statistics', 'heal-count'], questionSeconds);
       const entryCount = parseHealCount(countOutput.stdout);
       if (entryCount !== null && entryCount > fewToHeal) return entryCount;
-      // GlusterFS refuses the next question for a volume with one brick.
+      // GlusterFS refuses the next query for a volume with one brick.
       if (entryCount === null && (await volume(name))?.replica === 1) return 0;
       const body = await askGluster(run, {
         what: `asking for the files of ${name} that need healing`,

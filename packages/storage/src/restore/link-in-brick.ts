@@ -10,9 +10,9 @@ interface Directories {
 }
 
 /**
- * Gives files of Krill's data a second name in the restored data, in this node's brick. Through the
- * volume, each link costs several round trips. All bricks get the same links, so GlusterFS has nothing
- * to heal (docs/adr/0038). It blocks the process.
+ * Hard-links files of Krill's data into the restored data, in this node's brick. Through the volume,
+ * each link costs several round trips. All bricks get the same links, so GlusterFS has nothing to heal
+ * (docs/adr/0038). The calls are synchronous, so this runs as a job.
  * @returns the paths of `onVolume.restoreLinks` that it has left out
  */
 export async function linkInBrick(
@@ -30,7 +30,7 @@ async function linkListed(brick: string, list: string, uid: number): Promise<rea
   for (const line of list.split('\n')) {
     const [, id = '', path = ''] = /^([\da-f]{32}) (.+)$/.exec(line) ?? [];
     if (id === '' || normalize(`/${path}`) !== `/${path}`) throw new Error(`"${line}" is no link`);
-    // By its id, because Krill may have put another file in its place.
+    // By its GFID, because Krill may have replaced the file at that path.
     const file = gfidLinkOf(brick, uuidOf(id));
     const stats = lstatSync(file, { throwIfNoEntry: false });
     if (stats?.isFile() && stats.uid === uid && (stats.mode & 0o777) === 0o600)

@@ -16,7 +16,7 @@ interface Ports {
   };
 }
 
-/** Lets restored data share files with Krill's present data, in all bricks. */
+/** Lets restored data share files with Krill's current data, by hard links in all bricks. */
 export function sharedFiles({ local, files, agents, bricks }: Ports): SharedFiles {
   const holders = async () => findHolders(agents, await loadSettings(local));
   const dataPrefix = `${onVolume.krillData}/`;
@@ -52,7 +52,7 @@ export function sharedFiles({ local, files, agents, bricks }: Ports): SharedFile
       return new Set(listing.keys()).difference(new Set(skippedPaths));
     },
     unlink: async () => {
-      // A brick that is down loses them in its heal.
+      // A brick that is down loses the links in its heal.
       await Promise.allSettled((await loadSettings(local)).nodes.map(bricks.unlink));
     },
   };

@@ -12,12 +12,12 @@ import { revertWatch } from './revert-watch.ts';
 /** If no other node runs, they may be booting, too. dockerd, and so serving, waits meanwhile. */
 const silentPeerTimeoutMs = 5000;
 const addressTimeoutMs = 20_000;
-/** For the newer bricks to set their marks. */
+/** How long to wait for the newer bricks to mark this one for a heal. */
 const marksTimeoutMs = 60_000;
 const everyMs = 250;
 
 /**
- * The work of krillmanager-brick.service. It ends before glusterd starts, so that no client reads a
+ * The work of krillmanager-brick.service. It finishes before glusterd starts, so that no client reads a
  * reverted or barred brick. The agent starts later, so this answers on its port meanwhile.
  */
 export async function checkBrickAtBoot(
@@ -32,7 +32,7 @@ export async function checkBrickAtBoot(
   const bars = barWatch(machine, localStore(local).load);
   const updateBars = () =>
     bars.update().catch((error: unknown) => void log(`bars are not checked: ${messageOf(error)}`));
-  // It needs neither an address nor another node.
+  // Enforcing the bars needs neither an address nor another node.
   await updateBars();
   if (identity === null) return;
   const findSelf = () => ownAddress(nodes, machine.addresses());
@@ -60,7 +60,7 @@ export async function checkBrickAtBoot(
     state: () => ({ volume: false, manager: false, majority: false }),
   });
   const beganMs = monotonicMs();
-  const exchange = knownBars && bars.spread(knownBars, () => true);
+  const exchange = knownBars && bars.broadcast(knownBars, () => true);
   try {
     for (let result = await check(); result !== null; result = await check()) {
       const { isReverted, hasSilentPeer, answers } = result;

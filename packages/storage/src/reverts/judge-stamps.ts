@@ -20,13 +20,13 @@
 import type { Ip } from '@krillmanager/core';
 import type { Stamps } from '../brick/stamps.ts';
 
-/** Of a brick that has not met the peer yet. */
+/** The stamps of a brick that has not met the peer yet. */
 export const noStamps: Stamps = { own: 0, seen: 0 };
 
 interface Brick {
   /** Its glusterd has not started yet. */
   readonly isBooting: boolean;
-  /** It is complete, and no arbiter. */
+  /** The brick is complete, and not an arbiter. */
   readonly hasData: boolean;
 }
 

@@ -41,7 +41,8 @@ export interface RevertPorts extends AskingMachine {
 }
 
 /**
- * GlusterFS takes a reverted brick for a current one. This finds it, and has it healed from the newer ones.
+ * GlusterFS takes a reverted brick for a current one. This finds it by exchanging stamps
+ * (judge-stamps.ts), and has it healed from the newer bricks.
  * @param onRevert is called while the stamps still show the revert, of this brick or another
  */
 export function revertWatch(
@@ -52,7 +53,10 @@ export function revertWatch(
 ) {
   const { local, brick, clock, isBarred } = machine;
   const enqueue = oneAtATime();
-  /** One at a time. So no stamp is told before it is durable, where a power cut would look like a revert. */
+  /**
+   * Updates run one at a time, so that no stamp is sent before it is durable. Otherwise a power cut
+   * would look like a revert.
+   */
   const updateStamps = (change: (oldStamps: StampsByNode) => StampsByNode): Promise<StampsByNode> =>
     enqueue(async () => {
       const oldStamps = (await loadRecord(local, stampsFile, stampsSchema).catch(() => null)) ?? {};
@@ -108,9 +112,9 @@ export function revertWatch(
     if (isFound) await recordComparison(local, { atMs: 0, awaitsHeal: true });
     await updateStamps((storedStamps) => mergeStamps(oldStamps, stamps, storedStamps));
     // Until the others have the new stamps, they would not find a revert to a moment ago.
-    const peersToTell = peers.filter(({ ip, ours }) => stamps[ip]?.own !== ours.own);
+    const peersToUpdate = peers.filter(({ ip, ours }) => stamps[ip]?.own !== ours.own);
     await Promise.allSettled(
-      peersToTell.map(({ ip, ours }) => swapStamps(self, ip, stamps[ip] ?? ours)),
+      peersToUpdate.map(({ ip, ours }) => swapStamps(self, ip, stamps[ip] ?? ours)),
     );
     return { isReverted, hasSilentPeer, answers: peers.map(({ theirs }) => theirs) };
   };
@@ -143,7 +147,7 @@ export function revertWatch(
   return { check, routes: { [stampsPath]: route } };
 }
 
-/** A stamp that another brick has told during the check stays. */
+/** A stamp that another brick has sent during the check stays. */
 function mergeStamps(oldStamps: StampsByNode, newStamps: StampsByNode, storedStamps: StampsByNode) {
   const entries = Object.entries(newStamps).map(([ip, stamps]) => {
     const seen = storedStamps[ip]?.seen;

@@ -9,7 +9,10 @@ import {
 } from '@krillmanager/core';
 import { runCommand, timeInName, withoutLinks } from '@krillmanager/host';
 
-/** Only this brick has the changes that came after the others' snapshot. */
+/**
+ * Saves Krill's data before a heal overwrites it. The other bricks were reverted to a snapshot, so only
+ * this one has the later changes.
+ */
 export async function saveOutvoted(local: HostFiles, clock: Clock): Promise<void> {
   // A second copy could be of a brick that the others have begun to overwrite.
   if ((await local.list(paths.outvoted)).length > 0) return;

@@ -15,7 +15,7 @@ import { gfidOf } from '../compare/resolve-split-brain.ts';
 import { findDamagedFilesJob, linkRestoredJob, unlinkRestoredJob } from '../jobs.ts';
 import { survivorPorts } from '../survivors/running-bricks.ts';
 
-/** On the cluster port, for a comparison or a restore on another node. */
+/** The routes on the cluster port for a comparison or a restore on another node. */
 export const brickRoutes = (jobs: Jobs): Readonly<Record<string, Route>> => ({
   '/brick-files': async (query, response, signal) => {
     const listing = listBrick({
@@ -38,7 +38,7 @@ export const brickRoutes = (jobs: Jobs): Readonly<Record<string, Route>> => ({
   },
 });
 
-/** For a million files. */
+/** Enough to link a million files. */
 const linkTimeoutMs = 5 * minuteMs;
 
 /** The bricks of all nodes, each on its own disk. */
@@ -69,7 +69,7 @@ export function clusterBricks(
         await survivorPorts(machine).change(node, { replacements, source, isForArbiter });
       }
       // A lookup heals a missing name. The volume's client remembers names for a second.
-      for (const _ of ['now', 'again']) {
+      for (let attempt = 0; attempt < 2; attempt += 1) {
         await pause(1100);
         await refusedFiles([path]);
       }

@@ -9,12 +9,13 @@ import { listTree } from '../brick/brick-tree.ts';
 import { packEntries } from '../brick/rewrite/replace-entries.ts';
 import { changeBrickJob } from '../jobs.ts';
 
-/** On the cluster port, for a repair on another node. */
+/** The routes on the cluster port with which another node repairs this brick while one is absent. */
 export function survivorRoutes(
   jobs: Jobs,
   stopKrill: () => Promise<void>,
 ): Readonly<Record<string, Route>> {
-  // Without the cluster's lock, two nodes may repair at once. Their changes would share one stage.
+  // Without the cluster's lock, two nodes may repair at once. Their changes would share one staging
+  // directory.
   const enqueueChange = oneAtATime();
   return {
     '/brick-tree': async (query, response, signal) => {

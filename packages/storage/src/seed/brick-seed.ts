@@ -35,7 +35,7 @@ export function brickSeed({
   readonly definitions?: string;
 } = paths) {
   const metadataDir = metaDirOf(brick);
-  /** It has the form of a brick, so that its content only has to be renamed. */
+  /** The staging directory has the layout of a brick, so that its content only has to be renamed. */
   const stagingDir = join(metadataDir, seedMark);
   const archiveOf = (id: string): string => join(volume, onVolume.seed, `${basename(id)}.tgz`);
   const fullHealsOf = (id: string): string => `${archiveOf(id)}.full-heals.json`;
@@ -45,7 +45,7 @@ export function brickSeed({
 
   const clear = async (): Promise<void> => {
     await rm(join(brick, onVolume.krill), { recursive: true, force: true });
-    // The mark goes last, so an interrupted run is repeated.
+    // The seed's marker is removed last, so an interrupted run is repeated.
     for (const name of await orWhenMissing([], readdir(metadataDir)))
       if (name !== seedMark) await rm(join(metadataDir, name), { recursive: true });
     await rm(stagingDir, { recursive: true, force: true });
@@ -110,7 +110,7 @@ export function brickSeed({
 
     exists: async (): Promise<boolean> => existsSync(stagingDir),
 
-    /** A seed that no `init` has used becomes outdated. Of a used one, only the mark is left. */
+    /** A seed that no `init` has used becomes outdated. Of a used one, only the marker is left. */
     discard: (): Promise<void> => (hasJoined() ? rm(stagingDir, { recursive: true }) : clear()),
   };
 }
@@ -128,27 +128,27 @@ async function markFullHeals(root: string, ids: ReadonlyMap<string, string>, fil
 }
 
 /**
- * Gives each entry its second name, by its id. The archive cannot bring these: if the source reuses an
+ * Creates the GFID link of each entry. The archive cannot bring these links: if the source reuses an
  * inode while tar runs, tar would give a new id the content of a deleted file.
  */
 function linkIds(root: string, ids: ReadonlyMap<string, string>): void {
   const createdDirs = new Set<string>();
   const link = (path: string, isDirectory: boolean, parent: string): void => {
     const [entry, id] = [join(root, path), ids.get(path)];
-    // It was being made, and had no id yet.
+    // The entry was being created, and had no GFID yet.
     if (id === undefined) {
       rmSync(entry, { recursive: true });
       return;
     }
-    const handle = gfidLinkOf(root, id);
-    if (!createdDirs.has(dirname(handle)))
-      mkdirSync(dirname(handle), { recursive: true, mode: 0o700 });
-    createdDirs.add(dirname(handle));
+    const gfidLink = gfidLinkOf(root, id);
+    if (!createdDirs.has(dirname(gfidLink)))
+      mkdirSync(dirname(gfidLink), { recursive: true, mode: 0o700 });
+    createdDirs.add(dirname(gfidLink));
     if (isDirectory) {
-      symlinkSync(directoryLinkTarget(parent, path), handle);
+      symlinkSync(directoryLinkTarget(parent, path), gfidLink);
       for (const each of readdirSync(entry, { withFileTypes: true }))
         link(join(path, each.name), each.isDirectory(), id);
-    } else if (!existsSync(handle)) linkSync(entry, handle);
+    } else if (!existsSync(gfidLink)) linkSync(entry, gfidLink);
   };
   link(onVolume.krill, true, rootId);
 }

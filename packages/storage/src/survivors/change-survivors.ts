@@ -1,9 +1,9 @@
 /**
- * Carries out a plan on the running bricks.
+ * Carries out a repair plan on the running bricks. plan-repair.ts defines source, sink, mark and blame.
  *
- * Invariant: a source blames its sinks before any of them is changed, and until they are found equal.
- * So after an interruption, the next repair and GlusterFS's own heal take the same source. Each entry
- * that a repair concerns stays marked for the absent bricks, unless that could cost them an intact file.
+ * Invariant: a source blames its sinks before any of them is changed, and until they are found equal. So
+ * after an interruption, the next repair and GlusterFS's own heal take the same source. Each entry that a
+ * repair concerns stays marked for the absent bricks, unless that could cost them an intact file.
  */
 import { dirname } from 'node:path';
 import type { Ip } from '@krillmanager/core';
@@ -49,16 +49,17 @@ function markChanges(
 }
 
 /** The absent bricks that an entry is marked against. GlusterFS's heal checks no content. */
-const absentAt =
+const absentBricksToMark =
   ({ absent, survivors }: Bricks) =>
   (path: string, { gfid, isDirectory }: Entry): readonly string[] => {
     // A full heal would delete a key that only the absent brick still has.
     if (isKey(path)) return [];
     if (isDirectory || !hasContentCheck(path)) return [...absent.values()];
-    // A brick that has this file unmarked has its whole content. If it lacks it, its directory's heal brings it.
-    const copies = survivors.flatMap(({ entries }) => entries.get(path) ?? []);
+    // A brick that has this file unmarked has its whole content. If a brick lacks the file, the heal of
+    // the directory brings it.
+    const replicas = survivors.flatMap(({ entries }) => entries.get(path) ?? []);
     return [...absent.values()].filter((id) =>
-      copies.some((copy) => copy.gfid === gfid && id in copy.marks),
+      replicas.some((replica) => replica.gfid === gfid && id in replica.marks),
     );
   };
 
@@ -72,23 +73,26 @@ const replacementOf = ({ path, found, wanted }: Omit<Difference, 'sink'>): Repla
 
 /** The parents of the differences, and all that the source has at and below them. */
 function pathsToHeal({ entries }: Survivor, differences: readonly Difference[]): readonly string[] {
-  const tops = new Set(
+  const topPaths = new Set(
     differences.filter(({ wanted, found }) => wanted?.gfid !== found?.gfid).map(({ path }) => path),
   );
   const isCopied = (path: string): boolean =>
-    path !== '.' && (tops.has(path) || isCopied(dirname(path)));
-  const changedPaths = differences.map(({ path }) => (tops.has(path) ? dirname(path) : path));
+    path !== '.' && (topPaths.has(path) || isCopied(dirname(path)));
+  const changedPaths = differences.map(({ path }) => (topPaths.has(path) ? dirname(path) : path));
   return [...changedPaths, ...[...entries.keys()].filter(isCopied)];
 }
 
-/** A source that has lost something only gets that back. It marks nobody until a survey shows it whole. */
+/**
+ * A source that has lost something only gets that back. It marks no other brick until a survey shows
+ * that it is complete.
+ */
 export async function repairArea(
   bricks: Bricks,
   { source, restorations, differences, overruledPaths }: AreaRepair,
   change: ChangeBrick,
 ): Promise<void> {
-  for (const [holder, own] of Map.groupBy(restorations, ({ sink }) => sink)) {
-    const replacements = own.map(({ path, wanted, found }) =>
+  for (const [holder, sinkDifferences] of Map.groupBy(restorations, ({ sink }) => sink)) {
+    const replacements = sinkDifferences.map(({ path, wanted, found }) =>
       replacementOf({ path, wanted: found, found: wanted }),
     );
     await change(source.node, { replacements, source: holder.node, isForArbiter: false });
@@ -98,15 +102,18 @@ export async function repairArea(
   const bySink = Map.groupBy(differences, ({ sink }) => sink);
   for (const sink of sinks) {
     const paths = new Set([...pathsToHeal(source, bySink.get(sink) ?? []), ...overruledPaths]);
-    const setAt = (path: string, entry: Entry) => [sink.id, ...absentAt(bricks)(path, entry)];
+    const setAt = (path: string, entry: Entry) => [
+      sink.id,
+      ...absentBricksToMark(bricks)(path, entry),
+    ];
     if (paths.size > 0) await change(source.node, markChanges(source, paths, setAt));
   }
   for (const sink of overruledPaths.length > 0 ? bricks.survivors : []) {
     const blameAt = (path: string) => marksAmong([source], sink, path);
-    await change(sink.node, markChanges(sink, overruledPaths, absentAt(bricks), blameAt));
+    await change(sink.node, markChanges(sink, overruledPaths, absentBricksToMark(bricks), blameAt));
   }
-  for (const [{ node, isArbiter }, own] of bySink) {
-    const replacements = own.map(replacementOf);
+  for (const [{ node, isArbiter }, sinkDifferences] of bySink) {
+    const replacements = sinkDifferences.map(replacementOf);
     await change(node, { replacements, source: source.node, isForArbiter: isArbiter });
   }
 }
@@ -122,7 +129,7 @@ export async function clearOutdatedMarks(
 ): Promise<void> {
   const { survivors } = bricks;
   for (const brick of survivors)
-    await change(brick.node, markChanges(brick, paths, absentAt(bricks)));
+    await change(brick.node, markChanges(brick, paths, absentBricksToMark(bricks)));
   for (const brick of survivors) {
     const clearAt = (path: string) => marksAmong(survivors, brick, path);
     await change(

@@ -10,8 +10,8 @@ const causes: Readonly<Record<UnresolvedDifference['cause'], string>> = {
 };
 
 /**
- * What `status` says. A doubt that stops Krill comes before a corrupt file. It names no brick: one
- * that is known to have all changes would have been taken.
+ * The text for `status`. A difference that stops Krill comes before a corrupt file. The text recommends
+ * no brick: if one were known to have all changes, the repair would have used it.
  */
 export function describeDoubts({ doubts, holdings }: Pick<RepairPlan, 'doubts' | 'holdings'>) {
   const doubt = doubts.find(({ cause }) => cause !== 'corrupt') ?? doubts[0];

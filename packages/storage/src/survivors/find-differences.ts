@@ -1,3 +1,6 @@
+// Compares the running bricks while one is absent. A source is the brick that a repair copies from, and
+// a sink one that it copies to. A brick blames another if it has a mark (a `trusted.afr` attribute)
+// that the other has missed a change.
 import { dirname } from 'node:path';
 import { hourMs, type Ip, minuteMs } from '@krillmanager/core';
 import { type BrickTree, type Entry, indexedDirectories } from '../brick/brick-tree.ts';
@@ -11,7 +14,7 @@ interface Identity {
   /** Its name in the marks of the others. */
   readonly id: string;
   readonly isArbiter: boolean;
-  /** It was filled to the end once. */
+  /** Its first heal has finished. */
   readonly isComplete: boolean;
 }
 
@@ -74,18 +77,18 @@ export const disputedFiles = (
   brick: Survivor,
   dataBricks: readonly Survivor[],
 ): readonly string[] =>
-  [...brick.entries].flatMap(([path, own]) => {
+  [...brick.entries].flatMap(([path, ownEntry]) => {
     const isDisputedBy = (other: Survivor): boolean => {
-      const theirs = other.entries.get(path);
-      if (theirs === undefined || theirs.isDirectory) return false;
+      const otherEntry = other.entries.get(path);
+      if (otherEntry === undefined || otherEntry.isDirectory) return false;
       return (
-        theirs.gfid !== own.gfid ||
-        differsInContent(brick, { path, sink: other, wanted: own, found: theirs }) ||
-        differsInContent(other, { path, sink: brick, wanted: theirs, found: own })
+        otherEntry.gfid !== ownEntry.gfid ||
+        differsInContent(brick, { path, sink: other, wanted: ownEntry, found: otherEntry }) ||
+        differsInContent(other, { path, sink: brick, wanted: otherEntry, found: ownEntry })
       );
     };
     const isDisputed = dataBricks.some((other) => other !== brick && isDisputedBy(other));
-    return isDisputed && !own.isDirectory && hasContentCheck(path) ? path : [];
+    return isDisputed && !ownEntry.isDirectory && hasContentCheck(path) ? path : [];
   });
 
 /** An entry in which a sink differs from a source. All below it differs, too, if the GFIDs do. */
@@ -142,7 +145,7 @@ function lastPowerCut({ entries, bootMs, uptimeMs }: BrickTree) {
     if (modifiedMs < bootMs) lastWriteMs = Math.max(lastWriteMs, modifiedMs);
   const hasHappened = Number.isFinite(lastWriteMs);
   return {
-    /** A lost removal leaves no time behind, so only this speaks for one. */
+    /** A lost removal leaves no time behind, so a recent boot is the only evidence of one. */
     isRecent: hasHappened && uptimeMs < hourMs,
     mayHaveHit: ({ modifiedMs }: Entry): boolean =>
       hasHappened && modifiedMs > lastWriteMs - unsyncedMs && modifiedMs < bootMs,

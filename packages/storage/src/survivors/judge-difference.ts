@@ -1,11 +1,12 @@
 /**
  * Decides one difference between a source that nobody blames and a sink (docs/adr/0043).
  *
- * The source has missed no change, but its disk may have lost, emptied or damaged a file.
+ * The source is the brick that a repair copies from, and the sink the one that it copies to. The source
+ * has missed no change, but its disk may have lost, emptied or damaged a file.
  *
  * Invariant: a damaged file never replaces an intact one, whatever the marks or the operator say. A
- * sink gives up a name only on evidence that a writer has deleted it, or that nobody was promised it.
- * A brick with content never gives up a key. Otherwise the source gets the name back, if the sink's
+ * sink gives up a name only on evidence that a writer has deleted it, or that nobody was promised it. A
+ * brick with content never gives up a key. Otherwise the source gets the name back, if the sink's
  * version is known to be current.
  */
 import { dirname } from 'node:path';
@@ -117,7 +118,7 @@ function judgeMissing(comparison: Comparison, difference: Difference, found: Ent
       source.powerCut.mayHaveHit(found);
     return isExplained || !canRestore ? 'follow' : 'restore';
   }
-  const isCurrent = !blamedBricks.includes(sink) || isSingleGap(source, sink, path);
+  const isCurrent = !blamedBricks.includes(sink) || isGapInSharedHistory(source, sink, path);
   if (canRestore && isCurrent) return 'restore';
   const isExplained =
     showsDeletion(comparison, difference, found) || isUnaccepted(source, difference, found);
@@ -126,7 +127,7 @@ function judgeMissing(comparison: Comparison, difference: Difference, found: Ent
 
 /**
  * Krill syncs a write before it accepts it. So what the source's power cut has lost was never accepted.
- * The source's directory then has its earlier time again, which it has not if a disk loses a file.
+ * The source's directory then has its earlier time again, which does not happen if a disk loses a file.
  */
 function isUnaccepted(source: Survivor, { path, sink }: Difference, found: Entry): boolean {
   const directoryMs = source.entries.get(dirname(path))?.modifiedMs ?? Number.NaN;
@@ -134,9 +135,9 @@ function isUnaccepted(source: Survivor, { path, sink }: Difference, found: Entry
     source.powerCut.mayHaveHit(entry) && entry.modifiedMs > directoryMs;
   if (!found.isDirectory) return isLost(found);
   // What is in a directory is always newer than its creation. So only the sink shows when that was.
-  const sinksDirectoryMs = sink.entries.get(dirname(path))?.modifiedMs ?? Number.NaN;
+  const sinkDirectoryMs = sink.entries.get(dirname(path))?.modifiedMs ?? Number.NaN;
   return (
-    sinksDirectoryMs > directoryMs + clockSkewMs &&
+    sinkDirectoryMs > directoryMs + clockSkewMs &&
     [...sink.entries].every(([each, entry]) => !`${each}/`.startsWith(`${path}/`) || isLost(entry))
   );
 }
@@ -149,11 +150,11 @@ function showsDeletion(comparison: Comparison, difference: Difference, found: En
   const [{ source }, { path, sink }] = [comparison, difference];
   const snapshot = source.entries.get(snapshotFor(path) ?? '');
   const namesOfCa = namesOfSameCa(path);
-  const sinksNameCount = namesOfCa.filter((name) => sink.entries.has(name)).length;
+  const sinkNameCount = namesOfCa.filter((name) => sink.entries.has(name)).length;
   // A CA that was never used has only one name.
   const isCaDeleted =
     !namesOfCa.some((name) => source.entries.has(name)) &&
-    (sinksNameCount > 1 || (sinksNameCount === 1 && isIndexedAsDeleted(comparison, difference)));
+    (sinkNameCount > 1 || (sinkNameCount === 1 && isIndexedAsDeleted(comparison, difference)));
   return isCaDeleted || (snapshot !== undefined && snapshot.modifiedMs > found.modifiedMs);
 }
 
@@ -171,7 +172,7 @@ function isIndexedAsDeleted({ survivors }: Comparison, { path, sink }: Differenc
 }
 
 /** Both bricks have the same history around this number, so the entry belongs to the source's, too. */
-const isSingleGap = (source: Survivor, sink: Survivor, path: string): boolean =>
+const isGapInSharedHistory = (source: Survivor, sink: Survivor, path: string): boolean =>
   neighboursOf(path)?.every((name) => {
     const gfid = sink.entries.get(name)?.gfid;
     return gfid === undefined || gfid === source.entries.get(name)?.gfid;

@@ -3,14 +3,14 @@
  *
  * Terms:
  * - Area: a top directory of the volume. Krill's state is one area.
- * - A brick blames another if it has a mark against it: the other has missed a change. Marks on
- *   derived names, such as Krill's tasks, do not count.
+ * - A brick blames another if it has a mark (a `trusted.afr` attribute) against it: the other has
+ *   missed a change. Marks on derived names, such as Krill's tasks, do not count.
  * - Source: the one brick from which an area is repaired. The others are its sinks.
  *
- * Invariant: a source has all accepted changes of its area, unless the operator names it. An
- * accepted change is on a majority of the bricks, which have marked the others. The survivors are a
- * majority, too. So a complete brick that no survivor blames has missed none. It may still be
- * damaged, so `judge-difference.ts` rules on each name.
+ * Invariant: a source has all accepted changes of its area, unless the operator names it. An accepted
+ * change is on a majority of the bricks, which have marked the others. The survivors are a majority,
+ * too. So a complete brick that no survivor blames has missed none. It may still be damaged, so
+ * `judge-difference.ts` rules on each name.
  */
 import { type Ip, onVolume } from '@krillmanager/core';
 import { areaOf, isExpendable, isScratch } from '../brick/name-kinds.ts';
@@ -73,11 +73,11 @@ export interface RepairPlan {
  * @param from the operator's choice, for where the evidence does not decide
  */
 export function planRepair(
-  earlier: readonly Survivor[],
+  earlierSurvey: readonly Survivor[],
   survivors: readonly Survivor[],
   from?: Ip,
 ): RepairPlan {
-  const evidence = weigh(earlier, survivors, from);
+  const evidence = gatherEvidence(earlierSurvey, survivors, from);
   const paths = new Set(survivors.flatMap(({ entries }) => [...entries.keys()]));
   const areas = [...Map.groupBy(paths, areaOf)].map(([area, areaPaths]) => ({
     area,
@@ -111,8 +111,13 @@ export function marksAmong(survivors: readonly Survivor[], brick: Survivor, path
   return Object.fromEntries(Object.entries(marks).filter(([key]) => keys.includes(key)));
 }
 
-function weigh(earlier: readonly Survivor[], survivors: readonly Survivor[], from?: Ip) {
-  const earlierOf = (brick: Survivor) => earlier.find(({ node }) => node === brick.node) ?? brick;
+function gatherEvidence(
+  earlierSurvey: readonly Survivor[],
+  survivors: readonly Survivor[],
+  from?: Ip,
+) {
+  const earlierOf = (brick: Survivor) =>
+    earlierSurvey.find(({ node }) => node === brick.node) ?? brick;
   const versionOf = ({ entries }: Survivor, path: string): string => {
     const { gfid, rights, size, hash } = entries.get(path) ?? {};
     return [gfid, rights, size, hash].join();
@@ -130,7 +135,7 @@ function weigh(earlier: readonly Survivor[], survivors: readonly Survivor[], fro
   };
 }
 
-type Evidence = ReturnType<typeof weigh>;
+type Evidence = ReturnType<typeof gatherEvidence>;
 
 interface Verdict {
   readonly repair: AreaRepair | null;
@@ -151,14 +156,15 @@ function judgeArea(evidence: Evidence, area: string, paths: readonly string[]): 
       return tryAsSource(evidence, comparison, paths);
     })
     .toSorted((a, b) => a.costs.map((cost, at) => cost - (b.costs[at] ?? 0)).find(Boolean) ?? 0);
-  const unblamed = candidates.filter(({ source }) => !blamedBricks.includes(source));
-  const chosen =
-    unblamed.find(({ doubtful }) => doubtful.length === 0) ??
+  const unblamedCandidates = candidates.filter(({ source }) => !blamedBricks.includes(source));
+  const bestCandidate =
+    unblamedCandidates.find(({ doubtful }) => doubtful.length === 0) ??
     candidates.find(
       ({ source, doubtful }) => doubtful.length === 0 && (isScratch(area) || source.node === from),
     );
-  if (chosen !== undefined) {
-    const { source, corrupt, restorations, differences, overruledPaths, isChanging } = chosen;
+  if (bestCandidate !== undefined) {
+    const { source, corrupt, restorations, differences, overruledPaths, isChanging } =
+      bestCandidate;
     const losesChanges = blamedBricks.includes(source) && !isScratch(area);
     const isDue = differences.length + restorations.length > 0;
     return {
@@ -169,7 +175,8 @@ function judgeArea(evidence: Evidence, area: string, paths: readonly string[]): 
       isChanging,
     };
   }
-  const blockedSource = candidates.find(({ source }) => source.node === from) ?? unblamed[0];
+  const blockedSource =
+    candidates.find(({ source }) => source.node === from) ?? unblamedCandidates[0];
   const cause = dataBricks.length > 1 ? 'each-lacks-changes' : 'only-absent-has-data';
   // Bricks that blame each other, and yet are equal, have all changes.
   const doubts =
@@ -183,18 +190,21 @@ function judgeArea(evidence: Evidence, area: string, paths: readonly string[]): 
 /** What it would mean to repair an area from this brick. */
 function tryAsSource(evidence: Evidence, comparison: Comparison, paths: readonly string[]) {
   const { survivors, source, isChosen } = comparison;
-  const all = survivors.flatMap((sink) =>
+  const allDifferences = survivors.flatMap((sink) =>
     sink === source ? [] : findDifferences(source, sink, paths),
   );
   const rulings = new Map(
-    all.map((each) => [each, isScratch(each.path) ? 'follow' : judgeDifference(comparison, each)]),
+    allDifferences.map((each) => [
+      each,
+      isScratch(each.path) ? 'follow' : judgeDifference(comparison, each),
+    ]),
   );
-  const lasting = all.filter((each) => evidence.isLasting(source, each));
+  const lasting = allDifferences.filter((each) => evidence.isLasting(source, each));
   // One sink is enough to restore a name. The others are judged again afterwards.
   const restorations = new Map(
     lasting.filter((each) => rulings.get(each) === 'restore').map((each) => [each.path, each]),
   );
-  const ruled = (ruling: Ruling) =>
+  const withRuling = (ruling: Ruling) =>
     lasting.filter((each) => rulings.get(each) === ruling && !restorations.has(each.path));
   const isSinkLater = ({ wanted, found }: Difference): boolean =>
     found !== undefined &&
@@ -209,21 +219,23 @@ function tryAsSource(evidence: Evidence, comparison: Comparison, paths: readonly
     overruledPaths,
     lasting,
     restorations: [...restorations.values()],
-    differences: ruled('follow'),
-    corrupt: ruled('corrupt'),
+    differences: withRuling('follow'),
+    corrupt: withRuling('corrupt'),
     doubtful: [
-      ...ruled('damaged').map(({ path }): UnresolvedDifference => ({ path, cause: 'damaged' })),
-      ...ruled('doubt').map(
+      ...withRuling('damaged').map(
+        ({ path }): UnresolvedDifference => ({ path, cause: 'damaged' }),
+      ),
+      ...withRuling('doubt').map(
         ({ path }): UnresolvedDifference => ({ path, cause: 'no-known-cause' }),
       ),
     ],
-    isChanging: all.some((each) => rulings.get(each) !== 'corrupt'),
-    /** Of several sources, the first of these that differs decides. Boot order is none of them. */
+    isChanging: allDifferences.some((each) => rulings.get(each) !== 'corrupt'),
+    /** Ranks the candidates: the first cost that differs decides. Boot order plays no part. */
     costs: [
       Number(!isChosen),
       // A brick with a corrupt file differs in it from all others, and each of them only from that one.
-      ruled('corrupt').length,
-      // It has missed not even a derived name.
+      withRuling('corrupt').length,
+      // Prefer a brick that has not even missed a derived name.
       Number(overruledPaths.length > 0),
       // A brick that stayed up has the later state.
       Number(source.powerCut.isRecent),

@@ -1,5 +1,5 @@
 /**
- * Stores on each survivor what a repair has decided, before it acts on it.
+ * Stores on each running brick (survivor) what a repair has decided, before it acts on it.
  *
  * Invariant: a repair that finds an interrupted one needs no more evidence than that one had.
  */
@@ -29,7 +29,10 @@ export async function updateRecords(
   }
 }
 
-/** What has ended, by this plan. The agreement is stored before the marks go that it makes stale. */
+/**
+ * The fields to clear, because this plan shows that their work is finished. The agreement is stored
+ * before the marks that it makes stale are removed.
+ */
 export function recordOfProgress(
   bricks: Bricks,
   { isAgreed, isKrillEqual, doubts, outdatedPaths }: RepairPlan,

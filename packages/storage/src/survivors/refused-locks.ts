@@ -30,7 +30,7 @@ export function isClusterLockRefused(bricks: Bricks, repairs: readonly AreaRepai
   );
 }
 
-/** @returns the part of a repair after which Krill's locks can be taken; null if they can already */
+/** @returns the part of a repair that makes Krill's locks usable; null if they are usable */
 export function repairOfKrillLocks(bricks: Bricks, repair: AreaRepair): AreaRepair | null {
   const isBlocking = (each: Difference): boolean =>
     leadsTo(krillLocks, each.path) && hasRefusedName(bricks, each);

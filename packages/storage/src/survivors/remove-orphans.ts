@@ -1,9 +1,9 @@
 /**
- * An orphan is a directory that only one brick has, with no mark that it is new. It was deleted, and
- * that brick has lost the deletion. GlusterFS never finishes the heal of what lies below it.
+ * An orphan is a directory that only one brick has, with no mark that it is new. It was deleted, and that
+ * brick has lost the deletion. GlusterFS never finishes the heal of what lies below it.
  *
- * An accepted mkdir is on a majority of the bricks. But a new brick has not got it yet, and one disk
- * may have lost it. So two complete bricks have to lack it, or one if it is expendable.
+ * An accepted mkdir is on a majority of the bricks. But a new brick has not got it yet, and one disk may have
+ * lost it. So a directory is an orphan only if two complete bricks lack it, or one if it is expendable.
  */
 import { dirname } from 'node:path';
 import { type Agents, type Clock, type Ip, onVolume, ownAddress } from '@krillmanager/core';
@@ -24,20 +24,20 @@ export type OrphanContext = JobContext<{
 
 /** @returns the directories that some other brick lacks, although it has their parent */
 export function findMissing(
-  own: Entries,
+  ownEntries: Entries,
   others: readonly { entries: Entries; isComplete: boolean }[],
 ) {
-  return [...own].flatMap(([path, { gfid }]) => {
-    const parent = own.get(dirname(path));
-    const lacking = others.filter(
+  return [...ownEntries].flatMap(([path, { gfid }]) => {
+    const parent = ownEntries.get(dirname(path));
+    const bricksWithout = others.filter(
       ({ entries }) => !entries.has(path) && entries.get(dirname(path))?.gfid === parent?.gfid,
     );
-    const witnessCount = lacking.filter(({ isComplete }) => isComplete).length;
+    const witnessCount = bricksWithout.filter(({ isComplete }) => isComplete).length;
     const hasKeys = isKey(path) || onVolume.krillKeys.startsWith(`${path}/`);
     const isDeleted = witnessCount >= (isExpendable(path) ? 1 : 2) && !hasKeys;
     const isMarked = Object.keys(parent?.marks ?? {}).some((key) => key !== 'dirty');
-    const isOrphan = lacking.length === others.length && isDeleted && !isMarked;
-    return lacking.length === 0 ? [] : [{ path, gfid, isOrphan, isMarked }];
+    const isOrphan = bricksWithout.length === others.length && isDeleted && !isMarked;
+    return bricksWithout.length === 0 ? [] : [{ path, gfid, isOrphan, isMarked }];
   });
 }
 
@@ -77,25 +77,29 @@ export async function removeOrphans({ machine }: OrphanContext): Promise<readonl
     // A brick that becomes complete during the listing does not count yet.
     const statuses = await Promise.all(nodes.map((node) => agents.status(node)));
     const trees = await Promise.all(nodes.map((node) => survivors.list(node, true)));
-    const own = trees[0]?.entries ?? new Map();
+    const ownEntries = trees[0]?.entries ?? new Map();
     // Also beside an earlier release, which lists nothing: its upgrade waits for the end of the heal.
-    const marks = findStrandedMarks(own, [...otherBricks.values()]);
+    const marks = findStrandedMarks(ownEntries, [...otherBricks.values()]);
     if (marks.length > 0) await survivors.change(self, { marks });
     if (!trees.every((tree) => tree !== null)) return [];
     const bricks = trees.map(({ entries }, at) => ({
       entries,
       isComplete: statuses[at]?.brick?.complete === true,
     }));
-    return findMissing(own, bricks.slice(1));
+    return findMissing(ownEntries, bricks.slice(1));
   };
-  const earlier = new Set((await survey()).map((each) => JSON.stringify(each)));
-  if (earlier.size === 0) return [];
+  const firstSurvey = new Set((await survey()).map((each) => JSON.stringify(each)));
+  if (firstSurvey.size === 0) return [];
   await clock.sleep(settleMs);
-  const missing = (await survey()).filter((each) => earlier.has(JSON.stringify(each)));
+  const missingDirectories = (await survey()).filter((each) =>
+    firstSurvey.has(JSON.stringify(each)),
+  );
   // These may belong on all bricks. No heal visits them, but a lookup gives them to the rest.
-  const forgotten = missing.filter(({ isOrphan, isMarked }) => !isOrphan && !isMarked);
-  await machine.bricks.refused(forgotten.slice(0, maxLookups).map(({ path }) => path));
-  const replacements = missing
+  const unhealedDirectories = missingDirectories.filter(
+    ({ isOrphan, isMarked }) => !isOrphan && !isMarked,
+  );
+  await machine.bricks.refused(unhealedDirectories.slice(0, maxLookups).map(({ path }) => path));
+  const replacements = missingDirectories
     .filter(({ isOrphan }) => isOrphan)
     .map(({ path, gfid }) => ({ path, found: gfid, wanted: null }));
   if (replacements.length > 0)

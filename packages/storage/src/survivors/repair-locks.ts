@@ -35,10 +35,10 @@ export function repairLocks({ machine, lockCluster, log }: LockContext) {
         clusterLock = await lockCluster({ holder: repairOfBricks, isLocal });
         return null;
       }
-      const ofKrill = repairs.find(({ area }) => area === onVolume.krill);
-      if (ofKrill === undefined || krillLocks !== null) return repairs;
-      const ofLocks = repairOfKrillLocks(bricks, ofKrill);
-      if (ofLocks !== null) return [ofLocks];
+      const krillRepair = repairs.find(({ area }) => area === onVolume.krill);
+      if (krillRepair === undefined || krillLocks !== null) return repairs;
+      const lockRepair = repairOfKrillLocks(bricks, krillRepair);
+      if (lockRepair !== null) return [lockRepair];
       log('Stopping Krill …');
       // The Swarm starts the next Krill, which waits for the locks.
       await machine.survivors.stopKrill();

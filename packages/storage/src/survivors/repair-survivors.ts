@@ -43,7 +43,7 @@ export type SurvivorContext = JobContext<Machine> & Pick<LockContext, 'lockClust
 export interface SurvivorResult extends Pick<RepairPlan, 'doubts' | 'holdings'> {
   /** The entries that were replaced, with the nodes of their bricks. */
   readonly repaired: readonly { readonly node: Ip; readonly path: string }[];
-  /** The same for those that are still due. */
+  /** The entries that still have to be replaced. */
   readonly due: readonly { readonly node: Ip; readonly path: string }[];
   /** The source of a repair lacks accepted changes. */
   readonly losesChanges: boolean;
@@ -58,8 +58,8 @@ interface Options {
 }
 
 /**
- * A repair takes seven: to confirm, to stop Krill, to restore, to copy, to verify, to clear the marks,
- * and to see that. Refused locks take more.
+ * A repair takes seven rounds: to confirm, to stop Krill, to restore, to copy, to verify, to clear the
+ * marks, and to confirm that they are cleared. Refused locks take more.
  */
 const maxRounds = 11;
 
@@ -78,12 +78,12 @@ export async function repairSurvivors(
   { mayRepair, from }: Options,
 ): Promise<SurvivorResult | null> {
   const { machine, log } = context;
-  const found = await machine.survivors.find();
-  if (!hasSurvivors(found)) return null;
-  log(`Reading the bricks on ${[...found.running.keys()].join(', ')} …`);
+  const runningBricks = await machine.survivors.find();
+  if (!hasSurvivors(runningBricks)) return null;
+  log(`Reading the bricks on ${[...runningBricks.running.keys()].join(', ')} …`);
   const heldLocks = repairLocks(context);
   const change = heldLocks.whileHeld(machine.survivors.change);
-  const survey = () => surveyBricks(machine, found, mayRepair ? change : null);
+  const survey = () => surveyBricks(machine, runningBricks, mayRepair ? change : null);
   const reissue = () =>
     orderReissue({ id: randomUUID(), atMs: machine.clock.now() }, machine.files);
   let bricks = await survey();
@@ -92,15 +92,15 @@ export async function repairSurvivors(
     return nothingToDo;
 
   // A repair refers to its whole survey, so only its summary is kept.
-  const done: RepairSummary[] = [];
+  const finishedRepairs: RepairSummary[] = [];
   let repairedInRound = Number.NaN;
   try {
     for (let round = 1; ; round += 1) {
-      const [earlier, atMs]: readonly [Bricks, number] = [bricks, machine.clock.now()];
+      const [earlierSurvey, atMs]: readonly [Bricks, number] = [bricks, machine.clock.now()];
       await machine.clock.sleep(settleMs);
       bricks = await survey();
       if (bricks === null) return null;
-      const plan = planRepair(earlier.survivors, bricks.survivors, from);
+      const plan = planRepair(earlierSurvey.survivors, bricks.survivors, from);
       const { repairs, doubts, holdings, outdatedPaths } = plan;
       const isSettled = repairs.length === 0 && outdatedPaths.length === 0;
       const update = mayRepair ? recordOfProgress(bricks, plan, atMs) : {};
@@ -110,22 +110,29 @@ export async function repairSurvivors(
       // A repair's own marks count as outdated only in the second survey after it.
       const isFinished = isSettled && !heldLocks.holdsKrill() && round !== repairedInRound + 1;
       if (isFinished || !mayRepair || round === maxRounds)
-        return { ...resultOf(done, repairs.map(summarise)), doubts, holdings, isSettled };
+        return {
+          ...resultOf(finishedRepairs, repairs.map(summarise)),
+          doubts,
+          holdings,
+          isSettled,
+        };
       const dueRepairs = await heldLocks.prepare(bricks, repairs);
       if (dueRepairs === null) continue;
-      await requireSameBricks(machine, found);
-      if (done.length === 0 && dueRepairs.length > 0) await announce(machine, dueRepairs, from);
-      // This order covers an interruption. The volume may still refuse its name.
+      await requireSameBricks(machine, runningBricks);
+      if (finishedRepairs.length === 0 && dueRepairs.length > 0)
+        await announce(machine, dueRepairs, from);
+      // The reissue is ordered now, in case the repair is interrupted. The volume may still refuse the
+      // order's file.
       if (await recordRepairs(bricks, dueRepairs, from, change))
         await reissue().catch(() => undefined);
       for (const repair of dueRepairs) {
         log(`Repairing ${describe(repair)} …`);
         await repairArea(bricks, repair, change);
         const isRestoration = repair.restorations.length > 0;
-        done.push(summarise(isRestoration ? { ...repair, differences: [] } : repair));
+        finishedRepairs.push(summarise(isRestoration ? { ...repair, differences: [] } : repair));
         repairedInRound = round;
       }
-      if (outdatedPaths.length > 0) await clearOutdatedMarks(earlier, outdatedPaths, change);
+      if (outdatedPaths.length > 0) await clearOutdatedMarks(earlierSurvey, outdatedPaths, change);
       // Beside the former survey, a restored name would look like a write under way. A sink with an
       // outdated version of it would then count as equal, and no longer be blamed.
       if (dueRepairs.some(({ restorations }) => restorations.length > 0)) bricks = await survey();
@@ -175,16 +182,16 @@ const summarise = (repair: AreaRepair): RepairSummary => ({
   losesChanges: repair.losesChanges,
 });
 
-const resultOf = (done: readonly RepairSummary[], due: readonly RepairSummary[]) => ({
-  repaired: done.flatMap(({ entries }) => entries),
+const resultOf = (finishedRepairs: readonly RepairSummary[], due: readonly RepairSummary[]) => ({
+  repaired: finishedRepairs.flatMap(({ entries }) => entries),
   due: due.flatMap(({ entries }) => entries),
-  losesChanges: [...done, ...due].some(({ losesChanges }) => losesChanges),
+  losesChanges: [...finishedRepairs, ...due].some(({ losesChanges }) => losesChanges),
 });
 
 function describe({ source, restorations, differences, overruledPaths }: AreaRepair): string {
-  const [lost] = restorations;
-  if (lost !== undefined)
-    return `${count(restorations.length, 'missing name')} on ${source.node} from ${lost.sink.node}, such as ${lost.path}`;
+  const [firstRestoration] = restorations;
+  if (firstRestoration !== undefined)
+    return `${count(restorations.length, 'missing name')} on ${source.node} from ${firstRestoration.sink.node}, such as ${firstRestoration.path}`;
   if (differences.length === 0) return `the marks of ${overruledPaths[0]} from ${source.node}`;
   const sinks = [...new Set(differences.map(({ sink }) => sink.node))].join(', ');
   return `${count(differences.length, 'name')} on ${sinks} from ${source.node}, such as ${differences[0]?.path}`;

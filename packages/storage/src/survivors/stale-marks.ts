@@ -1,9 +1,10 @@
 /**
- * A repair clears marks only on the running bricks. So a brick that returns may blame one that was
- * repaired in its absence.
+ * A mark is a `trusted.afr` attribute by which one brick blames another for a missed change. A repair clears
+ * marks only on the running bricks. So a brick that returns may blame one that was repaired in its absence.
  *
- * Invariant: those marks are stale if it has taken no change since. That needs a majority, and so a
- * brick that ran at the repair. Two signs have to rule it out: an agent can be dead, and a clock can jump.
+ * Invariant: those marks are stale if the returning brick has accepted no change since. A change needs a
+ * majority, and so a brick that ran at the repair. Both the stamps and the file times have to rule that out:
+ * an agent can be dead, and a clock can jump.
  */
 
 import { isExpendable, isScratch } from '../brick/name-kinds.ts';

@@ -14,7 +14,8 @@ export interface SurveyPorts {
 
 /**
  * Lists each running brick, without its stale marks, and checks the files in which they differ.
- * @param change clears those on the bricks, too. That needs no lock, and they may be why the volume refuses one
+ * @param change also clears the stale marks on the bricks. That needs no lock, and they may be why the
+ * volume refuses a lock
  * @returns null if these bricks are not to be repaired from each other
  */
 export async function surveyBricks(

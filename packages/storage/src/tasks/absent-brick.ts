@@ -26,7 +26,7 @@ export function absentBrickTasks(ports: StorageTaskPorts): readonly Task[] {
     if (state.storage.allRun && !isDegraded()) return [];
     if (!(await backlog.hasAtLeast(largeBacklog))) return [];
     const bricks = await survivors.find();
-    // A client that does not answer tells nothing.
+    // A client that does not answer gives no information.
     return bricks.running.size === 0 ? absentIds : [...bricks.absent.values()];
   };
 
@@ -52,8 +52,9 @@ export function absentBrickTasks(ports: StorageTaskPorts): readonly Task[] {
     isNeeded: () => absentIds.length > 0,
     run: async () => {
       for (const id of absentIds) {
-        const marked = await backlog.orderFullHeals(id);
-        if (marked > 0) log(`ordered ${count(marked, 'full heal')} of directories for ${id}`);
+        const markedCount = await backlog.orderFullHeals(id);
+        if (markedCount > 0)
+          log(`ordered ${count(markedCount, 'full heal')} of directories for ${id}`);
       }
       return {};
     },

@@ -16,7 +16,7 @@ import { readComparison, recordComparison } from '../compare/comparison-record.t
 import { compareBricksJob } from '../jobs.ts';
 import type { StorageTaskPorts } from './ports.ts';
 
-/** A damaged brick may cause these. They do not have to wait for the next day. */
+/** A damaged brick may cause these faults. They start a comparison at once. */
 const symptoms: readonly FaultCode[] = [
   'volume-file-stale',
   'volume-unreadable',
@@ -62,7 +62,7 @@ export function comparisonTasks({
 
   const compare = async (daily: boolean): Promise<undefined> => {
     const mayRepair = actions.permits('file-replace', { isDue: false });
-    // Its event spends the budget.
+    // The job's event counts against the action's budget, so it is collected at once.
     const { differing } = await jobs
       .run(compareBricksJob, { daily, mayRepair })
       .finally(collectEvents);
@@ -72,7 +72,7 @@ export function comparisonTasks({
   // The operator may have repaired the files since.
   const awaitsPermit = (): boolean =>
     isRepairDue && Boolean(lastComparison?.differing?.length) && !actions.permits('file-replace');
-  // It fails while a brick is incomplete or behind, which is a fault of its own.
+  // A comparison fails while a brick is incomplete or behind, which is a fault of its own.
   const explain = failsAfter(7 * dayMs, 'comparison');
 
   const reportTask: Task = {

@@ -11,20 +11,20 @@ import { backOff, failsAs, isDrained, selfOf, settingsOf } from '@krillmanager/t
 import type { StorageTaskPorts } from './ports.ts';
 
 /** glusterd takes some seconds to start a brick, and `init` to move one. */
-const idleMs = 15_000;
+const startGraceMs = 15_000;
 
 /**
- * Starts a glusterd that has failed, and a brick whose process has ended. systemd would wait a minute,
+ * Starts a glusterd that has failed, and a brick whose process has exited. systemd would wait a minute,
  * give up after six starts, and never notice the brick. A glusterd that was stopped stays stopped.
  */
 export function restartGlusterd(ports: StorageTaskPorts): Task {
   const { glusterd, pool, log, actions, state } = ports;
-  const graceMs = (): number => (state.storage.isBrickDown ? idleMs : 0);
+  const graceMs = (): number => (state.storage.isBrickDown ? startGraceMs : 0);
   const everyMs = (count: number): number =>
     Math.max(graceMs(), backOff(10_000, 10 * minuteMs)(count));
 
-  /** The report may be half a minute old, and a restart would end a brick that runs again. */
-  const isStillIdle = (self: Ip): Promise<boolean> =>
+  /** The report may be half a minute old, and a restart would kill a brick that runs again. */
+  const isStillDown = (self: Ip): Promise<boolean> =>
     pool.onlineBricks(volumeName).then(
       (online) => !online.some(({ host }) => host === hostName(self)),
       () => false,
@@ -45,7 +45,7 @@ export function restartGlusterd(ports: StorageTaskPorts): Task {
     retryMs: everyMs,
     run: async (view) => {
       const self = selfOf(view);
-      if (self === null || (state.storage.isBrickDown && !(await isStillIdle(self)))) return;
+      if (self === null || (state.storage.isBrickDown && !(await isStillDown(self)))) return;
       if (await glusterd.hasDamagedPeers()) {
         log("writing glusterd's damaged peer files anew");
         const others = settingsOf(view).nodes.filter((ip) => ip !== self);
@@ -64,7 +64,7 @@ export function restartGlusterd(ports: StorageTaskPorts): Task {
   };
 }
 
-/** Each agent reads the identity of its own glusterd from a file, also if that one does not run. */
+/** Each agent reads the identity of its own glusterd from a file, even if that glusterd does not run. */
 async function askPeers(
   { agents }: StorageTaskPorts,
   others: readonly Ip[],

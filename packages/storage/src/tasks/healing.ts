@@ -2,18 +2,21 @@ import { fault, isFresh, membersOnly, minuteMs, timeoutsMs, volumeName } from '@
 import type { Findings, Task } from '@krillmanager/tasks';
 import type { StorageTaskPorts } from './ports.ts';
 
-/** A write of Krill changes the number for a moment. That is no progress. */
+/**
+ * A write of Krill changes the number of unhealed entries for a moment. If the former number returns
+ * within this time, the heal has made no progress.
+ */
 const returnTimeoutMs = 2 * minuteMs;
 
-const standstillFault = fault(
+const stallFault = fault(
   'copies-not-healing',
   `all bricks run, but their healing has stood still for ${timeoutsMs.heal / minuteMs} minutes`,
   `take no server away. "gluster volume heal ${volumeName} info" lists the files that wait`,
 );
 
-/** Starts self-heal daemons that have ended, which glusterd does not. Names a heal that stands still. */
+/** Restarts self-heal daemons that have exited, which glusterd does not do. Reports a heal that has stalled. */
 export function keepHealing({ pool, monotonicMs, actions, state }: StorageTaskPorts): Task {
-  let standstill: { entries: number | null; sinceMs: number; seenMs: number } | null = null;
+  let stall: { entries: number | null; sinceMs: number; seenMs: number } | null = null;
 
   const startDaemons = async (): Promise<void> => {
     if (!actions.permits('heal-restart')) return;
@@ -24,16 +27,16 @@ export function keepHealing({ pool, monotonicMs, actions, state }: StorageTaskPo
 
   const run = async (): Promise<Findings> => {
     const [bricks, nowMs] = [state.storage.bricks, monotonicMs()];
-    const hasEnded = standstill !== null && !isFresh(nowMs - standstill.seenMs, returnTimeoutMs);
-    if (hasEnded || bricks?.healPending === 0) standstill = null;
+    const hasEnded = stall !== null && !isFresh(nowMs - stall.seenMs, returnTimeoutMs);
+    if (hasEnded || bricks?.healPending === 0) stall = null;
     // A brick that is down is a fault of its own.
     if (bricks !== null && bricks.online === bricks.count && bricks.healPending !== 0) {
-      standstill ??= { entries: bricks.healPending, sinceMs: nowMs, seenMs: nowMs };
-      if (standstill.entries === bricks.healPending) standstill.seenMs = nowMs;
+      stall ??= { entries: bricks.healPending, sinceMs: nowMs, seenMs: nowMs };
+      if (stall.entries === bricks.healPending) stall.seenMs = nowMs;
       await startDaemons();
     }
-    return standstill !== null && standstill.seenMs - standstill.sinceMs >= timeoutsMs.heal
-      ? { faults: [standstillFault] }
+    return stall !== null && stall.seenMs - stall.sinceMs >= timeoutsMs.heal
+      ? { faults: [stallFault] }
       : {};
   };
   return {

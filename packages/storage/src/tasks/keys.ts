@@ -21,10 +21,11 @@ export const keyTasks = (ports: StorageTaskPorts): readonly Task[] => [
   handOverKeys(ports),
 ];
 
-/** Listing thousands of keys is the costly part, so it is left out while their directory rests. */
+/** Listing thousands of keys is the costly part, so it is left out while their directory is unchanged. */
 function storeNewKeys({ keys }: StorageTaskPorts): Task {
-  // A file's time is coarse. So a key may follow a listing without changing it, but not two listings.
-  let completeAt: readonly (number | null)[] = [];
+  // The directory's ctime at the last two complete listings. That time is coarse, so a key may arrive
+  // after one listing without changing it.
+  let listedCtimes: readonly (number | null)[] = [];
   return {
     name: 'key-store',
     roles: membersOnly,
@@ -33,17 +34,18 @@ function storeNewKeys({ keys }: StorageTaskPorts): Task {
     isNeeded: async () => (await keys.hasDataBrick()) === true,
     run: async () => {
       const changedAt = await keys.changedAt();
-      if (completeAt.length === 2 && completeAt.every((each) => each === changedAt)) return;
+      if (listedCtimes.length === 2 && listedCtimes.every((each) => each === changedAt)) return;
       // A key that is being healed is not intact yet.
       const damagedIds = await storeKeys(await keys.openStore(), keys.brickFiles, 'new');
-      completeAt = damagedIds.length > 0 ? [] : [...completeAt.slice(-1), changedAt];
+      listedCtimes = damagedIds.length > 0 ? [] : [...listedCtimes.slice(-1), changedAt];
     },
   };
 }
 
 /** The job reads the state of every CA, so it runs only if a key or Krill's data has been replaced. */
 function watchKeys({ actions, collectEvents, jobs, keys, monotonicMs }: StorageTaskPorts): Task {
-  let last: (KeyReport & { readonly fingerprint: string; readonly atMs: number }) | null = null;
+  let lastReport: (KeyReport & { readonly fingerprint: string; readonly atMs: number }) | null =
+    null;
   return {
     name: 'keys',
     roles: membersOnly,
@@ -54,15 +56,18 @@ function watchKeys({ actions, collectEvents, jobs, keys, monotonicMs }: StorageT
     isNeeded: async ({ volume }) => volume !== null && (await keys.hasDataBrick()) === true,
     run: async () => {
       const [fingerprint, atMs] = [await keys.fingerprint(), monotonicMs()];
-      const mayRestart = actions.permits('key-restart', { isDue: last?.isRestartDue === true });
+      const mayRestart = actions.permits('key-restart', {
+        isDue: lastReport?.isRestartDue === true,
+      });
       // A lost key also stops being a fault when its CA is deleted.
-      const maxAgeMs = last?.lostKeys.length ? 5 * minuteMs : dayMs;
-      const isCurrent = last?.fingerprint === fingerprint && atMs - last.atMs < maxAgeMs;
-      if (!isCurrent || (last?.isRestartDue && mayRestart)) {
+      const maxAgeMs = lastReport?.lostKeys.length ? 5 * minuteMs : dayMs;
+      const isCurrent =
+        lastReport?.fingerprint === fingerprint && atMs - lastReport.atMs < maxAgeMs;
+      if (!isCurrent || (lastReport?.isRestartDue && mayRestart)) {
         const report = await jobs.run(repairKeysJob, { mayRestart }).finally(collectEvents);
-        if (report !== null) last = { ...report, fingerprint, atMs };
+        if (report !== null) lastReport = { ...report, fingerprint, atMs };
       }
-      return last === null ? {} : findingsOf(last);
+      return lastReport === null ? {} : findingsOf(lastReport);
     },
     explain: failsAfter(5 * minuteMs, 'keys'),
   };

@@ -32,7 +32,7 @@ interface PollResult {
   readonly health: StorageHealth;
   /** Every brick is online. */
   readonly allRun: boolean;
-  /** Every brick is online and complete. */
+  /** Every brick is online, and nothing waits for a heal. */
   readonly isWhole: boolean;
   /** glusterd says that this node's brick does not run, although it was complete. */
   readonly isBrickDown: boolean;
@@ -62,7 +62,7 @@ export async function pollStorage(
   const isRecent =
     storedReport !== null && Math.abs(clock.now() - storedReport.atMs) <= reportValidMs;
   const brick = await ports.brick.report();
-  // A report may be older than this brick. So only a question of its own proves it complete.
+  // A report may be older than this brick. So only a fresh query of glusterd proves the brick complete.
   const usableReport =
     isRecent && (brick?.complete !== false || !hasBrick(storedReport, view)) ? storedReport : null;
   const report = usableReport ?? (await askGlusterd(ports, isAnswering));
@@ -95,11 +95,11 @@ export async function pollStorage(
   if (isWhole && brick?.aheadOf?.length) void ports.brick.renewFullHeals().catch(() => undefined);
   const isComplete = isFilled || brick?.complete === true;
   const health = healthOf(report, view, isComplete);
-  // The question starts a process. So a node whose brick runs leaves it to the agent that polls.
+  // The query starts a process. So a node whose brick runs leaves it to the agent that polls.
   const rejected =
     usableReport !== null && health !== 'down' ? [] : await rejectedPeers(ports.pool);
   return {
-    // glusterd does not start the copy of a server that all others reject.
+    // glusterd does not start the brick of a server that all others reject.
     health: health === 'down' && isAnswering && rejected.length > 0 ? 'rejected' : health,
     allRun,
     isWhole,
@@ -133,12 +133,12 @@ async function writeReport(
   const isBrickAway = report.online.length < report.volume.bricks.length || isDegraded();
   const storedReport = isBrickAway ? await readReport(files) : null;
   const isRecent = storedReport !== null && isFresh(report.atMs - storedReport.atMs, renewAfterMs);
-  if (isRecent && newsIn(storedReport) === newsIn(record)) return;
+  if (isRecent && essentialsOf(storedReport) === essentialsOf(record)) return;
   await files.write(onVolume.storage, JSON.stringify(record), readableToAll);
 }
 
 /** The size of a backlog changes all the time. It can wait for the next renewal. */
-const newsIn = ({ volume, online, healPending }: StorageReport): string =>
+const essentialsOf = ({ volume, online, healPending }: StorageReport): string =>
   JSON.stringify([volume, online, healPending === 0]);
 
 async function askGlusterd(
@@ -166,7 +166,7 @@ const isOwnBrick = (view: NodeView) => {
 const hasBrick = ({ volume }: StorageReport, view: NodeView): boolean =>
   volume.bricks.some(isOwnBrick(view));
 
-/** Of the brick alone. A mount's stall may be over long before the next poll. */
+/** The health of the brick alone, without the mount. A mount's stall may be over long before the next poll. */
 function healthOf(report: StorageReport, view: NodeView, isComplete: boolean): StorageHealth {
   // A node that does not know its own address in the list cannot tell whether it has a brick.
   if (selfOf(view) === null) return 'absent';

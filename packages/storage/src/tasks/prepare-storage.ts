@@ -30,8 +30,8 @@ export async function prepareGluster(ports: PreparationPorts): Promise<void> {
 }
 
 /**
- * Repeats a preparation that has failed at the agent's start. And a purge of GlusterFS's packages takes
- * our options away, together with the volume.
+ * Repeats a preparation that has failed at the agent's start. It also runs after a purge of GlusterFS's
+ * packages, which removes our options, together with the volume.
  */
 export const prepareStorage = (ports: PreparationPorts & StorageTaskPorts): Task => ({
   name: 'prepare-storage',

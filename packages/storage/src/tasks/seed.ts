@@ -23,7 +23,10 @@ const discardAfterMs = 10 * minuteMs;
 /** A client marks a file a second after its last write. */
 const markTimeoutMs = 5000;
 
-/** Follows the order of an `init` that seeds a new brick, and deletes a seed that is left over. */
+/**
+ * A seed is an archive of another brick that fills a new one faster than a heal. This carries out
+ * `init`'s order to pack or unpack one, and deletes a seed that is left over.
+ */
 export function seedBrick(ports: StorageTaskPorts): Task {
   const { files, local, clock, monotonicMs, brickSeed, jobs, log, state } = ports;
   let lastOrderId = '';
@@ -52,7 +55,10 @@ export function seedBrick(ports: StorageTaskPorts): Task {
     await writeProgress(why === null ? { state: result } : { state: 'failed', why });
   };
 
-  /** The order is older than the seed. While it has its mark, so have all later changes. */
+  /**
+   * The order's file is older than the seed. While it is marked as missing on the lost brick, so are
+   * all later changes.
+   */
   const requireMarks = async ({ lost }: SeedOrder): Promise<void> => {
     const isMarked = () => brickSeed.isMarked(onVolume.seedOrder, lost);
     await waitAWhile(isMarked, { clock, timeoutMs: markTimeoutMs });

@@ -3,11 +3,11 @@ import type { Task } from '@krillmanager/tasks';
 import { isHealing } from './is-healing.ts';
 import type { StorageTaskPorts } from './ports.ts';
 
-/** Looks for what failed writes have left on this brick. Its fault starts a comparison, which repairs it. */
+/** Checks for what failed writes have left on this brick. Its fault starts a comparison, which repairs it. */
 export const watchSplitBrain = (ports: StorageTaskPorts): Task => ({
   name: 'split-brain',
   roles: membersOnly,
-  // Without its quorum, the volume refuses sound files, too.
+  // Without its quorum, the volume refuses intact files, too.
   isNeeded: (view) => isHealing(ports, view),
   // Most heals are over by then.
   firstAfterMs: minuteMs / 4,

@@ -40,7 +40,7 @@ export function storageTasks(
   let hadWriteFailure = false;
   let allowedIps: readonly string[] = [];
 
-  const poll: Task = {
+  const pollTask: Task = {
     name: 'storage',
     roles: membersOnly,
     everyMs: () => (isSettled ? storagePollMs : faultPollMs),
@@ -62,7 +62,8 @@ export function storageTasks(
       return { faults, notes: isHealing(ports, view) ? [healingText(result.unhealedEntries)] : [] };
     },
     explain: ({ times }) => {
-      // If glusterd is busy once, the brick does not count as down. After that, `brick-down` tells it.
+      // If glusterd is busy once, the brick does not count as down. After that, the fault `brick-down`
+      // reports it.
       const health = times > 1 ? 'down' : state.storage.health;
       state.storage = { ...state.storage, health, bricks: null, isBrickDown: false };
       return {};
@@ -76,7 +77,7 @@ export function storageTasks(
     timeoutMs: minuteMs,
     run: async (view) => ({ faults: unfinishedInit(view, allowedIps) }),
   };
-  return [poll, checkAdmitted];
+  return [pollTask, checkAdmitted];
 }
 
 /**
@@ -85,14 +86,14 @@ export function storageTasks(
  */
 function unfinishedInit({ volume }: NodeView, allowedIps: readonly string[]): readonly Fault[] {
   const nodes = volume?.settings?.nodes;
-  const others = (volume?.admitted ?? []).filter(
+  const unlistedNodes = (volume?.admitted ?? []).filter(
     (ip) => allowedIps.includes(ip) && !nodes?.includes(ip),
   );
-  if (nodes === undefined || others.length === 0) return [];
+  if (nodes === undefined || unlistedNodes.length === 0) return [];
   return [
     fault(
       'init-unfinished',
-      `an "init" has begun to add or remove ${others.join(', ')}, and has not finished`,
+      `an "init" has begun to add or remove ${unlistedNodes.join(', ')}, and has not finished`,
       'unless it still runs, run the same command again. Without a list, "krillmanager init" removes them',
     ),
   ];

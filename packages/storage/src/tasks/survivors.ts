@@ -16,7 +16,7 @@ import { hasSurvivors } from '../survivors/running-bricks.ts';
 import { isHealing } from './is-healing.ts';
 import type { StorageTaskPorts } from './ports.ts';
 
-/** A name that the running bricks disagree on may cause these. */
+/** A name that the running bricks disagree on may cause these faults. */
 const symptoms: readonly FaultCode[] = [
   'volume-file-stale',
   'volume-unreadable',
@@ -27,8 +27,8 @@ const symptoms: readonly FaultCode[] = [
   'data-damaged',
 ];
 
-/** A doubt may last for weeks. Reading the bricks then takes a twentieth of the time at most. */
-const restAfter = (runMs: number): number => Math.min(hourMs, Math.max(minuteMs, 20 * runMs));
+/** An unresolved difference may last for weeks. Reading the bricks then takes 5 % of the time at most. */
+const pauseAfter = (runMs: number): number => Math.min(hourMs, Math.max(minuteMs, 20 * runMs));
 
 /**
  * While a brick is absent, each node with a running brick compares the running ones: when they
@@ -37,13 +37,13 @@ const restAfter = (runMs: number): number => Math.min(hourMs, Math.max(minuteMs,
 export function keepSurvivorsEqual(ports: StorageTaskPorts): Task {
   const { actions, jobs, state, survivors } = ports;
   let runningNodes: readonly string[] = [];
-  let restMs = hourMs;
+  let pauseMs = hourMs;
   const hasSymptom = (): boolean =>
     ports.state.nodeFaults.some(({ code }) => symptoms.some((symptom) => symptom === code));
 
   const isNeeded = async (view: NodeView): Promise<boolean> => {
     const { allRun, health } = state.storage;
-    // This spares a healthy cluster the question.
+    // This spares a healthy cluster the query.
     if (!hasSettings(view) || (allRun && health !== 'down' && !ports.isDegraded())) return false;
     const bricks = await survivors.find();
     const formerNodes = runningNodes;
@@ -59,7 +59,7 @@ export function keepSurvivorsEqual(ports: StorageTaskPorts): Task {
     isNeeded,
     // One node after the other, so that the later ones find the work done.
     firstAfterMs: (_runs, view) => 10_000 * (1 + runningNodes.indexOf(selfOf(view) ?? '')),
-    everyMs: () => (hasSymptom() ? minuteMs : restMs),
+    everyMs: () => (hasSymptom() ? minuteMs : pauseMs),
     retryMs: backOff(10_000, minuteMs),
     timeoutMs: 2 * hourMs,
     run: async () => {
@@ -67,11 +67,11 @@ export function keepSurvivorsEqual(ports: StorageTaskPorts): Task {
       await ports.reverts.check();
       const mayRepair = actions.permits('survivor-repair', { isDue: false });
       const startedAtMs = ports.monotonicMs();
-      // Its event spends the budget.
+      // The job's event counts against the action's budget, so it is collected at once.
       const result = await jobs.run(repairSurvivorsJob, { mayRepair }).finally(ports.collectEvents);
       // The other nodes may get this release soon.
       const isSettled = result?.isSettled === true && result.doubts.length === 0;
-      restMs = isSettled ? hourMs : restAfter(ports.monotonicMs() - startedAtMs);
+      pauseMs = isSettled ? hourMs : pauseAfter(ports.monotonicMs() - startedAtMs);
       if (result === null) return {};
       const isHeldBack = !mayRepair && result.due.length > 0 && !actions.permits('survivor-repair');
       return { faults: faultsOf(result, isHeldBack) };
@@ -94,7 +94,7 @@ function faultsOf(result: SurvivorResult, isHeldBack: boolean): readonly Fault[]
   ];
 }
 
-/** Looks for the directories that keep a heal from ever ending. */
+/** Removes the orphaned directories that keep a heal from ever ending. */
 export const removeOrphans = (ports: StorageTaskPorts): Task => ({
   name: 'orphans',
   roles: membersOnly,

@@ -19,7 +19,10 @@ import {
 import { hasSettings, settingsOf, type Task } from '@krillmanager/tasks';
 import type { StorageTaskPorts } from './ports.ts';
 
-/** The rest lasts for a day at a registry, and has room for the new client beside the former one. */
+/**
+ * The share of the memory limit that triggers a remount. The rest lasts for a day under an RIR's load,
+ * and leaves room for the new client beside the former one.
+ */
 const remountShare = 0.7;
 
 export const watchVolumeClient = (ports: StorageTaskPorts): Task => ({
@@ -45,7 +48,7 @@ export const watchVolumeClient = (ports: StorageTaskPorts): Task => ({
   },
 });
 
-/** @returns why it has to wait; null if it is done */
+/** @returns why the remount has to wait; null if it is done */
 async function remountUnderLock(ports: StorageTaskPorts, settings: ClusterSettings, usage: string) {
   const { actions, volumeLock } = ports;
   if (!actions.permits('volume-remount')) return 'that action is paused, or over its budget';

@@ -8,7 +8,10 @@ import { minuteMs, onVolume, type VolumeFiles } from '@krillmanager/core';
 
 /** The kernel and GlusterFS's client each show a replaced file for up to a second. */
 const settleMs = 3000;
-/** A write into an existing file changes no directory. No program of ours writes that way. */
+/**
+ * The cache's limit, in case of a write into an existing file, which changes no directory. No program
+ * of ours writes that way.
+ */
 const maxAgeMs = 2 * minuteMs;
 
 const parentOf = (path: string): string => path.split('/').slice(0, -1).join('/');
@@ -23,13 +26,17 @@ export function cachedReads<Files extends VolumeFiles>(
   const forget = (): void => answers.clear();
 
   const ask = async <T>(key: string, directory: string, read: () => Promise<T>): Promise<T> => {
-    const [known, changedAtMs, askedAtMs] = [answers.get(key), changedAt(directory), monotonicMs()];
+    const [cached, changedAtMs, askedAtMs] = [
+      answers.get(key),
+      changedAt(directory),
+      monotonicMs(),
+    ];
     const isCurrent =
-      known !== undefined &&
+      cached !== undefined &&
       changedAtMs !== null &&
-      known.askedAtMs - changedAtMs >= settleMs &&
-      askedAtMs - known.askedAtMs < maxAgeMs;
-    if (isCurrent) return known.value as T;
+      cached.askedAtMs - changedAtMs >= settleMs &&
+      askedAtMs - cached.askedAtMs < maxAgeMs;
+    if (isCurrent) return cached.value as T;
     for (const [each, { askedAtMs: atMs }] of answers)
       if (askedAtMs - atMs >= maxAgeMs) answers.delete(each);
     const value = await forgetAfterFailure(read());

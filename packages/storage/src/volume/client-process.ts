@@ -20,9 +20,9 @@ export async function clientsOf(mountPoint: string, proc = '/proc'): Promise<rea
 }
 
 /**
- * Ends hanging clients. If a client outlasts its mount, it keeps its locks on the bricks, including
+ * Kills hanging clients. If a client outlasts its mount, it keeps its locks on the bricks, including
  * Krill's. They last as long as the kernel keeps its connections alive.
- * @param pids found earlier; if one has ended, another process may have its number by now
+ * @param pids found earlier; if one has exited, another process may have its PID by now
  */
 export async function killClients(mountPoint: string, pids: readonly number[], proc = '/proc') {
   const clients = await clientsOf(mountPoint, proc);
@@ -35,24 +35,24 @@ export async function killClients(mountPoint: string, pids: readonly number[], p
   }
 }
 
-/** Empty if the process has ended, even if its parent has not collected it yet. */
+/** Empty if the process has exited, even if its parent has not collected it yet. */
 async function commandLine(path: string): Promise<readonly string[]> {
   const text = await readProcFile(path);
   return text.replace(/\0$/, '').split('\0');
 }
 
-/** The numbers of all processes, as /proc lists them. */
+/** The PIDs of all processes, as /proc lists them. */
 export const processesIn = async (proc: string): Promise<readonly string[]> =>
   (await readdir(proc)).filter((name) => /^\d+$/.test(name));
 
-/** The content of a file in /proc; empty if the process has ended meanwhile. */
+/** The content of a file in /proc; empty if the process has exited meanwhile. */
 export const readProcFile = (path: string): Promise<string> =>
   readFile(path, 'utf8').catch(() => '');
 
 /**
  * Identifies the mount namespace of a process by the number of the mount at its root, which no two
  * namespaces share. `ns/mnt` shows it too, but the agent cannot read that, because it may not trace
- * other processes (CAP_SYS_PTRACE). Null if the process has ended.
+ * other processes (CAP_SYS_PTRACE). Null if the process has exited.
  */
 export const mountNamespaceOf = async (directory: string): Promise<string | null> =>
   mountAt(await readProcFile(`${directory}/mountinfo`), '/')?.id ?? null;

@@ -2,9 +2,9 @@ import { readdir } from 'node:fs/promises';
 import { mountAt } from '@krillmanager/host';
 import { mountNamespaceOf, processesIn, readProcFile } from './client-process.ts';
 
-/** A killed process that cannot end because a call on the volume hangs. */
+/** A killed process that cannot exit because a call on the volume hangs. */
 export interface HeldProcess {
-  /** Its number and its start time, because numbers are used again. */
+  /** Its PID and its start time, because PIDs are reused. */
   readonly id: string;
   readonly name: string;
 }

@@ -12,7 +12,7 @@ function hangSafeRunner() {
   let hangingExit: Promise<void> | null = null;
   return async (argv: Argv, limitMs: number, accept: readonly number[]) => {
     const deadlineMs = performance.now() + limitMs;
-    // A later caller waits for the hanging program, because it may end at any moment.
+    // A later caller waits for the hanging program, because it may exit at any moment.
     const exit = hangingExit?.then(() => true);
     if (exit !== undefined && (await within(limitMs, exit)) === null) return null;
     const timeoutMs = Math.max(1, Math.round(deadlineMs - performance.now()));
@@ -28,7 +28,7 @@ function hangSafeRunner() {
   };
 }
 
-/** Asks a file system for its statistics. No cache can answer this question. */
+/** Asks a file system for its statistics. No cache can answer that call. */
 export function mountProbe(path: string): (timeoutMs: number) => Promise<ProbeResult> {
   const run = hangSafeRunner();
   return async (timeoutMs) => {

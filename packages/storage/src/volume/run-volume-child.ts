@@ -18,9 +18,9 @@ export interface VolumeChildOptions {
 }
 
 /**
- * The main function of the process that accesses the volume. Standard input has one request a line,
- * and standard output one reply a line. The process ends when its input ends. Its first line shows
- * that it has started. This process may hang, so that its parent does not.
+ * The main function of the process that accesses the volume. Standard input has one request a line, and
+ * standard output one reply a line. The process exits when its input closes. Its first line shows that
+ * it has started. This process may hang, so that its parent does not.
  */
 export async function runVolumeChild(root: string, { mounted }: VolumeChildOptions): Promise<void> {
   const volume = { files: confinedFiles(root), locks: new Map<string, HeldLock>(), root, mounted };
@@ -58,7 +58,7 @@ async function answer(volume: Volume, { op, args }: VolumeRequest): Promise<Volu
   }
 }
 
-/** The lock is held until this process ends. The parent ends it. */
+/** The lock is held until the parent kills this process. */
 async function takeLock({ root, locks }: Volume, path: string, holder: LockHolder) {
   await locks
     .get(path)

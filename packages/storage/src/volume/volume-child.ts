@@ -11,9 +11,9 @@ export const ownVolume: { readonly root: string; readonly child: Argv } = {
 };
 
 /**
- * One line of JSON to the child. The first argument is a path below the volume's root. The child
- * holds a lock until it ends. If the lock is requested again, the child releases it and takes it
- * again. The reply is null if the child has the lock. `lookUp` replies with the code of its error, or null.
+ * One line of JSON to the child. The first argument is a path below the volume's root. The child holds
+ * a lock until it exits. If the lock is requested again, the child releases it and takes it again. The
+ * reply is null if the child has the lock. `lookUp` replies with the code of its error, or null.
  */
 export interface VolumeRequest {
   readonly op: keyof VolumeFiles | 'lock' | 'lookUp';
@@ -32,15 +32,15 @@ export function parseLine<T>(line: string): T | null {
   }
 }
 
-/** For a very busy machine. It does not depend on the volume. */
+/** How long the child may take to start on a very busy machine. The start does not depend on the volume. */
 const startTimeoutMs = 30_000;
 
 export type VolumeChild = ReturnType<typeof startVolumeChild>;
 
 /** The parent's side of the child process that accesses the volume. */
 export function startVolumeChild([program, ...rest]: Argv) {
-  // The child gets its own session, because an interrupt at the terminal must not end it. The
-  // parent may still need it then.
+  // The child gets its own session, because an interrupt at the terminal must not kill it. The parent
+  // may still need it then.
   const child = spawn(program, rest, {
     cwd: '/',
     stdio: ['pipe', 'pipe', 'inherit'],
@@ -50,22 +50,22 @@ export function startVolumeChild([program, ...rest]: Argv) {
   /** Why it no longer answers. */
   let failure: VolumeReply | null = null;
 
-  const end = (because: string): void => {
+  const fail = (because: string): void => {
     failure ??= { failed: because };
     for (const resolve of replyReaders.splice(0)) resolve(failure);
   };
-  /** If it hangs in the kernel, it ends only when the kernel allows that. */
+  /** If it hangs in the kernel, it exits only when the kernel allows that. */
   const kill = (because: string): void => {
     child.kill('SIGKILL');
-    end(because);
+    fail(because);
   };
   /** The next reply that has no reader yet. */
   const nextReply = () => new Promise<VolumeReply>((resolve) => replyReaders.push(resolve));
 
   const startReply = nextReply();
   const ended = new Promise<void>((resolve) => {
-    child.once('exit', (code, signal) => resolve(end(`it exited (${signal ?? code})`)));
-    child.once('error', (error) => resolve(end(error.message)));
+    child.once('exit', (code, signal) => resolve(fail(`it exited (${signal ?? code})`)));
+    child.once('error', (error) => resolve(fail(error.message)));
   });
   child.stdin.on('error', () => undefined);
   createInterface({ input: child.stdout }).on('line', (line) => {
@@ -73,17 +73,17 @@ export function startVolumeChild([program, ...rest]: Argv) {
     if (reply === null) kill('it broke off in the middle of a reply');
     else replyReaders.shift()?.(reply);
   });
-  // The parent may end before the child does.
+  // The parent may exit before the child does.
   child.unref();
   for (const stream of child.stdio) (stream as Socket | null)?.unref();
 
   return {
     kill,
-    /** Resolves when the process has ended; never rejects. */
+    /** Resolves when the process has exited; never rejects. */
     ended,
     isAlive: (): boolean => failure === null,
     /**
-     * The child's reply; a failure if the child ends first, and null if there is no reply in time.
+     * The child's reply; a failure if the child exits first, and null if there is no reply in time.
      * @param timeoutMs counted from when the child accepts requests
      */
     ask: async (request: VolumeRequest, timeoutMs: number): Promise<VolumeReply | null> => {

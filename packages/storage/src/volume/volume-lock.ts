@@ -20,9 +20,9 @@ export interface VolumeLock {
 
 /**
  * A lock between the hosts of the cluster. It consists of two files on the volume, held by a child
- * process that ends with this one. GlusterFS frees the lock of a host that is cut off after some
- * seconds, and a restarted brick forgets its locks. So the holder takes one file again while it
- * holds the other (docs/adr/0003).
+ * process that exits with this one. GlusterFS frees the lock of a host that is cut off after some
+ * seconds, and a restarted brick forgets its locks. So the holder takes one file again while it holds
+ * the other (docs/adr/0003).
  * @param freshMs how long a lock need not be taken again
  */
 export const volumeLock = (

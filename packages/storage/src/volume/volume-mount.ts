@@ -17,11 +17,11 @@ import { answersWithin, connectedBricksProbe, mountProbe } from './mount-probe.t
 import { prepareMountPoint, volumeServer, writeDropIn } from './volume-server.ts';
 
 const answerTimeoutMs = 3000;
-/** For one last question to a mount that other processes have found silent for much longer. */
+/** The timeout of one last probe of a mount that other processes have found silent for much longer. */
 const lastProbeMs = 1000;
 /** The loss of another server stalls the volume for 5 to 6 s: no reason to mount it again. */
 const stallTimeoutMs = 15_000;
-/** A killed process normally ends within a second, on a very busy machine within half a minute. */
+/** A killed process normally exits within a second, on a very busy machine within half a minute. */
 const releaseMs = 45_000;
 /** Longer than the unit's TimeoutSec, so that systemd ends the attempt first and reports why. */
 const unitTimeoutMs = 60_000;

@@ -1,8 +1,9 @@
 /**
- * Whether a shut-out is safe. docs/adr/0036 lists these rules.
+ * Decides whether a shut-out is safe: the healthy nodes then block a degraded node, brick or link in their
+ * firewalls. docs/adr/0036 lists these rules.
  *
- * Invariant: what stays has a quorum of the volume and of the Swarm, and current data of every file.
- * Only a node that reports counts as staying. So the voters have a majority of the bricks, and any
+ * Invariant: the remaining nodes have a quorum of the volume and of the Swarm, and current data of every
+ * file. Only a node that reports counts as remaining. So the voters have a majority of the bricks, and any
  * two groups of voters share a node. That includes the groups of 1.3.0, which have all other nodes.
  */
 import type { Cause, HealthPicture, Ip, ShutOut } from '@krillmanager/core';
@@ -12,7 +13,7 @@ import { failingScore, healthyScore } from '../thresholds.ts';
 export const countsForQuorum = (ip: Ip, { bricks, reports }: HealthPicture): boolean =>
   bricks?.includes(ip) === true || reports.get(ip)?.isManager === true;
 
-const stayingNodes = (shutOut: ShutOut, { nodes, reports }: HealthPicture): readonly Ip[] =>
+const findRemainingNodes = (shutOut: ShutOut, { nodes, reports }: HealthPicture): readonly Ip[] =>
   nodes.filter((ip) => reports.has(ip) && !shutOut.nodes.includes(ip));
 
 /** A brick or a link needs rules on its own nodes. A degraded node cannot be trusted to act. */
@@ -21,19 +22,19 @@ const actingSubjects = ({ kind, nodes }: ShutOut): readonly Ip[] => (kind === 'n
 /** The nodes that have to agree. Each may run the next Krill, which has to know of the shut-out. */
 export const votersOf = (shutOut: ShutOut, picture: HealthPicture): readonly Ip[] => [
   ...actingSubjects(shutOut),
-  ...stayingNodes(shutOut, picture),
+  ...findRemainingNodes(shutOut, picture),
 ];
 
-const absent = (ip: Ip): string => `${ip} is down, or its agent does not report`;
-const unhealed = (ip: Ip): string => `the brick on ${ip} is not healed yet`;
+const describeAbsent = (ip: Ip): string => `${ip} is down, or its agent does not report`;
+const describeUnhealed = (ip: Ip): string => `the brick on ${ip} is not healed yet`;
 
-/** What has to hold for as long as it lasts. @returns why it is not safe, or null */
+/** The conditions for keeping a shut-out. @returns why it is not safe, or null */
 export function whyNotKeep(shutOut: ShutOut, picture: HealthPicture): string | null {
   const { nodes, reports, drained, managers } = picture;
   if (nodes.length < 3) return 'a cluster of fewer than three nodes cannot spare one';
   if (!shutOut.nodes.every((ip) => nodes.includes(ip))) return 'it has left the cluster';
   const silentSubject = actingSubjects(shutOut).find((ip) => !reports.has(ip));
-  if (silentSubject !== undefined) return absent(silentSubject);
+  if (silentSubject !== undefined) return describeAbsent(silentSubject);
   // Without their link, each of its ends still needs a quorum. So either one counts as lost.
   for (const lostNode of shutOut.nodes) {
     const reason = whyVolumeNeeds(lostNode, picture);
@@ -42,10 +43,11 @@ export function whyNotKeep(shutOut: ShutOut, picture: HealthPicture): string | n
     if (shutOut.kind !== 'brick' && otherManagers.length * 2 <= managers)
       return 'the Swarm would lose its quorum';
   }
-  const staying = stayingNodes(shutOut, picture);
+  const remainingNodes = findRemainingNodes(shutOut, picture);
   const lastData = lastDataBrick(shutOut, picture);
-  if (lastData !== undefined && isBehind(lastData, staying, picture)) return unhealed(lastData);
-  const isAllDrained = staying.every((ip) => drained.includes(ip));
+  if (lastData !== undefined && isBehind(lastData, remainingNodes, picture))
+    return describeUnhealed(lastData);
+  const isAllDrained = remainingNodes.every((ip) => drained.includes(ip));
   return shutOut.kind !== 'brick' && isAllDrained ? 'the other nodes are drained' : null;
 }
 
@@ -55,9 +57,9 @@ function whyVolumeNeeds(lostNode: Ip, { bricks, reports }: HealthPicture): strin
   const otherBricks = bricks.filter((ip) => ip !== lostNode);
   const defects = otherBricks.flatMap((ip) => {
     const brick = reports.get(ip)?.brick;
-    if (brick === undefined) return absent(ip);
+    if (brick === undefined) return describeAbsent(ip);
     if (!brick?.runs) return `the brick on ${ip} is down`;
-    return brick.complete ? [] : unhealed(ip);
+    return brick.complete ? [] : describeUnhealed(ip);
   });
   const hasQuorum = (otherBricks.length - defects.length) * 2 > bricks.length;
   return hasQuorum ? null : (defects[0] ?? 'the volume would lose its quorum');
@@ -72,11 +74,13 @@ function lastDataBrick(shutOut: ShutOut, { bricks, arbiter }: HealthPicture): Ip
 const isBehind = (ip: Ip, witnesses: readonly Ip[], { reports }: HealthPicture): boolean =>
   witnesses.some((witness) => reports.get(witness)?.brick?.aheadOf?.includes(ip));
 
-/** A heal needs all bricks. It gets past a slow disk or a bad link, but not past these. */
+/**
+ * A heal needs all bricks. It can finish despite a slow disk or a bad link, but not with one of these causes.
+ */
 const blocksHeals = (cause: Cause): boolean =>
   cause.kind === 'disk' ? cause.disk.strain >= failingScore : cause.kind !== 'link';
 
-/** What has to hold at its start, too. @returns why it is not safe, or null */
+/** The conditions for beginning a shut-out. @returns why it is not safe, or null */
 export function whyNotBegin(
   shutOut: ShutOut,
   picture: HealthPicture,
@@ -84,27 +88,29 @@ export function whyNotBegin(
 ): string | null {
   const reason = whyNotKeep(shutOut, picture);
   if (reason !== null) return reason;
-  const members = stayingNodes(shutOut, picture).filter((ip) => countsForQuorum(ip, picture));
-  // If all nodes suffer, one of them still crosses the limit first.
-  const slowNode = members.find((ip) => !isCalm(ip, picture, shutOut));
+  const members = findRemainingNodes(shutOut, picture).filter((ip) => countsForQuorum(ip, picture));
+  // If all nodes are slow, one of them still crosses the limit first.
+  const slowNode = members.find((ip) => !isResponsive(ip, picture, shutOut));
   if (slowNode !== undefined) return `${slowNode} is slow, too`;
-  // A heal is awaited if it can end, or if no other brick that stays has the data.
+  // A heal is awaited if it can finish, or if no other brick that stays has the data.
   const lastData = lastDataBrick(shutOut, picture);
   const awaitedBricks = members.filter((ip) => ip === lastData || !causes.some(blocksHeals));
   if (awaitedBricks.length === 0) return null;
   const staleBrick = awaitedBricks.find((ip) => isBehind(ip, picture.nodes, picture));
-  if (staleBrick !== undefined) return unhealed(staleBrick);
+  if (staleBrick !== undefined) return describeUnhealed(staleBrick);
   const unreadBrick = members.find((ip) => picture.reports.get(ip)?.brick?.aheadOf === null);
   return unreadBrick === undefined ? null : `the state of the brick on ${unreadBrick} is not known`;
 }
 
 /** Whether a node's disks, brick and links answer in time. Links to a shut-out node do not count. */
-export function isCalm(ip: Ip, { reports }: HealthPicture, shutOut: ShutOut | null): boolean {
-  const own = reports.get(ip);
-  if (own === undefined) return false;
+export function isResponsive(ip: Ip, { reports }: HealthPicture, shutOut: ShutOut | null): boolean {
+  const ownReport = reports.get(ip);
+  if (ownReport === undefined) return false;
   const isOut = (end: Ip): boolean => shutOut?.kind === 'node' && shutOut.nodes.includes(end);
   const links = [...reports].flatMap(([from, report]) =>
     report.links.filter(({ to }) => [from, to].includes(ip) && ![from, to].some(isOut)),
   );
-  return [...own.disks, own.brick, ...links].every((part) => (part?.strain ?? 0) <= healthyScore);
+  return [...ownReport.disks, ownReport.brick, ...links].every(
+    (component) => (component?.strain ?? 0) <= healthyScore,
+  );
 }

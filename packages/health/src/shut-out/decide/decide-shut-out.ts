@@ -6,7 +6,13 @@ import {
   type ShutOut,
   type ShutOutHistory,
 } from '@krillmanager/core';
-import { countsForQuorum, isCalm, votersOf, whyNotBegin, whyNotKeep } from './check-shut-out.ts';
+import {
+  countsForQuorum,
+  isResponsive,
+  votersOf,
+  whyNotBegin,
+  whyNotKeep,
+} from './check-shut-out.ts';
 import { findCauses } from './find-causes.ts';
 import { backoffMs, countReadmission } from './shut-out-memory.ts';
 
@@ -18,7 +24,7 @@ export interface Decision {
   readonly shutOut: ShutOut | null;
   /** Why nothing is proposed although something fails. */
   readonly whyNot: string | null;
-  /** Until the shut-out ends, if nothing fails meanwhile. */
+  /** The time until the shut-out ends, if nothing fails meanwhile. */
   readonly endsInMs: number;
   /** Krill must not run on these nodes. At least one other node can run it. */
   readonly unfit: readonly Ip[];
@@ -33,15 +39,16 @@ export const switchedOff = 'storage.shutOutDegraded is off';
  */
 export function decideShutOut(
   picture: HealthPicture,
-  before: ShutOutHistory,
+  history: ShutOutHistory,
   nowMs: number,
 ): Decision {
-  const causes = findCauses(picture, before.causes);
-  const urgentCauses = smallestCover(causes) === null ? withoutIdleNodes(causes, picture) : causes;
+  const causes = findCauses(picture, history.causes);
+  const urgentCauses =
+    smallestCover(causes) === null ? withoutIrrelevantNodes(causes, picture) : causes;
   const candidate = smallestCover(urgentCauses);
-  const extension = extendShutOut(picture, urgentCauses, before, nowMs);
+  const extension = extendShutOut(picture, urgentCauses, history, nowMs);
   // A pause prevents only a new shut-out.
-  const isOngoing = causes.length > 0 && (before.held !== null || before.isInterrupted === true);
+  const isOngoing = causes.length > 0 && (history.held !== null || history.isInterrupted === true);
   const isPaused = picture.isPaused && !isOngoing;
   const whyNot =
     extension !== null || causes.length === 0
@@ -55,15 +62,15 @@ export function decideShutOut(
   const shutOut = proposal !== null && isAgreed(proposal) ? proposal : null;
   const held = extension ?? (shutOut && { shutOut, failedAtMs: nowMs });
   const readmission =
-    held === null && before.held && countReadmission(before.held.shutOut, before, nowMs);
+    held === null && history.held && countReadmission(history.held.shutOut, history, nowMs);
   return {
     causes,
     proposal,
     shutOut,
     whyNot,
-    endsInMs: held === null ? 0 : held.failedAtMs + backoffMs(held.shutOut, before, nowMs) - nowMs,
+    endsInMs: held === null ? 0 : held.failedAtMs + backoffMs(held.shutOut, history, nowMs) - nowMs,
     unfit: picture.isOn ? unfitForKrill(picture, causes, shutOut) : [],
-    memory: { ...before, ...readmission, held, causes, isInterrupted: isOngoing && held === null },
+    memory: { ...history, ...readmission, held, causes, isInterrupted: isOngoing && held === null },
   };
 }
 
@@ -74,19 +81,25 @@ function whyNotNow(
 ): string | null {
   if (candidate === null) return 'more than one node is affected';
   const pause = picture.isPauseAssumed ? 'an agent has just started' : 'the cluster is paused';
-  const whilePaused = picture.isPaused ? pause : null;
-  return whyNotBegin(candidate, picture, causes) ?? (picture.isOn ? whilePaused : switchedOff);
+  const pauseReason = picture.isPaused ? pause : null;
+  return whyNotBegin(candidate, picture, causes) ?? (picture.isOn ? pauseReason : switchedOff);
 }
 
-/** A node that neither counts for a quorum nor runs Krill must not keep another degraded one in. */
-function withoutIdleNodes(causes: readonly Cause[], picture: HealthPicture): readonly Cause[] {
-  const isIdle = (ip: Ip): boolean =>
+/**
+ * A node that neither counts for a quorum nor runs Krill must not prevent the shut-out of another
+ * degraded node.
+ */
+function withoutIrrelevantNodes(
+  causes: readonly Cause[],
+  picture: HealthPicture,
+): readonly Cause[] {
+  const isIrrelevant = (ip: Ip): boolean =>
     !countsForQuorum(ip, picture) && (picture.drained.includes(ip) || !picture.reports.has(ip));
-  const otherCauses = causes.filter(({ nodes }) => !nodes.every(isIdle));
+  const otherCauses = causes.filter(({ nodes }) => !nodes.every(isIrrelevant));
   return otherCauses.length > 0 ? otherCauses : causes;
 }
 
-/** The least that removes all causes; null if no single node or link does. */
+/** The smallest shut-out that removes all causes; null if no single node or link does. */
 function smallestCover(causes: readonly Cause[]): ShutOut | null {
   const [first] = causes;
   if (first === undefined) return null;
@@ -100,22 +113,22 @@ function smallestCover(causes: readonly Cause[]): ShutOut | null {
 const covers = ({ kind, nodes }: ShutOut, cause: Cause): boolean =>
   (kind === 'node' || kind === cause.kind) && nodes.every((ip) => cause.nodes.includes(ip));
 
-/** The present shut-out, if it goes on. */
+/** The current shut-out, if it continues. */
 function extendShutOut(
   picture: HealthPicture,
   causes: readonly Cause[],
-  before: ShutOutHistory,
+  history: ShutOutHistory,
   nowMs: number,
 ): ShutOutHistory['held'] {
-  if (before.held === null || !picture.isOn) return null;
-  const { shutOut } = before.held;
+  if (history.held === null || !picture.isOn) return null;
+  const { shutOut } = history.held;
   if (!causes.every((cause) => covers(shutOut, cause))) return null;
   if (whyNotKeep(shutOut, picture) !== null) return null;
   // Silence is no proof of health.
   const isSilent = shutOut.nodes.some((ip) => !picture.reports.has(ip));
   if (isSilent || isSameShutOut(smallestCover(causes), shutOut))
     return { shutOut, failedAtMs: nowMs };
-  return nowMs - before.held.failedAtMs < backoffMs(shutOut, before, nowMs) ? before.held : null;
+  return nowMs - history.held.failedAtMs < backoffMs(shutOut, history, nowMs) ? history.held : null;
 }
 
 /** All nodes pass calls on to Krill, so it belongs on a node that reaches all others. */
@@ -134,10 +147,10 @@ function unfitForKrill(
   ]);
   const isFit = (ip: Ip): boolean =>
     !unfit.has(ip) &&
-    isCalm(ip, picture, shutOut) &&
+    isResponsive(ip, picture, shutOut) &&
     !drained.includes(ip) &&
     !causes.some((cause) => cause.kind === 'disk' && cause.nodes.includes(ip));
-  // An agreed shut-out has checked the others, and must not waver with each late answer.
-  const hasPlace = unfit.size > 0 && (shutOut !== null || nodes.some(isFit));
-  return hasPlace ? nodes.filter((ip) => unfit.has(ip)) : [];
+  // An agreed shut-out has checked the others, and must not flap with each late answer.
+  const hasFitNode = unfit.size > 0 && (shutOut !== null || nodes.some(isFit));
+  return hasFitNode ? nodes.filter((ip) => unfit.has(ip)) : [];
 }

@@ -4,18 +4,26 @@ import { countsForQuorum } from './check-shut-out.ts';
 
 /**
  * All nodes, disks, bricks and links that fail.
- * @param remembered those of the last call. A node keeps its cause until it is proven healthy
+ * @param formerCauses the causes of the last call. A node keeps its cause until it is proven healthy
  */
-export function findCauses(picture: HealthPicture, remembered: readonly Cause[]): readonly Cause[] {
-  const ofNodes = picture.nodes.flatMap((ip) => {
-    const former = rememberedCause(ip, picture, remembered);
+export function findCauses(
+  picture: HealthPicture,
+  formerCauses: readonly Cause[],
+): readonly Cause[] {
+  const nodeCauses = picture.nodes.flatMap((ip) => {
+    const formerCause = rememberedCause(ip, picture, formerCauses);
     // A stalled disk makes its node unresponsive, too, but is what the operator has to repair.
-    return former?.kind === 'disk' ? former : (measuredCause(ip, picture) ?? former ?? []);
+    return formerCause?.kind === 'disk'
+      ? formerCause
+      : (measuredCause(ip, picture) ?? formerCause ?? []);
   });
-  return [...ofNodes, ...failingLinks(picture)];
+  return [...nodeCauses, ...failingLinks(picture)];
 }
 
-/** What the others have measured of this node. One that no quorum counts may not use the volume. */
+/**
+ * What the others have measured of this node. A witness outside all quorums is ignored, because it may
+ * not be using the volume.
+ */
 const suspicionsOf = (ip: Ip, picture: HealthPicture) =>
   [...picture.reports]
     .filter(([witness]) => witness !== ip && countsForQuorum(witness, picture))
@@ -58,15 +66,17 @@ function slowDisk(ip: Ip, { disks, brick }: HealthReport, { reports }: HealthPic
 
 /** One end is enough, because a link may fail in one direction. */
 function failingLinks({ nodes, reports }: HealthPicture): readonly Cause[] {
-  const failing = (from: Ip, to: Ip) =>
+  const failingEnds = (from: Ip, to: Ip) =>
     reports.get(from)?.links.filter((link) => link.to === to && link.strain >= failingScore) ?? [];
   const isUnheard = (by: Ip, ip: Ip): boolean => reports.get(by)?.unheard.includes(ip) ?? false;
   const causeOf = (one: Ip, other: Ip): readonly Cause[] => {
-    const ends = [...failing(one, other), ...failing(other, one)];
+    const ends = [...failingEnds(one, other), ...failingEnds(other, one)];
     if (ends.length === 0) return [];
     const isSilent = isUnheard(one, other) || isUnheard(other, one);
     const loses = ends.every((end) => end.isAnswering) ? 'some' : isSilent ? 'all' : 'large';
     return [{ kind: 'link', nodes: [one, other], loses }];
   };
-  return nodes.flatMap((one, at) => nodes.slice(at + 1).flatMap((other) => causeOf(one, other)));
+  return nodes.flatMap((one, index) =>
+    nodes.slice(index + 1).flatMap((other) => causeOf(one, other)),
+  );
 }

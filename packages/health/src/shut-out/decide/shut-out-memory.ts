@@ -19,37 +19,40 @@ const readmissionsIn = ({ last, readmissions = [last] }: ShutOutHistory) => read
 
 export const noShutOuts: ShutOutHistory = { held: null, causes: [], ...withReadmissions([]) };
 
-/** Moves a memory to another clock. */
-export const shiftHistory = (memory: ShutOutHistory, ms: number): ShutOutHistory => ({
-  ...memory,
-  held: memory.held && { ...memory.held, failedAtMs: memory.held.failedAtMs + ms },
-  ...withReadmissions(readmissionsIn(memory).map((each) => ({ ...each, atMs: each.atMs + ms }))),
+/** Shifts all times, to convert a history to another node's monotonic clock. */
+export const shiftHistory = (history: ShutOutHistory, ms: number): ShutOutHistory => ({
+  ...history,
+  held: history.held && { ...history.held, failedAtMs: history.held.failedAtMs + ms },
+  ...withReadmissions(readmissionsIn(history).map((each) => ({ ...each, atMs: each.atMs + ms }))),
 });
 
-/** Without all that concerns this node. */
-export const forgetNode = (memory: ShutOutHistory, ip: Ip): ShutOutHistory => ({
-  held: memory.held?.shutOut.nodes.includes(ip) ? null : memory.held,
-  causes: memory.causes.filter(({ nodes }) => !nodes.includes(ip)),
-  ...withReadmissions(readmissionsIn(memory).filter(({ nodes }) => !nodes.includes(ip))),
+/** The history without this node. */
+export const forgetNode = (history: ShutOutHistory, ip: Ip): ShutOutHistory => ({
+  held: history.held?.shutOut.nodes.includes(ip) ? null : history.held,
+  causes: history.causes.filter(({ nodes }) => !nodes.includes(ip)),
+  ...withReadmissions(readmissionsIn(history).filter(({ nodes }) => !nodes.includes(ip))),
 });
 
-const recentReadmissions = (memory: ShutOutHistory, nowMs: number): readonly Readmission[] =>
-  readmissionsIn(memory).filter(({ atMs }) => nowMs - atMs < hourMs);
+const recentReadmissions = (history: ShutOutHistory, nowMs: number): readonly Readmission[] =>
+  readmissionsIn(history).filter(({ atMs }) => nowMs - atMs < hourMs);
 
-const lastReadmission = ({ nodes }: ShutOut, memory: ShutOutHistory, nowMs: number) =>
-  recentReadmissions(memory, nowMs).find((each) => each.nodes.join() === nodes.join());
+const lastReadmission = ({ nodes }: ShutOut, history: ShutOutHistory, nowMs: number) =>
+  recentReadmissions(history, nowMs).find((each) => each.nodes.join() === nodes.join());
 
-/** How long a part has to be healthy before it is readmitted. Each of its relapses doubles that. */
-export const backoffMs = (shutOut: ShutOut, memory: ShutOutHistory, nowMs: number): number =>
+/**
+ * How long a node, brick or link has to be healthy before it is readmitted. Each repeated shut-out
+ * doubles that.
+ */
+export const backoffMs = (shutOut: ShutOut, history: ShutOutHistory, nowMs: number): number =>
   Math.min(
     longestBackoffMs,
-    firstBackoffMs * 2 ** (lastReadmission(shutOut, memory, nowMs)?.times ?? 0),
+    firstBackoffMs * 2 ** (lastReadmission(shutOut, history, nowMs)?.times ?? 0),
   );
 
-export function countReadmission(shutOut: ShutOut, memory: ShutOutHistory, nowMs: number) {
-  const previous = lastReadmission(shutOut, memory, nowMs);
+export function countReadmission(shutOut: ShutOut, history: ShutOutHistory, nowMs: number) {
+  const previous = lastReadmission(shutOut, history, nowMs);
   return withReadmissions([
-    ...recentReadmissions(memory, nowMs).filter((each) => each !== previous),
+    ...recentReadmissions(history, nowMs).filter((each) => each !== previous),
     { nodes: shutOut.nodes, times: (previous?.times ?? 0) + 1, atMs: nowMs },
   ]);
 }

@@ -1,10 +1,12 @@
+// A degradation score rises by 1 for each second in which a probe is overdue, and falls by 0.25 for
+// each good second. Reports call it `strain`.
 import type { DegradationScore } from '@krillmanager/core';
 import { failingScore } from '../thresholds.ts';
 
 /** Probes are counted in the agent's own ticks. So a paused or starved agent blames nothing else. */
 export const tickMs = 1000;
 
-/** After a pause of the agent, one tick comes before an answer that has long arrived. */
+/** After a pause of the agent, one tick may run before an answer that has already arrived is read. */
 const overdueTicks = 2;
 
 export const scoreAfter = (score: DegradationScore, isBad: boolean): DegradationScore =>
@@ -15,7 +17,7 @@ export const nextScore = (score: DegradationScore, unanswered: number): Degradat
   scoreAfter(score, unanswered >= overdueTicks);
 
 /**
- * Runs a probe at each tick, but never two at once: one that hangs keeps a thread.
+ * Runs a probe at each tick, but never two at once: a probe that hangs blocks a thread.
  * @param probe calls `sent` once it waits only for what it measures, and no longer for this process
  */
 export function scoreGauge(probe: (sent: () => void) => Promise<unknown>) {

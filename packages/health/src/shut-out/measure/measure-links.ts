@@ -11,9 +11,9 @@ import { type Connect, openPeerLink, type PeerLink } from './peer-link.ts';
 
 export interface LinkPorts {
   readonly peerTable: PeerTable;
-  readonly way: (peer: Ip) => RequestOptions;
+  readonly dialer: (peer: Ip) => RequestOptions;
   /** Whether the small heartbeats of that node arrive. */
-  readonly hears: (peer: Ip) => boolean;
+  readonly hasHeartbeats: (peer: Ip) => boolean;
   /** The nodes to which the kernel has to retransmit packets. */
   readonly findLosses: () => Promise<readonly Ip[]>;
   readonly countRetransmissions: () => Promise<ReadonlyMap<Ip, TcpCounters>>;
@@ -30,14 +30,15 @@ const pingPortOf = (report: HealthReport | undefined): number | undefined =>
 
 /** Asks every other node for its report at each tick, and measures the link and the node by that. */
 export function measureLinks(ports: LinkPorts, connect: Connect) {
-  const { peerTable, hears, mtu, monotonicMs } = ports;
+  const { peerTable, hasHeartbeats, mtu, monotonicMs } = ports;
   const links = new Map<Ip, PeerLink>();
   const retransmissions = lossGauge(ports.countRetransmissions);
   let brickWaits: ReadonlyMap<Ip, number> = new Map();
 
   const peersWhere = (isWanted: (link: PeerLink, ip: Ip) => boolean): readonly Ip[] =>
     [...links].flatMap(([ip, link]) => (isWanted(link, ip) ? [ip] : []));
-  const isUp = (ip: Ip): boolean => hears(ip) || isHeardByOthers(peerTable, ip, monotonicMs());
+  const isUp = (ip: Ip): boolean =>
+    hasHeartbeats(ip) || isHeardByOthers(peerTable, ip, monotonicMs());
   /** A node that is down has no failing link. */
   const isMeasurable = (link: PeerLink, ip: Ip) => isUp(ip) && !link.connection.isRefused();
   const mayLosePackets = ({ state, connection, gauge }: PeerLink, ip: Ip): boolean =>
@@ -53,7 +54,7 @@ export function measureLinks(ports: LinkPorts, connect: Connect) {
   const open = (peer: Ip): PeerLink =>
     openPeerLink(
       {
-        way: () => ports.way(peer),
+        dialer: () => ports.dialer(peer),
         pinger: ports.pingerOf(peer, () => pingPortOf(peerTable.healthReports.of(peer)?.value)),
         lacks: () => peersWhere(({ state }) => state.unanswered > 1),
         onAnswer: (answer, answerMs) => {
@@ -68,9 +69,9 @@ export function measureLinks(ports: LinkPorts, connect: Connect) {
 
   const measure = (ip: Ip, link: PeerLink, ownWriteMs: number): void =>
     link.measure(isMeasurable(link, ip), {
-      roundTripMs: retransmissions.quickestMs(ip),
-      isHeard: hears(ip),
-      hasWitness: [...links.keys()].some((other) => other !== ip && hears(other)),
+      roundTripMs: retransmissions.minRoundTripMs(ip),
+      isHeard: hasHeartbeats(ip),
+      hasWitness: [...links.keys()].some((other) => other !== ip && hasHeartbeats(other)),
       ownPingMs: ports.ownPingMs(),
       callMs: brickWaits.get(ip) ?? 0,
       otherCallMs: Math.max(0, ...[...brickWaits].map(([brick, ms]) => (brick === ip ? 0 : ms))),
@@ -106,15 +107,15 @@ export function measureLinks(ports: LinkPorts, connect: Connect) {
     measurablePeers: (): readonly Ip[] => peersWhere(isMeasurable),
     suspicions: () =>
       [...links].flatMap(([ip, { gauge }]) => {
-        const is = gauge.suspicion();
-        return is === null ? [] : [{ ip, is }];
+        const suspicion = gauge.suspicion();
+        return suspicion === null ? [] : [{ ip, is: suspicion }];
       }),
-    forgive: (ip: Ip): void => links.get(ip)?.gauge.forgive(),
+    resetScores: (ip: Ip): void => links.get(ip)?.gauge.resetScores(),
     /** Only its agent is away: the server has stayed up, and its brick still runs. */
     isRestarting: (ip: Ip, { brick }: HealthReport): boolean => {
       const link = links.get(ip);
       if (link === undefined || (brick !== null && link.gauge.isBrickRefusing())) return false;
-      return !link.state.wasDown && (link.connection.isRefused() || hears(ip));
+      return !link.state.wasDown && (link.connection.isRefused() || hasHeartbeats(ip));
     },
   };
 }

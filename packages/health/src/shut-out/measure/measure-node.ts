@@ -18,17 +18,19 @@ import { brickPinger, connectToBrick, readBrickPort } from '@krillmanager/storag
 import { withoutOverlap } from '../../without-overlap.ts';
 import { scoreGauge } from './degradation-score.ts';
 
-/** Their median follows a lasting change after half of them, and ignores a burst. */
+/**
+ * The number of timed writes. Their median ignores a burst, and follows a lasting change after half of them.
+ */
 const writeSamples = 21;
 
 export function diskGauge(path: string, timeWrite: (sent: () => void) => Promise<number>) {
-  let times: readonly number[] = [];
+  let durationsMs: readonly number[] = [];
   const { tick, strain, waitsMs } = scoreGauge(async (sent) => {
-    times = [...times, await timeWrite(sent)].slice(-writeSamples);
+    durationsMs = [...durationsMs, await timeWrite(sent)].slice(-writeSamples);
   });
   const health = (): DiskHealth => {
-    const median = times.toSorted((a, b) => a - b)[Math.floor(writeSamples / 2)] ?? 0;
-    const usualMs = times.length < writeSamples ? null : Math.round(median * 10) / 10;
+    const median = durationsMs.toSorted((a, b) => a - b)[Math.floor(writeSamples / 2)] ?? 0;
+    const usualMs = durationsMs.length < writeSamples ? null : Math.round(median * 10) / 10;
     return { path, strain: strain(), waitsMs: waitsMs(), usualMs };
   };
   return { tick, health };
@@ -50,7 +52,7 @@ export function measureNode(brick: OwnBrick, self: Ip) {
   const stateDisk = diskGauge(paths.state, (sent) => timeSyncedWrite(paths.state, sent));
   const brickDisk = diskGauge(paths.brick, (sent) => timeSyncedWrite(metaDirOf(paths.brick), sent));
   let ticks = 0;
-  let runs = false;
+  let isRunning = false;
   /** While the disk stalls, the last values stay. */
   let brickFacts = {
     bricks: null as readonly Ip[] | null,
@@ -59,9 +61,9 @@ export function measureNode(brick: OwnBrick, self: Ip) {
   };
 
   const pings = scoreGauge(async (sent) => {
-    if (!runs && pingMs !== null && ticks % checkEveryTicks !== 1) return;
+    if (!isRunning && pingMs !== null && ticks % checkEveryTicks !== 1) return;
     const beganMs = monotonicMs();
-    runs = await pinger.ping(sent);
+    isRunning = await pinger.ping(sent);
     pingMs = monotonicMs() - beganMs;
   });
   const readBrickFacts = withoutOverlap(async () => {
@@ -84,7 +86,12 @@ export function measureNode(brick: OwnBrick, self: Ip) {
     },
     health: (): Pick<HealthReport, 'disks' | 'brick'> => ({
       disks: disks().map(({ health }) => health()),
-      brick: brickFacts.report && { ...brickFacts.report, runs, strain: pings.strain(), port },
+      brick: brickFacts.report && {
+        ...brickFacts.report,
+        runs: isRunning,
+        strain: pings.strain(),
+        port,
+      },
     }),
     /** How long this node's brick took for its last ping. */
     pingMs: (): number => pingMs ?? 0,

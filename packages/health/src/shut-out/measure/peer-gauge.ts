@@ -34,16 +34,19 @@ export interface PeerSample {
   readonly unanswered: number;
   /** How long that answer took. */
   readonly answerMs: number;
-  /** Its kernel does not acknowledge packets. It does that however busy the server is. */
+  /**
+   * The peer's kernel does not acknowledge packets. That shows a network fault, because even a busy
+   * server sends ACKs.
+   */
   readonly isLossy: boolean;
   readonly isHeard: boolean;
   /** The server is up, and its agent is stopped. */
   readonly isRefused: boolean;
-  /** This node hears a third one, so its own network works. */
+  /** This node gets heartbeats from a third one, so its own network works. */
   readonly hasWitness: boolean;
   /** The network's part of each answer. */
   readonly roundTripMs: number;
-  /** Of this node's own brick, which is slow too if all servers are busy. */
+  /** The ping time of this node's own brick, which is slow too if all servers are busy. */
   readonly ownPingMs: number;
   /** The age of this node's oldest call to the peer's brick, and to any other. */
   readonly callMs: number;
@@ -103,7 +106,7 @@ export function peerGauge(pinger: BrickPinger, monotonicMs: () => number) {
       const isPinging = hasNetwork && agentScore > 0;
       if (isPinging) pings.tick();
       else lastPing = null;
-      // TCP would repeat a lost ping long after the network is back.
+      // TCP would retransmit a lost ping long after the network is back.
       if (!hasNetwork) pinger.close();
       const pingMs = isPinging ? Math.max(pings.waitsMs(), lastPing?.ms ?? 0) : 0;
       brickScore = scoreAfter(
@@ -118,7 +121,7 @@ export function peerGauge(pinger: BrickPinger, monotonicMs: () => number) {
     },
     isDown: (): boolean => isDown,
     isBrickRefusing: (): boolean => lastPing?.isAnswered === false,
-    forgive: (): void => {
+    resetScores: (): void => {
       [agentScore, brickScore, outagesAtMs] = [0, 0, []];
     },
     close: pinger.close,

@@ -15,7 +15,7 @@ import { type BrickPinger, type PeerSample, peerGauge } from './peer-gauge.ts';
 const lossValidMs = 4000;
 
 interface LinkOptions {
-  readonly way: () => RequestOptions;
+  readonly dialer: () => RequestOptions;
   readonly pinger: BrickPinger;
   /** The nodes whose reports the other agent is asked to relay. */
   readonly lacks: () => readonly Ip[];
@@ -29,9 +29,9 @@ type Surroundings = Omit<PeerSample, 'unanswered' | 'answerMs' | 'isLossy' | 'is
 export type Connect = typeof pulse<HealthAnswer>;
 export type PeerLink = ReturnType<typeof openPeerLink>;
 
-/** The connection to one other agent. Each question fills a whole packet, and so tests the link. */
+/** The connection to one other agent. Each request is padded to fill a whole packet, and so tests the link. */
 export function openPeerLink(options: LinkOptions, connect: Connect) {
-  const { way, pinger, lacks, onAnswer, mtu, monotonicMs } = options;
+  const { dialer, pinger, lacks, onAnswer, mtu, monotonicMs } = options;
   const gauge = peerGauge(pinger, monotonicMs);
   // `unanswered` counts the ticks since the last answer, and `wasDown` covers the same time.
   const state = { unanswered: 0, wasDown: false, answerMs: 0, strain: 0 };
@@ -44,10 +44,10 @@ export function openPeerLink(options: LinkOptions, connect: Connect) {
     handshakeMs: 10_000,
     // An agent before 1.2.0 refuses each time.
     retryMs: 2500,
-    way,
+    dialer,
     question: (askedAt) => lineOf({ askedAt, lacks: lacks() }, mtu()),
     answers: (take) => readLines(answerSchema, take),
-    heard: (answer) => {
+    onReply: (answer) => {
       state.unanswered = 0;
       state.wasDown = false;
       state.answerMs = monotonicMs() - answer.askedAt;

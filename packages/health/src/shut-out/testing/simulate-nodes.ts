@@ -82,14 +82,14 @@ class Network {
     return conditions.some((condition) => this.weather[condition]?.includes(node));
   }
 
-  way(from: number, to: number): LinkState {
+  linkState(from: number, to: number): LinkState {
     const isOff = (node: number) =>
       this.is(node, 'down') || (this.is(node, 'flapping') && this.nowMs % 16_000 < 8000);
     return isOff(from) || isOff(to) ? 'cut' : (this.weather.link?.(from, to) ?? 'ok');
   }
 
   isCut(from: number, to: number): boolean {
-    return this.way(from, to) === 'cut' || this.way(to, from) === 'cut';
+    return this.linkState(from, to) === 'cut' || this.linkState(to, from) === 'cut';
   }
 
   runs(node: number): boolean {
@@ -102,20 +102,20 @@ class Network {
     return this.nowMs - (this.serials.get(to) ?? 0) + (this.is(to, 'sluggish') ? 100 : 1);
   }
 
-  hears(from: number, to: number): boolean {
+  hasHeartbeats(from: number, to: number): boolean {
     return !this.isCut(from, to) && this.runs(to);
   }
 }
 
 const connectFrom =
   (net: Network, at: number): Parameters<typeof shutOutVoter>[1] =>
-  ({ way, question, answers, heard }) => {
-    const to = net.nodes.indexOf(way().host as Ip);
-    const write = (line: string) => answers(heard)(Buffer.from(line));
+  ({ dialer, question, answers, onReply }) => {
+    const to = net.nodes.indexOf(dialer().host as Ip);
+    const write = (line: string) => answers(onReply)(Buffer.from(line));
     return {
       beat: () => {
-        const lateMs = net.way(at, to) === 'lossy' || net.weather.busy ? 300 : 0;
-        if (net.way(at, to) === 'small' || !net.hears(at, to)) return;
+        const lateMs = net.linkState(at, to) === 'lossy' || net.weather.busy ? 300 : 0;
+        if (net.linkState(at, to) === 'small' || !net.hasHeartbeats(at, to)) return;
         if (to === 0 && net.is(at, 'slow')) return;
         net.agents.get(to)?.voter.answer({ write })(Buffer.from(question(net.nowMs - lateMs)));
       },
@@ -146,7 +146,7 @@ function startStepAside(net: Network, at: number, peerTable: PeerTable): StepAsi
     }),
     askPeer: async (ip) => {
       const to = nodes.indexOf(ip);
-      return (net.hears(at, to) && net.agents.get(to)?.aside.report()) || null;
+      return (net.hasHeartbeats(at, to) && net.agents.get(to)?.aside.report()) || null;
     },
     applyRules: async () => undefined,
     monotonicMs: () => net.nowMs,
@@ -183,14 +183,17 @@ function startAgent(net: Network, at: number): Agent {
         isOn: true,
         isPaused: net.weather.isPaused === true,
       }),
-      way: (host) => ({ host }),
-      hears: (ip) => net.hears(at, nodes.indexOf(ip)),
+      dialer: (host) => ({ host }),
+      hasHeartbeats: (ip) => net.hasHeartbeats(at, nodes.indexOf(ip)),
       findLosses: async () =>
-        nodes.filter((_, to) => net.way(at, to) === 'small' || net.isCut(at, to)),
+        nodes.filter((_, to) => net.linkState(at, to) === 'small' || net.isCut(at, to)),
       countRetransmissions: async () => {
         const bytes = net.weather.transfers ? net.nowMs * 2500 : 0;
         return new Map(
-          nodes.map((ip, to) => [ip, { lost: net.way(at, to) === 'lossy' ? net.nowMs : 0, bytes }]),
+          nodes.map((ip, to) => [
+            ip,
+            { lost: net.linkState(at, to) === 'lossy' ? net.nowMs : 0, bytes },
+          ]),
         );
       },
       pingerOf: (ip, portOf) => ({

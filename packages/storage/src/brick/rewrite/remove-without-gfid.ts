@@ -48,10 +48,10 @@ export async function removeWithoutGfid(
   const search = [
     ...['-path', `${metaDirOf(brick)}*`, '-prune', '-o'],
     ...['(', '-type', 'd', '-o', '-links', '1', ')'],
-    // The creation of a younger one may still be under way.
+    // The creation of a younger entry may still be under way.
     ...['-empty', '!', '-newerct', '15 seconds ago'],
   ];
-  // Both codes mean that an entry is gone meanwhile.
+  // find exits with 1, and xargs with 123, if an entry is gone meanwhile.
   const options = { accept: [1, 123], timeoutMs: 5 * minuteMs };
   const emptyPaths = (await runCommand(['find', brick, ...search, '-print0'], options)).stdout;
   const dump = await runCommand(['xargs', '-0r', ...dumpGfid], { ...options, input: emptyPaths });

@@ -4,7 +4,7 @@
  *
  * Invariants:
  * - A copy that fails its content check never replaces one that passes, whoever asks for it.
- * - All that goes was first copied to `.glusterfs/krillmanager-damaged`.
+ * - Everything that is removed was first copied to `.glusterfs/krillmanager-damaged`.
  * - A name appears only with its whole content. An interrupted run is repaired by the next one.
  */
 import { createReadStream, existsSync } from 'node:fs';
@@ -49,13 +49,13 @@ import { synchronousDirectories } from '../synchronous-directories.ts';
 
 export interface Replacement {
   readonly path: string;
-  /** The GFID that this brick has there; null for none. If it has another by now, the entry is left. */
+  /** The GFID that this brick has there; null for none. If it has another by now, the entry is skipped. */
   readonly found: string | null;
   /** What the source has there; null for nothing. */
   readonly wanted: {
     readonly gfid: string;
     readonly isDirectory: boolean;
-    /** Without them, a new entry gets those of the source, and a present one keeps its own. */
+    /** Without them, a new entry gets those of the source, and an existing one keeps its own. */
     readonly rights?: string | undefined;
   } | null;
 }
@@ -175,7 +175,10 @@ async function protectIntactFiles(brick: string, stage: string, stagedGfids: Gfi
   }
 }
 
-/** By its GFID, because Krill may give the name to a newer file meanwhile. All its hard links follow. */
+/**
+ * Writes through the GFID link, because Krill may give the name to a newer file meanwhile. All its hard
+ * links follow.
+ */
 async function overwrite(gfidLink: string, staged: string): Promise<void> {
   await using file = await open(gfidLink, 'r+');
   // Not emptied first: a crash must not destroy content that is written again unchanged.
@@ -187,13 +190,16 @@ async function overwrite(gfidLink: string, staged: string): Promise<void> {
 async function unlinkMislabelled(brick: string, { path, wanted }: Replacement): Promise<void> {
   if (wanted === null) return;
   const gfidLink = gfidLinkOf(brick, wanted.gfid);
-  const [named, linked] = await Promise.all(
+  const [statsByName, statsByGfid] = await Promise.all(
     [join(brick, path), gfidLink].map((file) => orWhenMissing(null, lstat(file, { bigint: true }))),
   );
-  if (named && named.ino === linked?.ino) await rm(gfidLink);
+  if (statsByName && statsByName.ino === statsByGfid?.ino) await rm(gfidLink);
 }
 
-/** Copies, because a file may have other names that stay. */
+/**
+ * Saves the entries that will be replaced. They are copied and not moved, because a file may have other
+ * hard links.
+ */
 async function keepCopies(brick: string, replacements: readonly Replacement[]): Promise<void> {
   const paths = replacements
     .filter((each) => each.found !== null && (changesName(each) || needsCopy(each)))
@@ -212,7 +218,12 @@ async function keepCopies(brick: string, replacements: readonly Replacement[]): 
 
 type Gfids = ReadonlyMap<string, string>;
 
-async function removeEntry(brick: string, top: string, gfids: Gfids, all: Gfids): Promise<void> {
+async function removeEntry(
+  brick: string,
+  top: string,
+  gfids: Gfids,
+  gfidList: Gfids,
+): Promise<void> {
   await rm(join(brick, top), { recursive: true, force: true });
   for (const [path, gfid] of gfids) {
     const gfidLink = gfidLinkOf(brick, gfid);
@@ -220,7 +231,7 @@ async function removeEntry(brick: string, top: string, gfids: Gfids, all: Gfids)
     // The link of a file stays for its other names, and that of a directory if it leads elsewhere.
     const target = stats?.isSymbolicLink() ? await readlink(gfidLink) : '';
     const isUnused = target.startsWith('../../')
-      ? target === directoryLinkTarget(all.get(dirname(path)) ?? '', path)
+      ? target === directoryLinkTarget(gfidList.get(dirname(path)) ?? '', path)
       : stats?.nlink === 1;
     if (isUnused) await rm(gfidLink, { force: true });
   }
@@ -258,8 +269,8 @@ async function placeEntry(
 
 /** A GFID has one inode. If the brick has it, that inode stays, and gets the content. */
 async function linkFile(staged: string, gfidLink: string, hasContent: boolean): Promise<void> {
-  const current = await orWhenMissing(null, lstat(gfidLink));
-  if (current === null) return link(staged, gfidLink);
+  const existingStats = await orWhenMissing(null, lstat(gfidLink));
+  if (existingStats === null) return link(staged, gfidLink);
   if (hasContent) await overwrite(gfidLink, staged);
   await rm(staged);
   await link(gfidLink, staged);

@@ -15,7 +15,7 @@ async function unlinkRestored(brick: string): Promise<void> {
     const stats = lstatSync(join(brick, path));
     if (!stats.isFile()) continue;
     rmSync(join(brick, path));
-    // The other name is that of its id.
+    // The only other hard link is its GFID link.
     if (stats.nlink === 2) rmSync(gfidLinkOf(brick, id), { force: true });
   }
 }
