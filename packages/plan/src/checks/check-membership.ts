@@ -138,8 +138,8 @@ export function checkUnreachableNode(ip: Ip, observed: Observed): readonly UserE
 }
 
 /**
- * Looks in the pool, or else on the volume. If both are unknown, any server may be a member,
- * provided that this server is in a cluster.
+ * Checks the pool, or else the volume. If both are unknown, any server may be a member, provided that
+ * this server is in a cluster.
  */
 function mayBeMember(ip: Ip, observed: Observed): boolean {
   const { peers, contents } = observed;
@@ -190,7 +190,7 @@ function isInOtherSwarm(ip: Ip, { swarm }: NodeFacts, observed: Observed): boole
   const isOwnSwarmUnknown = observed.swarm.state !== 'active' && isVolumeUnreadable(observed);
   if (ip === observed.self || !isDockerUp || isOwnSwarmUnknown) return false;
   if (swarm.clusterId !== null) return swarm.clusterId !== observed.swarm.clusterId;
-  // A worker does not know the id of its Swarm, so look for it among the nodes of ours.
+  // A worker does not know the id of its Swarm, so it is searched among the nodes of ours.
   const recordedId = observed.contents?.members.get(ip)?.swarmNodeId;
   const isInOwnSwarm = observed.swarmNodes.some(
     ({ id, address }) => id === recordedId || address === ip,

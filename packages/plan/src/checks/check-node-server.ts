@@ -77,7 +77,7 @@ function toCheckedServer(
     const { gluster: _gluster, ...mirrorFacts } = facts;
     return { ...server, facts: mirrorFacts };
   }
-  // Too little memory for Krill is an error on a `new` server, and a warning on a `present` one.
+  // Too little memory for Krill is an error on a `new` server, and a warning on a member (`present`).
   // An arbiter may run Krill, too. But it is meant to be small, so it only gets the warning.
   const krillHost = isNewServer && settings.storage.arbiter !== ip ? 'new' : 'present';
   return {

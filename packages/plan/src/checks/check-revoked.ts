@@ -2,34 +2,34 @@ import { contentHash, type UserError, usageError } from '@krillmanager/core';
 import type { Desired } from '../state/desired.ts';
 import type { Observed } from '../state/observed.ts';
 
-const override = 'To bring it back, run "krillmanager init --allow-revoked"';
+const overrideHint = 'To bring it back, run "krillmanager init --allow-revoked"';
 
 /** Refuses older files that would bring back a replaced admin token, or a removed user or password. */
 export function checkRevoked({ contents }: Observed, desired: Desired): readonly UserError[] {
   const { adminToken, passwords, allowsRevoked } = desired;
   if (contents === null || allowsRevoked) return [];
-  const revoked = new Set(contents.revokedLogins);
+  const revokedFingerprints = new Set(contents.revokedLogins);
   const token = adminToken?.reveal();
-  const isTokenBack =
+  const isTokenRevoked =
     token !== undefined &&
     token !== contents.krill.token?.reveal() &&
-    revoked.has(contentHash(token));
-  const usersBack = [...(passwords?.wanted ?? [])].filter(
-    ([fingerprint]) => revoked.has(fingerprint) && !passwords?.applied.has(fingerprint),
+    revokedFingerprints.has(contentHash(token));
+  const returningUsers = [...(passwords?.wanted ?? [])].filter(
+    ([fingerprint]) => revokedFingerprints.has(fingerprint) && !passwords?.applied.has(fingerprint),
   );
   return [
-    ...(isTokenBack
+    ...(isTokenRevoked
       ? [
           usageError(
             'krill.adminTokenFile has an admin token that was replaced',
-            `write the current token or a new one into that file, or remove that key. ${override}`,
+            `write the current token or a new one into that file, or remove that key. ${overrideHint}`,
           ),
         ]
       : []),
-    ...usersBack.map(([, name]) =>
+    ...returningUsers.map(([, name]) =>
       usageError(
         `the configuration has a login of ${name} that was removed, or whose password was changed`,
-        `copy the current configuration and krill.secretsFile to this server, or delete that user from both. ${override}`,
+        `copy the current configuration and krill.secretsFile to this server, or delete that user from both. ${overrideHint}`,
       ),
     ),
   ];

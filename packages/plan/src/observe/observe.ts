@@ -75,24 +75,27 @@ export async function observe(observation: Observation): Promise<Observed> {
   const answers = await askCluster(nodeGroups, local, observation);
   // Read after the agents' facts, or a node that joins in between seems to belong to another Swarm.
   const { swarm, swarmNodes } = await observeSwarm(local, observation);
-  const genuine = dropWrongServers(answers, nodeGroups, { contents: local.contents, swarmNodes });
+  const genuineAnswers = dropWrongServers(answers, nodeGroups, {
+    contents: local.contents,
+    swarmNodes,
+  });
   return {
     self,
     nowMs: ports.clock.now(),
     facts: new Map([
       [self, local.facts],
-      ...genuine.replies.map(({ ip, facts }) => [ip, facts] as const),
+      ...genuineAnswers.replies.map(({ ip, facts }) => [ip, facts] as const),
     ]),
-    skewMs: new Map(genuine.replies.map(({ ip, skewMs }) => [ip, skewMs])),
-    status: genuine.status,
+    skewMs: new Map(genuineAnswers.replies.map(({ ip, skewMs }) => [ip, skewMs])),
+    status: genuineAnswers.status,
     joinSecrets: new Map(
-      genuine.replies.flatMap(({ ip, facts }) => {
+      genuineAnswers.replies.flatMap(({ ip, facts }) => {
         const secret = provenSecret(facts, observation.joinSecrets ?? [], ports.seal);
         return secret ? [[ip, secret] as const] : [];
       }),
     ),
     leavingBackups: await answersOf(
-      nodeGroups.leaving.filter((ip) => genuine.status.has(ip)),
+      nodeGroups.leaving.filter((ip) => genuineAnswers.status.has(ip)),
       async (ip) => (await ports.backups.listOn(ip).catch(() => null))?.automatic ?? null,
     ),
     agentEnabled: local.agentEnabled,
@@ -185,11 +188,11 @@ async function askOthersForFacts(
 ) {
   const otherNodes = all.filter((ip) => ip !== self);
   // A leaving node gets extra time to answer. That would be wasted on a lost server.
-  const worthAwaiting = leaving.filter((ip) => !lost?.includes(ip));
+  const awaitedNodes = leaving.filter((ip) => !lost?.includes(ip));
   const clusterId = (local.contents?.cluster ?? local.facts.cluster)?.id;
   const replies = await fetchPeerFacts(
     otherNodes,
-    { recordedNodes: recorded, leaving: worthAwaiting },
+    { recordedNodes: recorded, leaving: awaitedNodes },
     clusterId,
     ports,
   );

@@ -74,7 +74,7 @@ export async function readVolumeContents(
       permit: (await files.read(onVolume.krillPermit)) !== null,
       state: await readKrillState(ports),
       // The sentinel names the cluster that owns Krill's data. Krill's TLS certificate must be from
-      // this cluster's CA, which it is not after a restore from another cluster.
+      // this cluster's TLS CA, which it is not after a restore from another cluster.
       prepared:
         (await files.read(onVolume.krillSentinel)) !== null &&
         (await files.read(onVolume.krillSettings)) !== null &&

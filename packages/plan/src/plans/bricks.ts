@@ -112,11 +112,11 @@ export function planBrickRepair(observed: Observed, desired: Desired): readonly 
   // An unreadable volume cannot heal a brick, and may need even its unwanted bricks for a quorum.
   if (isVolumeUnreadable(observed)) return planRestart(volume, stoppedBricks(observed));
   const { kept: keptBricks } = diffBricks(observed.volume, observed, desired);
-  const stopped = stoppedAmong(keptBricks, observed);
-  const notEmpty = stopped.filter((brick) => !isEmpty(brick));
+  const stoppedKeptBricks = stoppedAmong(keptBricks, observed);
+  const nonEmptyBricks = stoppedKeptBricks.filter((brick) => !isEmpty(brick));
   return [
-    ...stopped.filter(isEmpty).map(({ brick }) => resetStep(volume, brick, observed)),
-    ...planRestart(volume, notEmpty),
+    ...stoppedKeptBricks.filter(isEmpty).map(({ brick }) => resetStep(volume, brick, observed)),
+    ...planRestart(volume, nonEmptyBricks),
     ...planHealAfterReset(volume, keptBricks, observed),
   ];
 }
@@ -142,10 +142,12 @@ function planHealAfterReset(
   keptBricks: readonly Brick[],
   observed: Observed,
 ): readonly Step[] {
-  const stopped = stoppedAmong(keptBricks, observed);
-  const resetsMember = stopped.filter(isEmpty).some(({ brick }) => isOnMember(brick, observed));
+  const stoppedKeptBricks = stoppedAmong(keptBricks, observed);
+  const resetsMember = stoppedKeptBricks
+    .filter(isEmpty)
+    .some(({ brick }) => isOnMember(brick, observed));
   const offlineCount = keptBricks.filter((brick) => isOffline(observed, brick)).length;
-  const willAllRun = stopped.filter(isRepairable).length === offlineCount;
+  const willAllRun = stoppedKeptBricks.filter(isRepairable).length === offlineCount;
   if (!resetsMember || !willAllRun) return [];
   const nodes = [...observed.facts.keys()];
   return [{ kind: 'volume.heal', volume, bricks: keptBricks.length, nodes }];

@@ -5,15 +5,15 @@ import type { Observed } from '../state/observed.ts';
 import type { Step } from '../steps/step.ts';
 
 /**
- * It must follow the settings with the raised restart counter. Otherwise a repeated run would find
- * the users stored, and leave Krill running with the former ones.
+ * This step must come after the one that stores the raised restart counter. Otherwise a repeated run
+ * would find the users stored, and leave Krill running with the former ones.
  */
 export const planStoredUsers = ({ contents }: Observed, { users }: Desired): readonly Step[] =>
   users === undefined || users.text.reveal() === contents?.krillUsers?.reveal()
     ? []
     : [{ kind: 'krill.users', change: users.change }];
 
-/** It must precede the new settings and secrets, because only the former ones have these passwords. */
+/** This step must precede the new settings and secrets, because only the former ones have these passwords. */
 export function planRevocations({ contents }: Observed, { passwords }: Desired): readonly Step[] {
   if (contents === null || passwords === undefined) return [];
   const names = [...passwords.applied]

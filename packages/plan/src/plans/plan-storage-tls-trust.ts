@@ -35,11 +35,13 @@ function belongsNowhere({ facts, peers }: Observed, ip: Ip): boolean {
  * the operator confirms in another step.
  */
 function certificatesToTrust(observed: Observed, ip: Ip): readonly string[] {
-  const listed = currentTrustList(observed)?.certificates[ip] ?? [];
-  const reported = tlsOf(observed, ip)?.certificate ?? null;
-  if (reported === null || listed.includes(reported)) return listed;
-  const acceptsReport = listed.length === 0 || ip === observed.self || belongsNowhere(observed, ip);
-  return acceptsReport ? [reported] : listed;
+  const listedCertificates = currentTrustList(observed)?.certificates[ip] ?? [];
+  const reportedCertificate = tlsOf(observed, ip)?.certificate ?? null;
+  if (reportedCertificate === null || listedCertificates.includes(reportedCertificate))
+    return listedCertificates;
+  const acceptsReport =
+    listedCertificates.length === 0 || ip === observed.self || belongsNowhere(observed, ip);
+  return acceptsReport ? [reportedCertificate] : listedCertificates;
 }
 
 const buildTrustList = (observed: Observed, nodes: readonly Ip[]): NodeCertificateList =>

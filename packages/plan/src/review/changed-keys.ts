@@ -22,7 +22,7 @@ export function changedKeys(
     .map(hideSecret);
 }
 
-/** The restart counters are no setting, and the order of the nodes depends on who runs the command. */
+/** The restart counters are not a setting, and the order of the nodes depends on who runs the command. */
 const valuesByKey = ({ restarts: _, nodes, ...settings }: ClusterSettings) =>
   new Map(flatten({ ...settings, nodes: nodes.toSorted() }, []));
 
@@ -35,12 +35,15 @@ function flatten(value: unknown, path: readonly string[]): readonly (readonly [s
 
 const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null;
 
-/** The schema keeps known secrets out. But these keys are free, and an HSM's library may want its PIN there. */
+/**
+ * The schema keeps known secrets out. But these keys are free-form, and an HSM's library may want its
+ * PIN there.
+ */
 const mayBeSecret =
   /^krill\.environment\.|^krill\.settings\..*(?:secret|token|password|salt|pin)[^.]*$/i;
 
 function hideSecret(change: ChangedKey): ChangedKey {
-  // This one is no secret, but whole certificates in PEM.
+  // `originAuthorities` is not secret, but too long to show: it has whole certificates in PEM.
   if (!mayBeSecret.test(change.key) && change.key !== 'originAuthorities') return change;
   const hide = (value: unknown) => (value === null ? null : '[hidden]');
   return { key: change.key, old: hide(change.old), new: hide(change.new) };

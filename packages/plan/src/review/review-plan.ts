@@ -24,15 +24,15 @@ export function reviewPlan({ steps }: Plan, observed: Observed, desired: Desired
       changes: null,
       impact: ['not known until the volume is readable: another plan follows'],
     };
-  const before = observed.contents?.settings;
-  const after = steps.findLast((step) => step.kind === 'settings.publish')?.settings;
+  const oldSettings = observed.contents?.settings;
+  const newSettings = steps.findLast((step) => step.kind === 'settings.publish')?.settings;
   const impact = [
     ...impactOnKrill(steps, observed, desired),
     ...impactOnRepository(observed, desired),
     ...steps.flatMap((step) => otherImpact(step) ?? []),
   ];
   return {
-    changes: before && after ? changedKeys(before, after) : [],
+    changes: oldSettings && newSettings ? changedKeys(oldSettings, newSettings) : [],
     impact: [...new Set(impact)],
   };
 }
@@ -51,12 +51,12 @@ function impactOnKrill(
     return ['Krill restarts once all nodes have the release'];
   if (steps.some((step) => step.kind === 'tls.switch' && step.krill !== null))
     return ['Krill is down for up to two minutes'];
-  const start = steps.find((step) => step.kind === 'service.apply');
+  const startStep = steps.find((step) => step.kind === 'service.apply');
   const isFailover = steps.some((step) => step.kind === 'krill.vacate' && step.isFailover);
   const effects = [
     ...(isFailover ? ['Krill fails over to another node'] : []),
-    ...(start
-      ? [start.isRestart || has('service.remove') ? 'Krill restarts' : 'Krill starts']
+    ...(startStep
+      ? [startStep.isRestart || has('service.remove') ? 'Krill restarts' : 'Krill starts']
       : []),
   ];
   if (effects.length > 0) return effects;

@@ -81,7 +81,7 @@ function planRestore(
   if (isPending('data.stage')) {
     // A throw-away Krill tries the new settings before anything changes.
     if (hasSettings) steps.push(...planKrillTrials(observed, desired).onMembers);
-    // `roas.save` exports the present ROAs to a file, before the restored ones replace them.
+    // `roas.save` exports the current ROAs to a file, before the restored ones replace them.
     steps.push({ kind: 'roas.save', restored: from.data }, { kind: 'data.stage', id, from });
   }
   if (isPending('data.replace')) {

@@ -17,16 +17,16 @@ export interface Desired {
   readonly settings: ClusterSettings;
   /** Used if `init` creates a new cluster. */
   readonly newClusterId: string;
-  /** `replica` is the desired number of copies. Existing bricks may stay. */
+  /** `replica` is the desired number of bricks. Existing bricks may stay. */
   readonly volume: VolumeSpec;
   readonly release: Release;
   readonly serving: ServingSpec;
   readonly managers: number;
   readonly slaveTimeoutSeconds: number;
   readonly adminToken?: Secret;
-  /** The text of `krill.secretsFile`; absent: the one on the volume stays. */
+  /** The text of `krill.secretsFile`; if absent, the stored secrets stay. */
   readonly krillSecrets?: Secret;
-  /** The record of the stored users, and the text of its step; absent: it stays. */
+  /** The record of the stored users, and the description of its step. If absent, the stored record stays. */
   readonly users?: { readonly text: Secret; readonly change: string };
   /** The users in the operator's files, by the fingerprints of their passwords. */
   readonly passwords?: Readonly<Record<'wanted' | 'applied', ReadonlyMap<string, string>>>;

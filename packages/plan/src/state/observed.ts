@@ -27,11 +27,13 @@ export interface VolumeContents {
   readonly cluster: ClusterRecord | null;
   readonly settings: ClusterSettings | null;
   readonly members: ReadonlyMap<Ip, MemberRecord>;
+  /** For each node, the hash of the serving specification that is assigned to it. */
   readonly wanted: ReadonlyMap<Ip, string>;
-  /** The release that has written each of these. Those up to 1.4.0 are missing. */
+  /** The release that has written each assignment. Those up to 1.4.0 are missing. */
   readonly wantedRelease: ReadonlyMap<Ip, string>;
   /** Nodes that were told to leave, and whose records still exist. */
   readonly evicted: readonly Ip[];
+  /** Whether the Swarm's join token is on the volume. */
   readonly joinOpen: boolean;
   readonly trust: StorageTrust | null;
   readonly restore: RestoreRecord | null;
@@ -40,7 +42,7 @@ export interface VolumeContents {
   /** The files that an `upgrade` has put on the volume. */
   readonly releases: readonly string[];
   readonly certificate: (CertificateFacts & { readonly pem: string }) | null;
-  /** Null without an account at a public certificate authority. */
+  /** Null without an account at an ACME server. */
   readonly acmeFiles: AcmeFiles | null;
   readonly krill: {
     readonly state: KrillState;
@@ -70,16 +72,17 @@ export interface Observed {
   /** How far the other nodes' clocks were ahead of this one when they answered, in milliseconds. */
   readonly skewMs: ReadonlyMap<Ip, number>;
   readonly status: ReadonlyMap<Ip, NodeStatus>;
-  /** Of the leaving nodes that answer, their automatic backups. */
+  /** The automatic backups of each leaving node that answers. */
   readonly leavingBackups?: ReadonlyMap<Ip, readonly string[]>;
   /** The waiting servers that have proved one of the given join secrets, each with that secret. */
   readonly joinSecrets: ReadonlyMap<Ip, Secret>;
   readonly agentEnabled: boolean;
+  /** The nodes that have an entry in this server's /etc/hosts. */
   readonly named: readonly Ip[];
   readonly swarm: SwarmMembership;
   readonly swarmNodes: readonly SwarmNode[];
   readonly services: readonly ServiceState[];
-  /** Whom this server's GlusterFS trusts. */
+  /** The TLS certificates that this server's GlusterFS trusts. */
   readonly trust: StorageTrust | null;
   readonly peers: readonly PoolPeer[];
   readonly volume: VolumeState | null;
@@ -87,7 +90,7 @@ export interface Observed {
   readonly online: readonly Brick[] | null;
   readonly mounted: boolean;
   readonly contents: VolumeContents | null;
-  /** Only `init` looks for this, so a fault here stops no other command. */
+  /** Only `init` observes this, so a fault here stops no other command. */
   readonly finish?: ObservedFinish;
 }
 

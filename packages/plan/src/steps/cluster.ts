@@ -1,10 +1,10 @@
 /**
- * The steps that write the cluster's own records: its id, settings, TLS certificates and ACME
- * account. `files` is the shared volume. To "publish" something is to write it there, from where
- * each node's agent copies it. The "authority" is the cluster's private TLS CA, not an RPKI CA.
+ * The steps that write the cluster's own records: its id, settings, TLS certificates and ACME account.
+ * `files` is the shared volume. To "publish" something is to write it there, from where each node's
+ * agent copies it. The step `authority.replace` concerns the cluster's private TLS CA, not an RPKI CA.
  *
- * Invariant: of two files that belong together, the one that the planner looks at is written last.
- * So the next run repeats a step that has crashed in between.
+ * Invariant: of two files that belong together, the one that the planner checks is written last. So the
+ * next run repeats a step that has crashed in between.
  */
 
 import {
@@ -151,8 +151,8 @@ export const clusterHandlers: Handlers<ClusterStep> = {
 
 /**
  * Keeps the key of an existing account, which may have authorizations and rate limits.
- * @param acmeFiles the CA certificate of a private ACME server (not the cluster's authority), and
- *   the key for external account binding. Each is null if it is not configured
+ * @param acmeFiles the CA certificate of a private ACME server (not the cluster's TLS CA), and the key
+ * for external account binding. Each is null if it is not configured
  */
 async function prepareAcmeAccount(
   acmeFiles: AcmeFiles = { authority: null, eabKey: null },
@@ -178,7 +178,7 @@ export const writeKrillSettings = (
 
 export type CertificatePorts = Pick<Ports, 'files' | 'certificates'>;
 
-/** Issues a serving certificate by the cluster's own authority. All nodes adopt it. */
+/** Issues a serving certificate from the cluster's TLS CA. All nodes adopt it. */
 export async function issueCertificate(names: readonly string[], ports: CertificatePorts) {
   const tlsCa = await ensureTlsCa(ports);
   const pair = await ports.certificates.server(tlsCa, names, certificateDays.server);
@@ -195,7 +195,7 @@ export async function publishCertificate(
   await files.write(onVolume.certificate, certificate, readableToAll);
 }
 
-/** The cluster's own certificate authority, created when it is first needed. */
+/** The cluster's TLS CA, created when it is first needed. */
 export async function ensureTlsCa(ports: CertificatePorts): Promise<KeyPair> {
   const certificate = await ports.files.read(onVolume.tlsCa);
   const key = await ports.files.read(onVolume.tlsCaKey);

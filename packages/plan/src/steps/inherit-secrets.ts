@@ -1,11 +1,10 @@
 /**
- * Takes over the secrets in a backup during a restore, so that the clients of the backed-up cluster
- * keep working: Krill's admin token and users, the cluster's private TLS CA (the "authority"), the TLS
- * certificate and the ACME account. The current secrets are saved first, for a rollback.
+ * Takes over the secrets in a backup during a restore, so that the clients of the backed-up cluster keep
+ * working: Krill's admin token and users, the cluster's private TLS CA, the TLS certificate and the ACME
+ * account. The current secrets are saved first, for a rollback.
  *
- * `files` is this cluster's shared volume. `readBackup` reads the same paths from the backup.
- * `tls.mode` says where the certificate comes from: the operator (`own`), `acme`, or the TLS CA
- * (`private`).
+ * `files` is this cluster's shared volume. `readBackup` reads the same paths from the backup. `tls.mode` says
+ * where the certificate comes from: the operator (`own`), `acme`, or the TLS CA (`private`).
  */
 
 import {
@@ -48,7 +47,7 @@ const replaceableFiles = {
   [`${onVolume.trustAnchor}/ta.tal`]: readableToAll,
 };
 
-/** Saves them all in one file. Null stands for a missing file, which a rollback removes again. */
+/** Saves all replaceable files in one file. Null stands for a missing file, which a rollback removes again. */
 export async function saveSecretsForRollback(files: Ports['files']): Promise<void> {
   const savedFiles: Record<string, string | null> = {};
   for (const path of Object.keys(replaceableFiles)) savedFiles[path] = await files.read(path);

@@ -174,7 +174,7 @@ async function sealsFor(
   return Object.fromEntries(seals);
 }
 
-export interface Recruitment {
+export interface JoinGrant {
   readonly cluster: ClusterRecord;
   readonly node: Ip;
   /** An image reference identifies its content. */
@@ -187,7 +187,7 @@ export interface Recruitment {
  * The text that the cluster seals for one joining server. It names the server, the token, the
  * managers and the images, so the seal cannot be reused with others.
  */
-export const sealedText = ({ cluster, node, images, managers, token }: Recruitment): string =>
+export const sealedText = ({ cluster, node, images, managers, token }: JoinGrant): string =>
   canonicalJson({
     purpose: 'krillmanager join 1',
     cluster: { id: cluster.id, epoch: cluster.epoch },

@@ -1,18 +1,17 @@
 /**
- * The steps that prepare, start and stop Krill. It runs as a Swarm service with one replica, and
- * has its data on the shared volume (`files`).
+ * The steps that prepare, start and stop Krill. It runs as a Swarm service with one replica, and has
+ * its data on the shared volume (`files`).
  *
  * Terms:
  * - Initialisation: Krill's first start, which creates its keys and CAs.
  * - Permit: a file that allows one initialisation. So missing data never leads to new keys unasked.
- * - Sentinel: a file with the cluster's id, which shows Krill's container that it has the right
- *   volume.
+ * - Sentinel: a file with the cluster's id, which shows Krill's container that it has the right volume.
  * - Watch: it follows Krill's start. Its `poll` returns whether Krill is up. Each change of its
  *   `startupProgress` text restarts the timeout of `until`.
- * - Authority: the cluster's private TLS CA. NGINX verifies Krill's certificate by it.
+ * - TLS CA: the cluster's private one. NGINX verifies Krill's certificate by it.
  *
- * Invariant: the sentinel exists only while Krill's directories are completely prepared. It is
- * written last, and removed first.
+ * Invariant: the sentinel exists only while Krill's directories are completely prepared. It is written
+ * last, and removed first.
  */
 
 import {

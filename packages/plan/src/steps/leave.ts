@@ -77,7 +77,7 @@ export const leaveHandlers: Handlers<LeaveStep> = {
       await files.remove(onVolume.node(node));
     },
   },
-  // Swarm ends a task if its node loses the label, and starts it on a node that has the label.
+  // Swarm stops a task if its node loses the label, and starts it on a node that has the label.
   'krill.vacate': {
     describe: ({ node, isFailover }) =>
       isFailover
@@ -145,8 +145,8 @@ export const leaveHandlers: Handlers<LeaveStep> = {
   'member.forget': {
     describe: ({ node }) => `delete the records of ${node} from the volume`,
     apply: async ({ node }, { ports: { files, swarm } }) => {
-      // `swarm.remove` misses a server that has joined without a record, or after the plan was
-      // made. So look for its address, too.
+      // `swarm.remove` misses a server that has joined without a record, or after the plan was made. So
+      // search by its address, too.
       const staleEntries = (await swarm.nodes()).filter(({ address }) => address === node);
       for (const { id } of staleEntries) await swarm.removeNode(id);
       await files.remove(onVolume.node(node));

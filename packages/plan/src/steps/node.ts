@@ -55,11 +55,11 @@ export const nodeHandlers: Handlers<NodeStep> = {
       `enrol ${node} with its join secret, and open its internal ports to the nodes`,
     concurrentWith: ['node.enrol'],
     apply: ({ node }, context) => {
-      const hasObeyed = async (): Promise<boolean> => {
-        const named = (await sendEnrolment(node, context))?.named ?? [];
-        return context.desired.nodes.every((ip) => named.includes(ip));
+      const isEnrolled = async (): Promise<boolean> => {
+        const namedNodes = (await sendEnrolment(node, context))?.named ?? [];
+        return context.desired.nodes.every((ip) => namedNodes.includes(ip));
       };
-      return until(hasObeyed, {
+      return until(isEnrolled, {
         clock: context.ports.clock,
         timeoutMs: timeoutsMs.trust,
         what: `${node} to accept this master`,

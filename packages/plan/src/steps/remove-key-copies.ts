@@ -8,7 +8,7 @@ const directoryOf = (file: string): string => file.slice(0, file.lastIndexOf('/'
 export const describeBackups = (files: readonly string[]): string =>
   `It loses ${count(files.length, 'backup')} in ${[...new Set(files.map(directoryOf))].join(' and ')}, after a new one was made here`;
 
-/** A failure does not stop the removal. What stays is named in a warning. */
+/** A failure does not stop the removal. A warning lists the files that stay. */
 export async function removeKeyCopies(
   node: Ip,
   confirmedBackups: readonly string[],

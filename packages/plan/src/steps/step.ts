@@ -42,7 +42,7 @@ export interface StepContext {
   /** The adapters to Docker, GlusterFS, the volume, the agents and this server. */
   readonly ports: StepPorts;
   readonly desired: Desired;
-  /** Of the waiting servers, as the plan's observation has found them. */
+  /** The join secret of each waiting server, from the plan's observation. */
   readonly joinSecrets?: Observed['joinSecrets'];
   /** Shows a line to the operator if it differs from the last one. */
   readonly progress: (what: string | undefined) => void;
@@ -77,7 +77,7 @@ export type Handlers<S extends { readonly kind: string }> = {
     AskIfDestructive<Extract<S, { readonly kind: K }>>;
 };
 
-/** What only steps use. */
+/** The ports that only steps use. */
 export interface StepPorts extends Ports {
   /** Calls a route that an agent has only for root. @throws Error if it does not answer */
   readonly askControl: (node: Ip, path: string) => Promise<unknown>;
