@@ -14,7 +14,7 @@ export class Stopped extends UserError {
   }
 }
 
-/** The operator pressed Esc, to see the question before again. Without one, the command stops. */
+/** The operator pressed Esc, to see the previous question again. At the first question, the command stops. */
 export class WentBack extends Stopped {}
 
 /** A line between questions. */
@@ -23,7 +23,7 @@ export const log = (line: string): void => void process.stderr.write(`${line}\n`
 export const isTerminal = (): boolean =>
   process.stdin.isTTY && process.stdout.isTTY && process.stderr.isTTY;
 
-interface Typed {
+interface TextQuestion {
   readonly message: string;
   readonly default?: string;
   /** Why the answer cannot be used; null if it can. */
@@ -33,23 +33,23 @@ interface Typed {
 /** Asks for a line of text. */
 export async function askText({
   message,
-  default: usual,
+  default: defaultValue,
   fault = () => null,
-}: Typed): Promise<string> {
-  let isFine = false;
+}: TextQuestion): Promise<string> {
+  let isValid = false;
   const text = await ask((context) =>
     input(
       {
         message,
-        ...(usual === undefined ? {} : { default: usual }),
+        ...(defaultValue === undefined ? {} : { default: defaultValue }),
         validate: async (text) => {
-          const found = await fault(text.trim());
-          isFine = found === null;
-          return found === null || fitTerminal(found, 2).trimStart();
+          const problem = await fault(text.trim());
+          isValid = problem === null;
+          return problem === null || fitTerminal(problem, 2).trimStart();
         },
-        // Otherwise the last fault stays below the right answer.
+        // Otherwise the last error message stays below a valid answer.
         theme: {
-          style: { error: (what: string) => (isFine ? '' : styleText('red', `> ${what}`)) },
+          style: { error: (what: string) => (isValid ? '' : styleText('red', `> ${what}`)) },
         },
       },
       context,
@@ -58,7 +58,10 @@ export async function askText({
   return text.trim();
 }
 
-/** Does not show it. Of a pasted line it takes the last word, so a label before it does no harm. */
+/**
+ * Asks for a secret, with masked input. Of a pasted line it takes the last word, so a label before it
+ * does no harm.
+ */
 export async function askSecret(
   message: string,
   fault: (secret: Secret) => Promise<string | null>,
@@ -67,9 +70,9 @@ export async function askSecret(
   for (;;) {
     const line = await ask((context) => password({ message, mask: true }, context));
     const secret = new Secret(line.trim().split(/\s/).at(-1) ?? '');
-    const found = await fault(secret);
-    if (found === null) return secret;
-    log(styleText('red', fitTerminal(`> ${found}`)));
+    const problem = await fault(secret);
+    if (problem === null) return secret;
+    log(styleText('red', fitTerminal(`> ${problem}`)));
   }
 }
 
@@ -83,7 +86,7 @@ interface Choice<T> {
 export const askChoice = <T>(
   message: string,
   choices: readonly Choice<T>[],
-  usual?: T,
+  defaultValue?: T,
 ): Promise<T> =>
   ask((context) =>
     select(
@@ -93,7 +96,7 @@ export const askChoice = <T>(
           ...choice,
           ...(choice.description && { description: fitTerminal(choice.description) }),
         })),
-        ...(usual === undefined ? {} : { default: usual }),
+        ...(defaultValue === undefined ? {} : { default: defaultValue }),
         theme: { style: { keysHelpTip: () => '' } },
       },
       context,
@@ -109,14 +112,14 @@ interface Context {
 /** On standard error, because data goes to standard output. */
 async function ask<T>(start: (context: Context) => Promise<T>): Promise<T> {
   if (hangUp.aborted) throw new Stopped();
-  const back = new AbortController();
-  const signal = AbortSignal.any([back.signal, hangUp]);
+  const escapeKey = new AbortController();
+  const signal = AbortSignal.any([escapeKey.signal, hangUp]);
   const context = { output: process.stderr, signal, clearPromptOnDone: false };
   const onKey = (_text: string, { name }: { readonly name?: string }): void => {
     if (name !== 'escape') return;
     // A question without an answer would only confuse.
     context.clearPromptOnDone = true;
-    back.abort();
+    escapeKey.abort();
   };
   process.stdin.on('keypress', onKey);
   try {
@@ -126,7 +129,7 @@ async function ask<T>(start: (context: Context) => Promise<T>): Promise<T> {
     return await answer;
   } catch (error) {
     if (hangUp.aborted) throw new Stopped();
-    if (back.signal.aborted) throw new WentBack();
+    if (escapeKey.signal.aborted) throw new WentBack();
     if (error instanceof Error && error.name === 'ExitPromptError') throw new Stopped();
     throw error;
   } finally {

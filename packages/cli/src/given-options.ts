@@ -2,10 +2,10 @@ import { usageError } from '@krillmanager/core';
 import { typedWord } from '@krillmanager/core/decode-text';
 import { type Command, InvalidArgumentError } from 'commander';
 
-type OfInit =
+type InitOption =
   'slaveIps' | 'slave' | 'master' | 'joinSecretFile' | 'advertise' | 'wait' | 'waitSlaves';
 type Text =
-  | OfInit
+  | InitOption
   | 'config'
   | 'role'
   | 'passwordFile'
@@ -56,16 +56,16 @@ export type Options = Readonly<Partial<Record<Text, string> & Record<Flag, boole
  * two values. To ignore such an option could do more than the operator wants.
  */
 export function givenOptions(command: Command): Options {
-  const above = ancestorsOf(command).toReversed();
-  for (const each of above) refuseUnknown(each, command);
-  const given = [...above, command].map(told);
-  refuseTwo(given, command);
-  return Object.assign({}, ...given);
+  const ancestors = ancestorsOf(command).toReversed();
+  for (const each of ancestors) refuseUnknown(each, command);
+  const levels = [...ancestors, command].map(explicitOptions);
+  refuseConflict(levels, command);
+  return Object.assign({}, ...levels);
 }
 
-function refuseTwo(given: readonly Record<string, unknown>[], command: Command): void {
-  for (const [name, value] of given.flatMap((each) => Object.entries(each))) {
-    if (given.every((each) => (each[name] ?? value) === value)) continue;
+function refuseConflict(levels: readonly Record<string, unknown>[], command: Command): void {
+  for (const [name, value] of levels.flatMap((each) => Object.entries(each))) {
+    if (levels.every((each) => (each[name] ?? value) === value)) continue;
     const long = command.options.find((option) => option.attributeName() === name)?.long ?? name;
     throw usageError(
       `\`${long}\` is given twice, before and after \`${nameOf(command)}\``,
@@ -77,21 +77,23 @@ function refuseTwo(given: readonly Record<string, unknown>[], command: Command):
 const ancestorsOf = ({ parent }: Command): readonly Command[] =>
   parent === null ? [] : [parent, ...ancestorsOf(parent)];
 
-const told = (command: Command): Record<string, unknown> =>
-  Object.fromEntries(Object.entries(command.opts()).filter(([name]) => isTold(command, name)));
+const explicitOptions = (command: Command): Record<string, unknown> =>
+  Object.fromEntries(Object.entries(command.opts()).filter(([name]) => isExplicit(command, name)));
 
-const isTold = (command: Command, name: string): boolean =>
+const isExplicit = (command: Command, name: string): boolean =>
   command.getOptionValueSource(name) !== 'default';
 
-function refuseUnknown(above: Command, command: Command): void {
+function refuseUnknown(ancestor: Command, command: Command): void {
   // To ignore --yes does no harm: a command without it never asks.
   const known = ['yes', ...command.options.map((option) => option.attributeName())];
-  const foreign = above.options.filter((option) => {
+  const unknownOptions = ancestor.options.filter((option) => {
     const name = option.attributeName();
-    return above.opts()[name] !== undefined && isTold(above, name) && !known.includes(name);
+    return (
+      ancestor.opts()[name] !== undefined && isExplicit(ancestor, name) && !known.includes(name)
+    );
   });
-  if (foreign.length === 0) return;
-  const names = foreign.map(({ long }) => `\`${long}\``);
+  if (unknownOptions.length === 0) return;
+  const names = unknownOptions.map(({ long }) => `\`${long}\``);
   const verb = names.length === 1 ? 'is not an option' : 'are not options';
   throw usageError(
     `${names.join(', ')} ${verb} of \`${nameOf(command)}\``,
@@ -128,6 +130,6 @@ export function spellSlave(argv: readonly string[]): readonly string[] {
   const word = typedWord(first);
   if (word !== '--slave') return [word, ...spellSlave(rest)];
   const [next, ...others] = rest;
-  const told = next !== undefined && /^\d+$/.test(next);
-  return told ? [`--slave=${next}`, ...spellSlave(others)] : ['--slave=1', ...spellSlave(rest)];
+  const hasValue = next !== undefined && /^\d+$/.test(next);
+  return hasValue ? [`--slave=${next}`, ...spellSlave(others)] : ['--slave=1', ...spellSlave(rest)];
 }

@@ -16,19 +16,20 @@ async function main(name: string, argv: readonly string[]): Promise<number> {
   // `krill-sync` is the name of NLnet Labs' program, for crontab lines that use it.
   if (name === 'krillsync' || name === 'krill-sync') return krillsync(argv);
   if (name === 'open-cluster-ports') return openClusterPorts(argv);
-  if (name === 'krillc') return shown(krillc(argv));
+  if (name === 'krillc') return flushAfter(krillc(argv));
   const [first = '', ...rest] = argv;
-  const helped = first === 'help' ? ownCommands.get(rest[0] ?? '') : undefined;
-  if (helped !== undefined) return helped(['--help']);
+  const helpedCommand = first === 'help' ? ownCommands.get(rest[0] ?? '') : undefined;
+  if (helpedCommand !== undefined) return helpedCommand(['--help']);
   const run = ownPrograms.get(first);
-  return run?.(rest) ?? shown(krillmanager(argv));
+  return run?.(rest) ?? flushAfter(krillmanager(argv));
 }
 
 const openMachine = async () => (await import('./run/machine.ts')).openCommandMachine();
 
 async function krillmanager(argv: readonly string[]): Promise<number> {
-  if (!isOnlyShowing) outliveTerminal();
-  // Node reads this before its first access to a file. With its four threads, the copy mostly waits.
+  if (!isReadOnly) outliveTerminal();
+  // Node reads this before its first access to a file. With its four threads, the copy of the data
+  // mostly waits.
   if (argv.includes('restore')) process.env['UV_THREADPOOL_SIZE'] ??= '32';
   const { runProgram } = await import('./program.ts');
   return runProgram(argv, await openMachine());
@@ -41,7 +42,7 @@ async function krillc(argv: readonly string[]): Promise<number> {
 }
 
 /** Waits until a slow reader, such as a pager, has read all output, which is lost otherwise. */
-async function shown(command: Promise<number>): Promise<number> {
+async function flushAfter(command: Promise<number>): Promise<number> {
   try {
     return await command;
   } finally {
@@ -150,22 +151,22 @@ const ownPrograms = new Map([
   ['krill-trial', krillTrial],
   ['krill-rehearsal', krillDryRun],
   ['try-new-krill', tryKrillOnCopy],
-  ['check-backup-remote', () => shown(checkBackupRemote())],
+  ['check-backup-remote', () => flushAfter(checkBackupRemote())],
   ['change-release', changeRelease],
-  ['job', (argv) => shown(job(argv))],
+  ['job', (argv) => flushAfter(job(argv))],
   ...formerPrograms,
   ['agent', agent],
   ['check-brick', checkBrick],
 ]);
 
 /** Loads its modules only after a failure. */
-async function failed(error: unknown, argv: readonly string[]): Promise<number> {
+async function reportFailure(error: unknown, argv: readonly string[]): Promise<number> {
   const { asksForJson, reportError } = await import('./render/report-error.ts');
   const { stdout, stderr } = process;
   return reportError(error, { stderr, ...(asksForJson(argv) && { json: stdout }) });
 }
 
-const onlyShow = [
+const readOnlyCommands = [
   'status',
   'explain',
   'probe',
@@ -184,21 +185,22 @@ const commandName = process.argv
     (word, at, words) =>
       !word.startsWith('-') && !/^--(config|slave|slave-ips)$/.test(words[at - 1] ?? ''),
   );
-const isOnlyShowing = onlyShow.includes(commandName ?? '');
+const isReadOnly = readOnlyCommands.includes(commandName ?? '');
 
 // A command that changes something continues.
 onClosedOutput(() => {
-  if (isOnlyShowing) process.exit(0);
+  if (isReadOnly) process.exit(0);
 });
 
 // Set here, because every program that a command starts inherits it, and passes it on.
 process.env['PATH'] = withSystemPath(process.env['PATH']);
 
 const argv = process.argv.slice(2);
-const endFailed = async (error: unknown): Promise<never> => endProcess(await failed(error, argv));
+const exitWithError = async (error: unknown): Promise<never> =>
+  endProcess(await reportFailure(error, argv));
 // An uncaught exception is reported like any other error, and ends the process.
-process.once('uncaughtException', endFailed);
+process.once('uncaughtException', exitWithError);
 
 // If the event loop runs empty without a result, the process must not report success.
 process.exitCode = 1;
-main(basename(process.argv0), argv).then(endProcess, endFailed);
+main(basename(process.argv0), argv).then(endProcess, exitWithError);

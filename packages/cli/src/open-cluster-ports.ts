@@ -89,15 +89,17 @@ async function open(record: FirewallRecord, dryRun: boolean, output: CommandOutp
   const { ports: services, networks, nodes } = await servicesHere(files);
   const scope = record.keepOpen ? 'world' : [...new Set([...nodes, ...peersOf(record)])];
   const plan = await planClusterPorts(scope, { ports: services, networks, gone: [] });
-  const [world, between] = [worldPorts(services), serverPorts(services)];
-  if (dryRun) output.stdout(shown(plan));
+  const [world, internalPorts] = [worldPorts(services), serverPorts(services)];
+  if (dryRun) output.stdout(planScript(plan));
   else {
     await applyClusterPorts(plan);
     await writeFirewallRecord(files, record);
-    output.stderr(scope === 'world' ? openedToWorld(between) : openedTo(scope, world, between));
+    output.stderr(
+      scope === 'world' ? openedToWorld(internalPorts) : openedTo(scope, world, internalPorts),
+    );
   }
   if (plan.closed.length === 0) return exitCodes.ok;
-  output.stderr(stillClosed(plan.closed, [...world, ...between]));
+  output.stderr(stillClosed(plan.closed, [...world, ...internalPorts]));
   return exitCodes.failed;
 }
 
@@ -111,19 +113,19 @@ async function servicesHere(files: HostFiles) {
   return { ports: servedPorts(settings), networks, nodes };
 }
 
-const shown = ({ ruleset, commands }: FirewallPlan): string =>
+const planScript = ({ ruleset, commands }: FirewallPlan): string =>
   `nft -f - <<'END'\n${ruleset}END\n${commands.map((argv) => `${quoted(argv)}\n`).join('')}`;
 
 /** The command as typed in a shell. */
 const quoted = (argv: Argv): string =>
   argv.map((word) => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word}'`)).join(' ');
 
-const ports = (of: readonly PortRange[]): string =>
-  of.map((port) => `${rangeText(port)}/${port.protocol}`).join(' ');
+const ports = (ranges: readonly PortRange[]): string =>
+  ranges.map((port) => `${rangeText(port)}/${port.protocol}`).join(' ');
 
 const openedToWorld = (
-  between: readonly PortRange[],
-): string => `! The cluster's ports are open to the WORLD: ${ports(between)}
+  internalPorts: readonly PortRange[],
+): string => `! The cluster's ports are open to the WORLD: ${ports(internalPorts)}
   Anyone can reach Docker Swarm, GlusterFS and Krill on this machine. Restrict them to the
   servers of the cluster: run this without --world, or use a firewall in front of it.
 `;
@@ -131,9 +133,9 @@ const openedToWorld = (
 const openedTo = (
   peers: readonly Ip[],
   world: readonly PortRange[],
-  between: readonly PortRange[],
+  internalPorts: readonly PortRange[],
 ): string =>
-  `✓ open to ${peers.join(', ') || 'the future nodes of its cluster'} only: ${ports(between)}\n✓ open to the world: ${ports(world)}\n`;
+  `✓ open to ${peers.join(', ') || 'the future nodes of its cluster'} only: ${ports(internalPorts)}\n✓ open to the world: ${ports(world)}\n`;
 
 const stillClosed = (chains: readonly string[], needed: readonly PortRange[]): string =>
   `✗ another firewall on this machine drops all packets that its rules do not allow: ${chains.join('; ')}
@@ -172,10 +174,11 @@ function options(argv: readonly string[]) {
 
 function addresses(list: string): readonly Ip[] {
   const texts = wordsOfList(list);
-  const wrong = texts.find((text) => !isIp(text));
-  if (wrong !== undefined) throw wrongUsage(`--peers: "${wrong}" is not an IP address`);
-  const nobody = texts.find((text) => !isNodeAddress(text));
-  if (nobody !== undefined) throw wrongUsage(`--peers: "${nobody}" is not the address of a server`);
+  const nonAddress = texts.find((text) => !isIp(text));
+  if (nonAddress !== undefined) throw wrongUsage(`--peers: "${nonAddress}" is not an IP address`);
+  const nonServer = texts.find((text) => !isNodeAddress(text));
+  if (nonServer !== undefined)
+    throw wrongUsage(`--peers: "${nonServer}" is not the address of a server`);
   return texts.map(parseIp);
 }
 

@@ -49,7 +49,7 @@ import type { CommandMachine } from './run/machine.ts';
 import { requireRole } from './run/require-role.ts';
 import { explainUsage } from './usage-error.ts';
 
-const ofConfiguration = [
+const configurationOptions = [
   new Option(
     '--config <file>',
     'configuration file (default: /etc/krillmanager/krillmanager.yaml)',
@@ -66,8 +66,8 @@ const slave = new Option('--slave <1>', 'make this server a slave, which waits f
 slave.flags = '--slave[=1]';
 
 /** They can stand before or after the command. The original Krill Manager had `--slave=1 init`. */
-const ofInit = [
-  ...ofConfiguration,
+const initOptions = [
+  ...configurationOptions,
   new Option('--slave-ips <ips>', 'addresses of the other nodes, separated by commas, or "none"'),
   slave,
   new Option('--master <ip>', 'on a slave: accept this master only'),
@@ -93,7 +93,7 @@ const ofInit = [
     'let the configuration bring back an admin token, user or password that was removed',
   ),
 ];
-const ofCluster = [...ofInit, dryRun, yes, noInput, json];
+const clusterOptions = [...initOptions, dryRun, yes, noInput, json];
 
 type Run = (context: Context, ...words: string[]) => Promise<number>;
 
@@ -125,12 +125,12 @@ export async function runProgram(
     })
     .exitOverride()
     .addHelpText('after', examples);
-  for (const option of ofCluster) program.addOption(option);
+  for (const option of clusterOptions) program.addOption(option);
   let code: number = exitCodes.ok;
   const add: Add = (parent, name, roles, options, run) => {
     const command = parent.command(name);
     for (const option of options) command.addOption(option);
-    // `krillc` and `help` have no options, and take it only before their names.
+    // `krillc` and `help` have no options, and take --yes only before their names.
     if (options.length > 0 && !options.includes(yes)) command.addOption(unneededYes);
     return command.action(async () => {
       requireRole(machine, roles, nameOf(command));
@@ -174,12 +174,12 @@ export async function runProgram(
     takeValuesOnce(command);
   }
   takeValuesOnce(program);
-  groupHelp(program, ofInit);
+  groupHelp(program, initOptions);
   return parse(program, argv, machine, () => code);
 }
 
 function addCommands(program: Command, add: Add): void {
-  add(program, 'init', allRoles, ofCluster, initCommand).description(
+  add(program, 'init', allRoles, clusterOptions, initCommand).description(
     'form the cluster, or add and remove nodes; can be repeated at any time',
   );
   add(program, 'edit', allRoles, [dryRun, yes, noInput, json], editCommand).description(
@@ -282,8 +282,8 @@ function addCommands(program: Command, add: Add): void {
     'leave out these nodes, which are down or shut out; separated by commas',
   );
   const defaults = new Option('--defaults', "the last step: list and apply today's defaults");
-  const ofUpgrade = [rollback, without, defaults, dryRun, yes, noInput, json];
-  add(program, 'upgrade', allRoles, ofUpgrade, upgradeCommand)
+  const upgradeOptions = [rollback, without, defaults, dryRun, yes, noInput, json];
+  add(program, 'upgrade', allRoles, upgradeOptions, upgradeCommand)
     .description('install another release on all servers, one after the other')
     .argument(
       '[file]',
@@ -295,18 +295,18 @@ function addCommands(program: Command, add: Add): void {
   add(program, 'certs', allRoles, [json], certsCommand).description(
     'show the TLS certificate that each node presents, and when it is renewed',
   );
-  const early = new Option('--force', 'renew it even if it is not due');
-  add(program, 'renew', allRoles, [early, json], renewCommand).description(
+  const forceRenewal = new Option('--force', 'renew it even if it is not due');
+  add(program, 'renew', allRoles, [forceRenewal, json], renewCommand).description(
     'renew the TLS certificate if it is due; no request fails meanwhile',
   );
-  const ofLogs = [
+  const logOptions = [
     new Option('-f, --follow', 'keep printing new lines'),
     new Option('--tail <n>', 'the last n lines only'),
     new Option('--since <time>', 'lines since this time: 2h, yesterday, "2026-11-21 20:10"'),
     new Option('--until <time>', 'lines before this time'),
     json,
   ];
-  add(program, 'logs', allRoles, ofLogs, logsCommand)
+  add(program, 'logs', allRoles, logOptions, logsCommand)
     .description('log of a service, from all nodes, in order of time')
     .argument('<service>', logSources.join(', '))
     .showHelpAfterError();
@@ -338,7 +338,7 @@ function addBackup(program: Command, add: Add): void {
 }
 
 function addEvents(program: Command, add: Add): void {
-  const ofEvents = [
+  const eventOptions = [
     new Option(
       '--since <time>',
       'events since this time: 7d, yesterday, "2026-11-21 20:10" (default: 24h)',
@@ -346,7 +346,7 @@ function addEvents(program: Command, add: Add): void {
     new Option('-f, --follow', 'keep printing new events'),
     json,
   ];
-  add(program, 'events', allRoles, ofEvents, (context) =>
+  add(program, 'events', allRoles, eventOptions, (context) =>
     context.options.follow ? eventsCommand(context) : withTicker(context, eventsCommand),
   ).description('timeline of all nodes: faults, failovers, automatic actions and commands');
   const duration = new Option(
@@ -390,8 +390,8 @@ function addUsers(program: Command, add: Add): void {
   const users = program
     .command('users')
     .description("add, remove and list Krill's users, or replace its admin token");
-  const ofChange = [dryRun, yes, noInput, json];
-  const ofAdd = [
+  const changeOptions = [dryRun, yes, noInput, json];
+  const addOptions = [
     new Option(
       '--role <role>',
       'admin, readwrite, readonly, a role of auth_roles, or roas: it can change only the ROAs and ASPAs of --ca',
@@ -400,29 +400,29 @@ function addUsers(program: Command, add: Add): void {
     new Option('--password-file <file>', 'default: ask for the password, or read standard input'),
     new Option('--keep-password', 'change only the role or the CAs').conflicts('passwordFile'),
   ];
-  add(users, 'add', membersOnly, [...ofAdd, ...ofChange], usersAdd)
+  add(users, 'add', membersOnly, [...addOptions, ...changeOptions], usersAdd)
     .description('add a user, or change its password or role; Krill restarts')
     .argument('<name>', 'such as joe@example.net');
-  add(users, 'remove', membersOnly, ofChange, usersRemove)
+  add(users, 'remove', membersOnly, changeOptions, usersRemove)
     .description('remove a user, and end all open logins; Krill restarts')
     .argument('<name>');
   add(users, 'list', membersOnly, [json], usersList).description(
     'show each user with its role and CAs',
   );
-  add(users, 'replace-token', membersOnly, ofChange, usersReplaceToken).description(
+  add(users, 'replace-token', membersOnly, changeOptions, usersReplaceToken).description(
     'replace the admin token, and no other secret; Krill restarts',
   );
 }
 
 function addConfig(program: Command, add: Add): void {
   const config = program.command('config').description('show or check the configuration');
-  add(config, 'show', allRoles, [...ofConfiguration, json], configShow).description(
+  add(config, 'show', allRoles, [...configurationOptions, json], configShow).description(
     'print the values in effect, from flags, environment, file and defaults',
   );
-  add(config, 'check', allRoles, [...ofConfiguration, json], configCheck).description(
+  add(config, 'check', allRoles, [...configurationOptions, json], configCheck).description(
     'check the configuration file, and the files named in it',
   );
-  add(config, 'nginx', allRoles, ofConfiguration, configNginx).description(
+  add(config, 'nginx', allRoles, configurationOptions, configNginx).description(
     'print an nginx.conf for a cache without a cluster (publication.mode: caching)',
   );
   add(config, 'schema', allRoles, [json], configSchema).description('JSON Schema of the file');

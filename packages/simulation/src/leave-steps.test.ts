@@ -27,7 +27,7 @@ async function leave(world: FakeWorld, ip: Ip): Promise<string | null> {
   const exit = await poolExit(machine);
   for (const { run } of leaveSteps(machine, exit)) await run();
   await world.pass(5000);
-  return exit.told;
+  return exit.explanation;
 }
 
 test('a member that leaves keeps only its copy of the volume, and can leave again', async () => {

@@ -31,11 +31,11 @@ interface Listing {
 }
 
 /** Lists the backups of all nodes and of `backup.remote`. Exits with 1 if one of them gives no list. */
-export function backupListCommand(given: Context, onlyRemote?: string): Promise<number> {
+export function backupListCommand(baseContext: Context, onlyRemote?: string): Promise<number> {
   if (onlyRemote !== undefined && !isRemotePath(onlyRemote))
     throw usageError(`"${onlyRemote}" is no remote of rclone`, 'a remote has a colon: vault:');
-  given.machine.requireRoot('krillmanager backup list');
-  return withTicker(given, async (context) => {
+  baseContext.machine.requireRoot('krillmanager backup list');
+  return withTicker(baseContext, async (context) => {
     const { machine, log, print } = context;
     const settings = await newestSettings(machine);
     const nodes = onlyRemote === undefined ? (settings?.nodes ?? [null]) : [];
@@ -63,10 +63,10 @@ export function backupListCommand(given: Context, onlyRemote?: string): Promise<
 export const oldestFirst = (one: StoredBackup, other: StoredBackup): number =>
   one.madeAt.localeCompare(other.madeAt);
 
-const listed = (backups: readonly StoredBackup[], node: Ip | null, isRemote: boolean) =>
+const toRows = (backups: readonly StoredBackup[], node: Ip | null, isRemote: boolean) =>
   backups.map((backup) => ({ ...backup, node, isRemote, isComplete: isComplete(backup.file) }));
 
-const failed = (place: string, reason: string): Listing => ({
+const failure = (place: string, reason: string): Listing => ({
   backups: [],
   notes: [],
   notListed: [{ place, reason }],
@@ -74,15 +74,19 @@ const failed = (place: string, reason: string): Listing => ({
 
 const listNode = (node: Ip | null, { machine }: Context): Promise<Listing> =>
   machine.findBackupsOn(node).then(
-    (backups) => ({ backups: listed(backups, node, false), notes: [], notListed: [] }),
+    (backups) => ({ backups: toRows(backups, node, false), notes: [], notListed: [] }),
     (error: unknown) =>
-      failed(node ?? 'this server', `${messageOf(error)}; see "krillmanager status"`),
+      failure(node ?? 'this server', `${messageOf(error)}; see "krillmanager status"`),
   );
 
 const listRemote = (...[remote, proxy]: Parameters<typeof findRemoteBackups>): Promise<Listing> =>
   findRemoteBackups(remote, proxy).then(
-    ({ backups, notes }) => ({ backups: listed(backups, null, true), notes, notListed: [] }),
-    (error: unknown) => failed(remote, `${messageOf(error)}; ${remoteAdvice(error, remote)}`),
+    ({ backups, notes }) => ({
+      backups: toRows(backups, null, true),
+      notes,
+      notListed: [],
+    }),
+    (error: unknown) => failure(remote, `${messageOf(error)}; ${remoteAdvice(error, remote)}`),
   );
 
 function tableText(backups: readonly ListedBackup[], ownCluster: string | undefined): string {

@@ -17,45 +17,48 @@ import type { Context } from '../run/context.ts';
 import { oldestFirst } from './backup-list.ts';
 
 /** Checks one backup, and changes nothing. Exits with 1 unless it is intact and has all keys. */
-export function backupVerifyCommand(given: Context, name?: string): Promise<number> {
-  given.machine.requireRoot('krillmanager backup verify');
-  return withTicker(given, async (context) => {
+export function backupVerifyCommand(baseContext: Context, name?: string): Promise<number> {
+  baseContext.machine.requireRoot('krillmanager backup verify');
+  return withTicker(baseContext, async (context) => {
     const { machine, log, print } = context;
     const proxy = (await newestSettings(machine))?.proxy;
     const file = await chooseBackup(name, proxy, context);
     log(`Checking ${file} …`);
-    const { missingKeys, ...about } = await machine.withWorkDirectory((work) =>
+    const { missingKeys, ...details } = await machine.withWorkDirectory((work) =>
       verifyBackup(file, work, { checkData: machine.checkData, proxy }),
     );
     const ok = missingKeys.length === 0;
     const verdict = ok
       ? `✓ ${file} is intact, and has all keys`
       : `✗ ${file} is incomplete: it lacks ${describeKeys(missingKeys)}`;
-    const origin = `It is from ${timeText(Date.parse(about.madeAt))}, and has ${count(about.objects, 'object')}.`;
-    print({ ok, file, ...about, missingKeys }, `${verdict}\n  ${origin}\n`);
+    const origin = `It is from ${timeText(Date.parse(details.madeAt))}, and has ${count(details.objects, 'object')}.`;
+    print({ ok, file, ...details, missingKeys }, `${verdict}\n  ${origin}\n`);
     return ok ? exitCodes.ok : exitCodes.failed;
   });
 }
 
-/** Without a name, it is the newest of this server. A remote that ends in ":" or "/" stands for its newest. */
+/**
+ * Without a name, this chooses the newest backup of this server. A remote that ends in ":" or "/"
+ * stands for its newest.
+ */
 async function chooseBackup(
   name: string | undefined,
   proxy: ProxySettings | undefined,
   { machine, log }: Context,
 ): Promise<string> {
-  const place = name === undefined ? null : resolveBackup(name);
-  if (place !== null && !(isRemotePath(place) && /[:/]$/.test(place))) return place;
+  const location = name === undefined ? null : resolveBackup(name);
+  if (location !== null && !(isRemotePath(location) && /[:/]$/.test(location))) return location;
   const { backups, notes } =
-    place === null
+    location === null
       ? { backups: await machine.findBackupsOn(null), notes: [] }
-      : await findRemoteBackups(place, proxy).catch((cause: unknown) => {
-          const hint = remoteAdvice(cause, place);
-          throw new UserError(`cannot list ${place}: ${messageOf(cause)}`, { hint, cause });
+      : await findRemoteBackups(location, proxy).catch((cause: unknown) => {
+          const hint = remoteAdvice(cause, location);
+          throw new UserError(`cannot list ${location}: ${messageOf(cause)}`, { hint, cause });
         });
   for (const note of notes) log(`! ${note}`);
   const newest = backups.toSorted(oldestFirst).at(-1);
   if (newest !== undefined) return newest.file;
-  throw new UserError(`there is no backup on ${place ?? 'this server'}`, {
+  throw new UserError(`there is no backup on ${location ?? 'this server'}`, {
     hint: '"krillmanager backup list" shows where the backups are',
   });
 }

@@ -30,27 +30,29 @@ import { confirmReplacing } from '../run/confirm-replacing.ts';
 import type { Context } from '../run/context.ts';
 
 /** Makes a backup, and copies it to `backup.remote`. */
-export async function backupCommand(context: Context, given?: string): Promise<number> {
-  if (given !== undefined) await refuseBareWord(given);
+export async function backupCommand(context: Context, destination?: string): Promise<number> {
+  if (destination !== undefined) await refuseBareWord(destination);
   context.machine.requireRoot('krillmanager backup');
-  return withTicker(context, (ticking) => makeAndCopy(ticking, given));
+  return withTicker(context, (tickerContext) => makeAndCopy(tickerContext, destination));
 }
 
-async function makeAndCopy(context: Context, given: string | undefined): Promise<number> {
+async function makeAndCopy(context: Context, destination: string | undefined): Promise<number> {
   const { machine, options, log, print } = context;
   const now = new Date(machine.clock.now());
   const name = backupName(now);
-  const { file, isNameGenerated } = await archiveFile(given, name);
+  const { file, isNameGenerated } = await archiveFile(destination, name);
   const membership = await loadMembership(machine.local);
   const settings = (await newestSettings(machine)) ?? membership.settings;
   const { remote } = settings.backup;
-  const copies = remote !== undefined && options.local !== true;
+  const shouldUpload = remote !== undefined && options.local !== true;
   if (options.dryRun) {
     const krill = await findKrill(settings, machine, log);
-    const cleartext = copies ? await machine.offSite.cleartextOf(remote).catch(() => null) : null;
-    if (copies && cleartext) log(`! ${describeCleartext(remote, cleartext)}`);
-    const then = copies && !cleartext ? `, and copy it to ${remote}` : '';
-    print({ file, krill }, `would write ${file} (${describeSource(krill)})${then}\n`);
+    const cleartext = shouldUpload
+      ? await machine.offSite.cleartextOf(remote).catch(() => null)
+      : null;
+    if (shouldUpload && cleartext) log(`! ${describeCleartext(remote, cleartext)}`);
+    const uploadText = shouldUpload && !cleartext ? `, and copy it to ${remote}` : '';
+    print({ file, krill }, `would write ${file} (${describeSource(krill)})${uploadText}\n`);
     return exitCodes.ok;
   }
   if (!isNameGenerated) await confirmReplacing(file, context);
@@ -60,17 +62,17 @@ async function makeAndCopy(context: Context, given: string | undefined): Promise
   if (missingKeys) log(`✗ The backup is incomplete: it lacks ${describeKeys(missingKeys)}`);
   const remoteName = missingKeys ? incompleteName(name) : name;
   const archive = { file: backup.file, name: isNameGenerated ? basename(backup.file) : remoteName };
-  if (copies) log(`Copying it to ${remote} …`);
-  const copied = copies ? await copyTo(remote, archive, settings, context) : null;
+  if (shouldUpload) log(`Copying it to ${remote} …`);
+  const upload = shouldUpload ? await copyTo(remote, archive, settings, context) : null;
   const without = missingInBackup(settings);
   for (const each of without) log(`! The backup cannot contain ${each}`);
-  const where =
-    copied?.copy === undefined
+  const uploadLine =
+    upload?.copy === undefined
       ? ''
-      : `Copied to ${copied.copy}${copied.offSite ? '' : ', which is not off site'}.\n`;
+      : `Copied to ${upload.copy}${upload.offSite ? '' : ', which is not off site'}.\n`;
   print(
-    { ...backup, ...copied, ...(without.length > 0 && { without }) },
-    `${backup.file}: ${size}. It contains private keys: keep it safe.\n${where}`,
+    { ...backup, ...upload, ...(without.length > 0 && { without }) },
+    `${backup.file}: ${size}. It contains private keys: keep it safe.\n${uploadLine}`,
   );
   if (!missingKeys) return exitCodes.ok;
   log(`  ${missingKeyRemedy}`);
@@ -103,7 +105,7 @@ async function copyTo(
     for (const note of notes) log(`! ${note}`);
     return { copy: `${remoteDirectoryOf(remote)}/${archive.name}`, offSite: isOffSite };
   } catch (cause) {
-    // It is a fault in `status`, and stops no script that needs the archive.
+    // `status` reports this as a fault. It must not fail a script that needs the archive.
     if (cause instanceof CleartextRemote) {
       log(`! ${cause.message}\n  ${cause.hint}`);
       return { offSite: false, notCopied: cause.message };

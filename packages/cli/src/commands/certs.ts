@@ -12,27 +12,27 @@ import { ownStatus } from '../status/cluster-status.ts';
 
 /** Exits with 1 if a node presents no certificate, or does not answer. */
 export async function certsCommand({ machine: { agents }, print }: Context): Promise<number> {
-  const own = await ownStatus(agents);
-  const found = certificatesOf(own.nodes, (await plainStatusOfAll(own, agents)).unverified);
-  print(found, certificatesText(found));
-  return found.every(({ notAfter }) => notAfter !== null) ? exitCodes.ok : exitCodes.failed;
+  const status = await ownStatus(agents);
+  const certs = certificatesOf(status.nodes, (await plainStatusOfAll(status, agents)).unverified);
+  print(certs, certificatesText(certs));
+  return certs.every(({ notAfter }) => notAfter !== null) ? exitCodes.ok : exitCodes.failed;
 }
 
-type Unknown = { readonly [Key in keyof ServedCertificate]: null };
+type UnknownCertificate = { readonly [Key in keyof ServedCertificate]: null };
 
 /** What each node presents; null for a node of which it is not known. */
 export const certificatesOf = (nodes: readonly Ip[], answers: Answers) =>
-  nodes.map((node): { readonly node: Ip } & (ServedCertificate | Unknown) => ({
+  nodes.map((node): { readonly node: Ip } & (ServedCertificate | UnknownCertificate) => ({
     node,
     ...(answers.get(node)?.certificate ?? unknown),
   }));
 
-const unknown: Unknown = { names: null, issuer: null, notAfter: null, renewAt: null };
+const unknown: UnknownCertificate = { names: null, issuer: null, notAfter: null, renewAt: null };
 
-export const certificatesText = (found: ReturnType<typeof certificatesOf>): string =>
+export const certificatesText = (certs: ReturnType<typeof certificatesOf>): string =>
   [
     ...table(
-      found.map(({ node, names, issuer, notAfter, expiringIssuer, renewAt }) =>
+      certs.map(({ node, names, issuer, notAfter, expiringIssuer, renewAt }) =>
         names === null
           ? [node, 'presents no certificate: see "krillmanager status"']
           : [

@@ -13,9 +13,12 @@ export async function compareCopiesCommand(context: Context): Promise<number> {
     dryRun: options.dryRun === true,
   });
   const ok = differing.length === 0;
-  const left = differing.map(({ path, odd }) => ({ path, node: odd }));
-  const end = ok ? `The bricks agree in ${count(files, 'file')}.\n` : '';
-  print({ ok, files, mended: repaired, differing: left }, differing.map(describe).join('') + end);
+  const unrepaired = differing.map(({ path, odd }) => ({ path, node: odd }));
+  const successLine = ok ? `The bricks agree in ${count(files, 'file')}.\n` : '';
+  print(
+    { ok, files, mended: repaired, differing: unrepaired },
+    differing.map(describe).join('') + successLine,
+  );
   return ok ? exitCodes.ok : exitCodes.failed;
 }
 

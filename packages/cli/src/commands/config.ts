@@ -46,7 +46,7 @@ export async function configShow(context: Context): Promise<number> {
   const maxDelayMinutes = holdDelayMinutes(settings);
   const passRenewals = holdPassesRenewals(settings);
   const removeRefusedObjects = removesRefusedObjects(settings);
-  // Their defaults depend on the cluster, whose settings only root can read.
+  // The defaults of these keys depend on the cluster, whose settings only root can read.
   const configuration = context.machine.isRoot
     ? {
         ...parsedConfiguration,
@@ -159,10 +159,10 @@ const readAppliedSettings = async ({ machine }: Context) =>
 
 async function requireConfiguration(context: Context): Promise<FoundConfiguration> {
   const { machine, options } = context;
-  const current = () => readAppliedSettings(context);
+  const loadApplied = () => readAppliedSettings(context);
   const result = await readConfiguration(options, {
     ...surroundingsOf(machine),
-    currentSettings: current,
+    currentSettings: loadApplied,
   });
   if (result === null) throw noConfiguration();
   return result;

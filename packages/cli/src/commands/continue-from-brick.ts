@@ -28,8 +28,8 @@ export async function continueFromBrick(context: Context, address: string): Prom
       `${from} has no running brick`,
       `name one of ${[...bricks.running.keys()].join(', ')}`,
     );
-  const run = async (how: Parameters<typeof repairSurvivors>[1]): Promise<SurvivorResult> => {
-    const result = await repairSurvivors(withSteps(context), how);
+  const run = async (request: Parameters<typeof repairSurvivors>[1]): Promise<SurvivorResult> => {
+    const result = await repairSurvivors(withSteps(context), request);
     if (result !== null) return result;
     throw new UserError(
       'a running node has a barred brick or an earlier release, or reaches the absent brick',

@@ -41,10 +41,10 @@ export async function drainCommand(context: Context, name?: string): Promise<num
     desired: async () => {
       const { drained = [], ...currentSettings } = await settingsToChange(machine);
       const desired = await desiredWith(machine, currentSettings, [...drained, node]);
-      // The end of the command waits for what a drained server still lacks.
+      // A node that is drained already skips this check: `finish` waits until it can be stopped.
       const losses = drained.includes(node)
         ? []
-        : await requireSpare(machine, node, { ...desired, settings: { drained } });
+        : await requireSafeToDrain(machine, node, { ...desired, settings: { drained } });
       warnings = losses.map((loss) => `${loss} while ${node} is off`);
       if (options.dryRun) for (const line of warnings) log(`! ${line}`);
       imageCheck ??= requireKrillImages(context, node, desired);
@@ -57,7 +57,7 @@ export async function drainCommand(context: Context, name?: string): Promise<num
         await context.confirm({ what: `Draining ${node}`, warnings, word: 'drain' });
     },
     finish: async (desired, steps) => {
-      await awaitSpare(context, node, desired);
+      await awaitSafeToStop(context, node, desired);
       print(
         { event: 'finished', ok: true, steps, node, drained: true },
         `${node} is drained: you may switch it off now.\nIt stays drained, also after a reboot, until "krillmanager undrain ${node}".\n`,
@@ -98,7 +98,7 @@ export async function undrainCommand(context: Context, name?: string): Promise<n
 /** After a boot, a server needs some seconds to get back into its cluster. */
 const rejoinTimeoutMs = 60_000;
 
-/** Does not fail: if the volume is still away, the next access reports that. */
+/** Does not fail: if the volume is still unavailable, the next access reports that. */
 async function awaitVolume({ machine: { mount, clock }, log }: Context): Promise<void> {
   const answers = async (): Promise<boolean> => (await mount.state()).answering;
   if (await answers()) return;
@@ -106,7 +106,7 @@ async function awaitVolume({ machine: { mount, clock }, log }: Context): Promise
   await waitAWhile(answers, { clock, timeoutMs: rejoinTimeoutMs });
 }
 
-/** The checks say if it is still away. */
+/** Does not fail: if the Swarm is still inactive, the plan's checks report that. */
 const awaitSwarm = ({ swarm, clock }: CommandMachine): Promise<void> =>
   waitAWhile(async () => (await swarm.membership()).state === 'active', {
     clock,
@@ -123,7 +123,7 @@ async function chosenNode(context: Context, name: string | undefined): Promise<I
   throw usageError(`there is no node "${name}"`, `the nodes are ${nodes.join(', ')}`);
 }
 
-/** The present cluster, with these drained nodes. */
+/** The current cluster, with these drained nodes. */
 async function desiredWith(
   machine: CommandMachine,
   currentSettings: ClusterSettings,
@@ -144,7 +144,7 @@ async function desiredWith(
  * @returns what stops while the node is off
  * @throws NodeErrors if the cluster cannot do without it now
  */
-async function requireSpare(machine: CommandMachine, node: Ip, cluster: DrainCluster) {
+async function requireSafeToDrain(machine: CommandMachine, node: Ip, cluster: DrainCluster) {
   const observation = await observeDrainSafety(machine, cluster);
   if (!observation.status.has(node) && !isShutOut(node, observation.status)) {
     throw new UserError(`the agent on ${node} does not answer; nothing was changed`, {
@@ -157,26 +157,28 @@ async function requireSpare(machine: CommandMachine, node: Ip, cluster: DrainClu
 }
 
 /** Without any change for this long, an operator has to act. */
-const spareTimeoutMs = 300_000;
+const safeToStopTimeoutMs = 300_000;
 
-async function awaitSpare({ machine, log }: Context, node: Ip, desired: Desired) {
+async function awaitSafeToStop({ machine, log }: Context, node: Ip, desired: Desired) {
   let blocker: string | null = null;
-  const tell = onChange((line) => log(`  ${line} …`));
-  const isSpare = async (): Promise<boolean> => {
+  const logProgress = onChange((line) => log(`  ${line} …`));
+  const isSafeToStop = async (): Promise<boolean> => {
     blocker = findDrainBlocker(node, await observeDrainSafety(machine, desired));
-    tell(blocker ?? undefined);
+    logProgress(blocker ?? undefined);
     return blocker === null;
   };
   const waitOptions = {
     clock: machine.clock,
-    timeoutMs: spareTimeoutMs,
+    timeoutMs: safeToStopTimeoutMs,
     everyMs: 1000,
     progress: () => blocker,
   };
-  await until(isSpare, { ...waitOptions, what: `the cluster to do without ${node}` }).catch(() => {
-    throw new UserError(`${node} is drained, but must not be switched off yet: ${blocker}`, {
-      hint: 'see "krillmanager status", then run the same command again',
-      exitCode: exitCodes.notConverged,
-    });
-  });
+  await until(isSafeToStop, { ...waitOptions, what: `the cluster to do without ${node}` }).catch(
+    () => {
+      throw new UserError(`${node} is drained, but must not be switched off yet: ${blocker}`, {
+        hint: 'see "krillmanager status", then run the same command again',
+        exitCode: exitCodes.notConverged,
+      });
+    },
+  );
 }

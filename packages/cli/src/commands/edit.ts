@@ -11,29 +11,29 @@ const name = 'krillmanager.yaml';
 export async function editCommand(context: Context): Promise<number> {
   const { machine, options, log, print } = context;
   machine.requireRoot('krillmanager edit');
-  const before = await readApplied(context);
-  const applied = parseConfiguration({ file: { name, text: before } });
+  const appliedText = await readApplied(context);
+  const applied = parseConfiguration({ file: { name, text: appliedText } });
   // If this server has a file, the next `init` here applies it. So it has to change, too.
   const file =
     (await machine.local.read(paths.configuration)) === null ? null : paths.configuration;
-  const opened = await openText(name, before);
-  let text = before;
-  const howToApply = `krillmanager --config=${opened.file} init`;
+  const editorFile = await openText(name, appliedText);
+  let text = appliedText;
+  const howToApply = `krillmanager --config=${editorFile.file} init`;
   try {
     for (let code: number | null = null; ;) {
-      text = await opened.edit();
-      if (text === before) {
+      text = await editorFile.edit();
+      if (text === appliedText) {
         const result = { event: 'finished', ok: true, steps: 0 };
         print(result, 'Nothing changed.\n');
         code = exitCodes.ok;
       } else code = await applyDraft(context, { name, text }, { file, applied });
       if (code === null) continue;
-      if (options.dryRun && text !== before) log(`To apply your text later: ${howToApply}`);
-      else await opened.remove();
+      if (options.dryRun && text !== appliedText) log(`To apply your text later: ${howToApply}`);
+      else await editorFile.remove();
       return code;
     }
   } catch (error) {
-    if (text === before) await opened.remove();
+    if (text === appliedText) await editorFile.remove();
     else log(`Your text is kept. To try it again, once it is corrected: ${howToApply}`);
     throw error;
   }

@@ -30,12 +30,12 @@ const namesOf = ({ name, faults, alerts }: Runbook): readonly string[] => [
 
 function findRunbook(runbooks: readonly Runbook[], name: string): Runbook {
   // `status` and the alerts print a code in brackets.
-  const wanted = name.replace(/^\[(.*)\]$/, '$1').toLowerCase();
+  const searchName = name.replace(/^\[(.*)\]$/, '$1').toLowerCase();
   const runbook = runbooks.find((each) =>
-    namesOf(each).some((known) => known.toLowerCase() === wanted),
+    namesOf(each).some((known) => known.toLowerCase() === searchName),
   );
   if (runbook !== undefined) return runbook;
-  const suggestion = nearest(wanted, runbooks.flatMap(namesOf));
+  const suggestion = nearest(searchName, runbooks.flatMap(namesOf));
   throw usageError(
     `there is no fault code or alert "${printable(name)}"`,
     suggestion === null

@@ -9,7 +9,7 @@ const ownCommands = ['krillsync', 'open-cluster-ports'];
 
 /** Help for the program, a command or a subcommand: `help config show`. */
 export async function helpCommand(program: Command, words: readonly string[]): Promise<number> {
-  words.reduce(below, program).outputHelp();
+  words.reduce(findSubcommand, program).outputHelp();
   return exitCodes.ok;
 }
 
@@ -31,12 +31,12 @@ export async function manPageCommand({ machine }: Context, program: Command): Pr
   return exitCodes.ok;
 }
 
-function below(command: Command, word: string): Command {
-  const found = command.commands.find((each) => each.name() === word);
-  if (found !== undefined) return found;
-  const known = command.commands.map((each) => each.name());
-  const all = command.parent === null ? [...known, ...ownCommands] : known;
-  const otherwise =
+function findSubcommand(command: Command, word: string): Command {
+  const subcommand = command.commands.find((each) => each.name() === word);
+  if (subcommand !== undefined) return subcommand;
+  const subcommandNames = command.commands.map((each) => each.name());
+  const all = command.parent === null ? [...subcommandNames, ...ownCommands] : subcommandNames;
+  const hint =
     all.length === 0 ? `see "krillmanager help ${command.name()}"` : `there are ${all.join(', ')}`;
-  throw usageError(`there is no command "${word}"`, otherwise);
+  throw usageError(`there is no command "${word}"`, hint);
 }

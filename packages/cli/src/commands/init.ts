@@ -15,8 +15,8 @@ export async function initCommand(context: Context): Promise<number> {
   return initMaster(context);
 }
 
-const ofSlaves = ['master', 'wait'] as const;
-const ofMasters = [
+const slaveOptions = ['master', 'wait'] as const;
+const masterOptions = [
   'slaveIps',
   'private',
   'useLetsEncryptStaging',
@@ -33,8 +33,8 @@ function checkUsage(options: Options): void {
   if (slave !== undefined && slave !== '1') {
     throw usageError(`--slave=${slave} has no meaning`, 'write --slave=1');
   }
-  if (slave === undefined) refuse(options, ofSlaves, 'slaves', 'krillmanager init --slave=1');
-  else refuse(options, ofMasters, 'the master', 'there: krillmanager init');
+  if (slave === undefined) refuse(options, slaveOptions, 'slaves', 'krillmanager init --slave=1');
+  else refuse(options, masterOptions, 'the master', 'there: krillmanager init');
   if (options.wizard) refuseBesideWizard(options);
   const { master, wait, waitSlaves, slaveIps } = options;
   if (master !== undefined) parseMaster(master);
@@ -44,27 +44,27 @@ function checkUsage(options: Options): void {
 }
 
 function refuseBesideWizard(options: Options): void {
-  const given = forbiddingQuestions(options);
-  if (given.length === 0) return;
-  const flags = given.map((name) => (name === 'input' ? '--no-input' : flag(name)));
+  const offendingOptions = forbiddingQuestions(options);
+  if (offendingOptions.length === 0) return;
+  const flags = offendingOptions.map((name) => (name === 'input' ? '--no-input' : flag(name)));
   throw usageError(`--wizard cannot be used with ${flags.join(', ')}`, 'omit one of them');
 }
 
 function refuse(
   options: Options,
-  foreign: readonly (keyof Options)[],
-  whose: string,
-  instead: string,
+  forbiddenOptions: readonly (keyof Options)[],
+  audience: string,
+  correctCommand: string,
 ): void {
-  const given = foreign.filter((name) => options[name] !== undefined);
-  if (given.length === 0) return;
-  const verb = given.length === 1 ? 'is' : 'are';
-  const words = given.map(
+  const offendingOptions = forbiddenOptions.filter((name) => options[name] !== undefined);
+  if (offendingOptions.length === 0) return;
+  const verb = offendingOptions.length === 1 ? 'is' : 'are';
+  const words = offendingOptions.map(
     (name) => flag(name) + (options[name] === true ? '' : `=${options[name]}`),
   );
   throw usageError(
-    `${given.map(flag).join(', ')} ${verb} for ${whose}`,
-    `${instead} ${words.join(' ')}`,
+    `${offendingOptions.map(flag).join(', ')} ${verb} for ${audience}`,
+    `${correctCommand} ${words.join(' ')}`,
   );
 }
 

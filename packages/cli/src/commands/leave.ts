@@ -30,18 +30,20 @@ export async function leaveCommand(context: Context): Promise<number> {
   if (options.force !== true && self !== null) {
     await requireUnwanted({ self, nodes }, machine.peers);
   }
-  // Two lost servers keep their old volume up for each other. With --force, the operator confirms the doubt.
-  const isDoubted =
+  // Two lost servers keep their old volume up for each other. If the agent has blocked Krill for that
+  // reason, --force confirms that the cluster has gone on without them.
+  const isPresumedOutlived =
     options.force === true && (await machine.local.read(paths.krillBlocked)) !== null;
-  const exit = await poolExit(machine, outlived ?? isDoubted);
+  const exit = await poolExit(machine, outlived ?? isPresumedOutlived);
   const hasBrick = !['absent', 'empty'].includes(await machine.storage.brickState());
   const steps = leaveSteps(machine, exit);
   // Repeats what is left to do, because --yes skips the question that mentions it.
-  const tellPool = (): void => (staysInPool(exit) ? log(`! ${exit.told}`) : undefined);
+  const warnIfStillInPool = (): void =>
+    staysInPool(exit) ? log(`! ${exit.explanation}`) : undefined;
   if (options.dryRun) {
     const plan = { version: 1, steps: steps.map(({ kind }) => ({ kind })) };
     print(plan, steps.map(({ what }) => `${what}\n`).join(''));
-    tellPool();
+    warnIfStillInPool();
     return exitCodes.ok;
   }
   await context.confirm(
@@ -60,11 +62,11 @@ export async function leaveCommand(context: Context): Promise<number> {
   }
   const left = 'This server belongs to no cluster any more.\n';
   print({ left: true }, hasBrick && !staysInPool(exit) ? `${left}${brickLeftNote}` : left);
-  tellPool();
+  warnIfStillInPool();
   return exitCodes.ok;
 }
 
-/** @throws UserError if another of the remembered nodes lists this one, or if none answers. */
+/** @throws UserError if another node in the stored settings lists this one, or if none answers. */
 export async function requireUnwanted(
   { self, nodes }: { readonly self: Ip; readonly nodes: readonly Ip[] },
   peers: Pick<PeerQueries, 'membership'>,
@@ -75,9 +77,9 @@ export async function requireUnwanted(
     const answer = await peers.membership(ip);
     return answer && isUnverified(answer) ? null : answer;
   });
-  const counting = others.filter((ip) => answers.get(ip)?.nodes.includes(self));
-  if (counting.length > 0) {
-    throw new UserError(`${counting.join(', ')} still have ${self} in their list of nodes`, {
+  const listers = others.filter((ip) => answers.get(ip)?.nodes.includes(self));
+  if (listers.length > 0) {
+    throw new UserError(`${listers.join(', ')} still have ${self} in their list of nodes`, {
       hint: 'run "krillmanager init" without this server in the list on a manager first. Only to dissolve the whole cluster, run "krillmanager backup", and then use --force',
     });
   }

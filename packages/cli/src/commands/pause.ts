@@ -33,7 +33,8 @@ export async function resumeCommand(context: Context): Promise<number> {
 }
 
 /**
- * It needs neither the volume nor a lock. One agent is enough, because the others learn it from that one.
+ * Sends a pause or resume order to all agents. This needs neither the volume nor a lock. One agent is
+ * enough, because agents pass the order on.
  * @returns 1 if a node will not follow it
  */
 async function sendOrder({ machine, log, print }: Context, durationMs: number | null) {
@@ -43,10 +44,10 @@ async function sendOrder({ machine, log, print }: Context, durationMs: number | 
     Promise.all(
       nodes.map(async (node) => ({
         node,
-        asked: await askAgentFor(machine, node, path, pauseAnswerSchema),
+        reply: await askAgentFor(machine, node, path, pauseAnswerSchema),
       })),
     );
-  const versions = (await askAll('/pause')).map(({ asked }) => asked.answer?.pause?.version ?? 0);
+  const versions = (await askAll('/pause')).map(({ reply }) => reply.answer?.pause?.version ?? 0);
   const atMs = machine.clock.now();
   const untilMs = durationMs === null ? null : atMs + durationMs;
   const order = {
@@ -56,26 +57,26 @@ async function sendOrder({ machine, log, print }: Context, durationMs: number | 
     login: await machine.login(),
   };
   const answers = await askAll(`/pause?${new URLSearchParams({ order: JSON.stringify(order) })}`);
-  if (answers.every(({ asked }) => asked.answer === null))
+  if (answers.every(({ reply }) => reply.answer === null))
     throw new UserError('no agent has taken the order: they do not answer, or are too old', {
       hint: 'see "systemctl status krillmanager-agent"',
     });
-  const results = answers.map(({ node, asked }) => ({ node, ...resultOf(asked, order) }));
+  const results = answers.map(({ node, reply }) => ({ node, ...resultOf(reply, order) }));
   for (const { node, problem } of results)
     if (problem) log(`! ${node ?? 'this server'}: ${problem}`);
   const ok = results.every(({ state, problem }) => problem === null || state === 'unreachable');
-  const where = `on ${results.filter(({ problem }) => problem === null).length} of ${nodes.length} nodes`;
+  const nodeCountText = `on ${results.filter(({ problem }) => problem === null).length} of ${nodes.length} nodes`;
   const text =
     untilMs === null
-      ? `Automatic actions are resumed ${where}.\n`
-      : `Automatic actions are paused ${where}, until ${timeText(untilMs)}.\nFailover, a present shut-out, a hold's deadlines and renewals go on.\n`;
+      ? `Automatic actions are resumed ${nodeCountText}.\n`
+      : `Automatic actions are paused ${nodeCountText}, until ${timeText(untilMs)}.\nFailover, a present shut-out, a hold's deadlines and renewals go on.\n`;
   print({ ok, pausedUntil: untilMs && new Date(untilMs).toISOString(), nodes: results }, text);
   return ok ? exitCodes.ok : exitCodes.failed;
 }
 
-function resultOf(asked: NodeAnswer<PauseAnswer>, { version, untilMs }: Pause) {
-  if (asked.answer === null) {
-    const { state, problem } = asked;
+function resultOf(reply: NodeAnswer<PauseAnswer>, { version, untilMs }: Pause) {
+  if (reply.answer === null) {
+    const { state, problem } = reply;
     if (state === 'unreachable')
       return { state, problem: `${problem}. It learns of this when it reaches another node` };
     return {
@@ -83,7 +84,7 @@ function resultOf(asked: NodeAnswer<PauseAnswer>, { version, untilMs }: Pause) {
       problem: untilMs === null ? null : `${problem}, and keeps acting. Upgrade that node`,
     };
   }
-  const { isOn, pause } = asked.answer;
+  const { isOn, pause } = reply.answer;
   const state = isOn ? 'paused' : 'active';
   if (pause?.version !== version)
     return { state, problem: 'it has a newer order: run this command again' };

@@ -11,7 +11,7 @@ const agentOf = (status: Partial<NodeStatus> | null) => ({
 test('a member probes the repository of its cluster', async () => {
   expect(await ownRepository(agentOf({ nodes, domains, mode: 'own' }))).toEqual({
     uri: 'https://rrdp.example/rrdp/notification.xml',
-    own: 'rsync://rsync.example',
+    rsyncServer: 'rsync://rsync.example',
     nodes,
   });
 });

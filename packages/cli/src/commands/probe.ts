@@ -30,7 +30,7 @@ export async function probeCommand(
   if (textfile !== undefined) requireTextfile(textfile);
   const {
     uri,
-    own,
+    rsyncServer,
     nodes,
     caFile: ownCaFile,
   } = url === undefined ? await ownRepository(machine.agents) : { ...elsewhere, uri: url };
@@ -41,7 +41,7 @@ export async function probeCommand(
   const slow =
     textfile ?? setTimeout(log, slowMs, 'waiting for slow addresses, for 30 s at most …');
   const serviceAddresses = machine.network.serviceAddresses();
-  const result = await probe({ uri, rsync: rsync ?? own, nodes, serviceAddresses, trust });
+  const result = await probe({ uri, rsync: rsync ?? rsyncServer, nodes, serviceAddresses, trust });
   clearTimeout(slow);
   if (textfile === undefined) print(result, probeText(result));
   else await writeTextfile(textfile, await probeMetrics(result));
@@ -53,13 +53,13 @@ const example = 'krillmanager probe https://rrdp.example.net/rrdp/notification.x
 interface Repository {
   readonly uri: string;
   /** The rsync server; undefined if only the repository names it. */
-  readonly own: string | undefined;
+  readonly rsyncServer: string | undefined;
   readonly nodes: readonly Ip[];
-  /** A file with the authority of its certificate, if only the cluster knows it. */
+  /** A file with the TLS CA of the repository's certificate, if that CA is private. */
   readonly caFile?: string;
 }
 
-const elsewhere = { own: undefined, nodes: [], caFile: undefined };
+const elsewhere = { rsyncServer: undefined, nodes: [], caFile: undefined };
 
 /** @throws UserError (usage) if this server is no member, or its cluster publishes nothing */
 export async function ownRepository(agents: Pick<Agents, 'status'>): Promise<Repository> {
@@ -73,7 +73,7 @@ export async function ownRepository(agents: Pick<Agents, 'status'>): Promise<Rep
   const { domains, uris = usualSettings.uris } = own;
   return {
     uri: notificationUri({ domains, uris }),
-    own: `rsync://${domains.rsync}`,
+    rsyncServer: `rsync://${domains.rsync}`,
     nodes: own.nodes,
     ...(own.privateTls && { caFile: `${paths.serving}/tls/authority.pem` }),
   };

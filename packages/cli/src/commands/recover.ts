@@ -8,7 +8,7 @@ import {
 } from '@krillmanager/plan';
 import {
   findSurvivors,
-  recordBegun,
+  recordRecovery,
   type Survivors,
   survivingSettings,
 } from '../recover/find-survivors.ts';
@@ -27,13 +27,16 @@ export async function recoverCommand(context: Context): Promise<number> {
   const survivors = await findSurvivors(machine, machine.agents, machine.network.reaches);
   await awaitSwarm(context, survivors);
   const { living, lost, reinstalled, epoch } = survivors;
-  const act = confirmationFor(survivors, (await machine.glusterd.volumes()).includes(volumeName));
-  if (options.dryRun) for (const line of [`${act.what}:`, ...act.warnings]) log(line);
-  let { isBegun } = survivors;
+  const question = confirmationFor(
+    survivors,
+    (await machine.glusterd.volumes()).includes(volumeName),
+  );
+  if (options.dryRun) for (const line of [`${question.what}:`, ...question.warnings]) log(line);
+  let { isResumed } = survivors;
   const scope = recovery({ ...survivors, isLastBrick: options.lastCopy === true });
   const check: CommandScope['check'] = (observed, desired) => {
-    const faults = scope.check(observed, desired);
-    return faults.length > 0 || isBegun ? faults : checkRecoveryNeeded(observed, desired);
+    const findings = scope.check(observed, desired);
+    return findings.length > 0 || isResumed ? findings : checkRecoveryNeeded(observed, desired);
   };
   const outcome = { nodes: living, lost, reinstalled, epoch };
   return changeCluster(context, {
@@ -43,9 +46,9 @@ export async function recoverCommand(context: Context): Promise<number> {
     planFields: outcome,
     confirm: async () => {
       if (survivors.isConfirmed) return;
-      await context.confirm(act);
-      await recordBegun(machine.local, survivors);
-      isBegun = true;
+      await context.confirm(question);
+      await recordRecovery(machine.local, survivors);
+      isResumed = true;
     },
     isConfirmed: (step) => 'node' in step && lost.includes(step.node),
     finish: async (_desired, steps) => {
@@ -55,7 +58,7 @@ export async function recoverCommand(context: Context): Promise<number> {
   });
 }
 
-const settledMs = 60_000;
+const electionTimeoutMs = 60_000;
 
 /**
  * Docker needs a while to elect a leader, or to notice that a majority of the managers is lost.
@@ -63,26 +66,26 @@ const settledMs = 60_000;
  */
 async function awaitSwarm(
   { machine: { swarm, clock, agents }, log }: Context,
-  { living, nodes, settings, isBegun }: Survivors,
+  { living, nodes, settings, isResumed }: Survivors,
 ): Promise<void> {
-  if (isBegun) return;
+  if (isResumed) return;
   log('Asking Docker whether the Swarm has a leader …');
   const answers = await statusOfAll(living, agents);
   // During an election, a manager's Docker may not tell its role.
   const managers = living.filter((ip) => answers.get(ip)?.swarm !== 'worker');
   const isMajority = managers.length * 2 > managerCountFor(settings, nodes.length);
   const isSettled = async (): Promise<boolean> => {
-    const { manager, problem } = await swarm.membership(settledMs);
+    const { manager, problem } = await swarm.membership(electionTimeoutMs);
     return !manager || (problem === null) === isMajority;
   };
-  await waitAWhile(isSettled, { clock, timeoutMs: settledMs });
+  await waitAWhile(isSettled, { clock, timeoutMs: electionTimeoutMs });
 }
 
 async function survivingCluster({ machine }: Context, survivors: Survivors): Promise<Desired> {
   const { self } = survivors;
-  const wanted = survivingSettings(survivors);
+  const remainingSettings = survivingSettings(survivors);
   const release = await machine.release();
-  return desiredCluster(wanted, release, { self, slaveTimeoutSeconds: joinSeconds });
+  return desiredCluster(remainingSettings, release, { self, slaveTimeoutSeconds: joinSeconds });
 }
 
 function confirmationFor({ living, lost, reinstalled }: Survivors, hasVolume: boolean): SevereAct {

@@ -7,7 +7,7 @@ import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
 import { currentCluster } from '../run/current-cluster.ts';
 
-const keepsPostdated =
+const postdatedWarning =
   'This Krill keeps objects that it has signed with a clock that was ahead. If "krillmanager audit" finds one, roll the key of its CA.';
 
 /** Makes relying parties and parents accept Krill's data, after the servers or their clock went back. */
@@ -24,12 +24,12 @@ export async function reissueCommand(context: Context): Promise<number> {
       : ['a new RRDP session begins, so all relying parties fetch the snapshot']),
     ...describeOthers({ ...others, children: [], publishers: [] }, []),
   ];
-  const toTell = describeOthers({ ...others, withParents: [] }, []).map(
+  const reminders = describeOthers({ ...others, withParents: [] }, []).map(
     (line) => `After a revert, ${line}.`,
   );
   if (options.dryRun && !options.json)
-    machine.stdout.write(`${[...warnings, ...toTell].join('\n')}\n`);
-  let before: Manifests = new Map();
+    machine.stdout.write(`${[...warnings, ...reminders].join('\n')}\n`);
+  let formerManifests: Manifests = new Map();
   return changeCluster(context, {
     name: 'reissue',
     scope: reissueOnly(randomUUID(), others.withParents),
@@ -37,22 +37,22 @@ export async function reissueCommand(context: Context): Promise<number> {
     planFields: { others },
     confirm: async () => {
       await context.confirm({ what: 'Reissuing all manifests', warnings, word: 'reissue' });
-      before = await machine.manifests();
+      formerManifests = await machine.manifests();
     },
     isConfirmed: () => true,
     finish: async (_desired, steps) => {
-      const cas = await countReissued(before, machine);
-      const hasNoCa = krill.mode === 'repository' && before.size === 0;
-      const done = hasNoCa
+      const cas = await countReissued(formerManifests, machine);
+      const hasNoCa = krill.mode === 'repository' && formerManifests.size === 0;
+      const headline = hasNoCa
         ? 'A new RRDP session has begun. Only the publishers can reissue their manifests.'
         : `Reissued the manifests of ${count(cas.reissued, 'CA')}.`;
-      const goesOn = `Krill goes on with ${cas.left} more, and "krillmanager status" counts them.`;
+      const remainderLine = `Krill goes on with ${cas.left} more, and "krillmanager status" counts them.`;
       const { replacesPostdated } = capabilitiesOf((await machine.release()).krillPatches);
       const lines = [
-        done,
-        ...(cas.left > 0 ? [goesOn] : []),
-        ...(replacesPostdated || hasNoCa ? [] : [keepsPostdated]),
-        ...toTell,
+        headline,
+        ...(cas.left > 0 ? [remainderLine] : []),
+        ...(replacesPostdated || hasNoCa ? [] : [postdatedWarning]),
+        ...reminders,
       ];
       print({ event: 'finished', ok: true, steps, others, cas }, `${lines.join('\n')}\n`);
     },

@@ -9,11 +9,11 @@ import { confirmReplacing } from '../run/confirm-replacing.ts';
 import type { Context } from '../run/context.ts';
 
 /** Collects what support needs to know. It works on any server, also if nothing answers. */
-export async function reportCommand(context: Context, given?: string): Promise<number> {
+export async function reportCommand(context: Context, destination?: string): Promise<number> {
   const { machine, log, print } = context;
   machine.requireRoot('krillmanager report');
   const name = `report-${hostname()}-${timeInName(new Date())}`;
-  const { file } = await archiveFile(given, `${name}.tar.gz`);
+  const { file } = await archiveFile(destination, `${name}.tar.gz`);
   await confirmReplacing(file, context);
   const parts = machine.role === 'mirror' ? mirrorsReportParts : reportParts;
   log(`Collecting ${parts.length} parts …`);

@@ -9,7 +9,7 @@ import type { Context } from '../run/context.ts';
 export async function restoreCommand(context: Context, file?: string): Promise<number> {
   context.machine.requireRoot('krillmanager restore');
   if (file === undefined) throw usageError('a file is missing', 'krillmanager restore FILE');
-  return withTicker(context, (ticking) => restoreOrTry(ticking, file));
+  return withTicker(context, (tickerContext) => restoreOrTry(tickerContext, file));
 }
 
 async function restoreOrTry(context: Context, file: string): Promise<number> {

@@ -20,7 +20,7 @@ export const startCommand = (context: Context): Promise<number> =>
     name: 'start',
     change: ({ stopped: _, ...settings }) => settings,
     services: serviceNames,
-    done: 'Started.',
+    successText: 'Started.',
   });
 
 /** Stops Krill and refuses clients on every node, also after a reboot, until `start`. */
@@ -29,7 +29,7 @@ export const stopCommand = (context: Context): Promise<number> =>
     name: 'stop',
     change: (settings) => ({ ...settings, stopped: true }),
     services: serviceNames,
-    done: 'Stopped.',
+    successText: 'Stopped.',
     // A mirror stops only itself.
     ...(context.machine.role === 'member' && { confirm: () => countDown(context, stopWarning) }),
   });
@@ -49,14 +49,14 @@ export function restartCommand(context: Context, name?: string): Promise<number>
   }
   return changeServices(context, {
     name: 'restart',
-    change: (settings) => restarted(settings, services),
+    change: (settings) => requestRestart(settings, services),
     services,
-    done: 'Restarted.',
+    successText: 'Restarted.',
   });
 }
 
-function restarted(settings: ClusterSettings, wanted: readonly ServiceName[]): ClusterSettings {
-  if (!settings.stopped) return withRestarted(settings, wanted);
+function requestRestart(settings: ClusterSettings, names: readonly ServiceName[]): ClusterSettings {
+  if (!settings.stopped) return withRestarted(settings, names);
   throw new UserError('the cluster is stopped', { hint: 'run "krillmanager start"' });
 }
 
@@ -65,15 +65,16 @@ interface Change {
   readonly change: (settings: ClusterSettings) => ClusterSettings;
   /** The other services do not change. */
   readonly services: readonly ServiceName[];
-  readonly done: string;
+  readonly successText: string;
   readonly confirm?: () => Promise<void>;
 }
 
-const changeServices = (context: Context, { change, services, done, ...command }: Change) =>
+const changeServices = (context: Context, { change, services, successText, ...command }: Change) =>
   changeCluster(context, {
     ...command,
     scope: servicesOnly({ krill: services.includes('krill') }),
     mirrorScope: mirrorOnly,
     desired: () => currentCluster(context.machine, change),
-    finish: (_desired, steps) => context.print({ event: 'finished', ok: true, steps }, `${done}\n`),
+    finish: (_desired, steps) =>
+      context.print({ event: 'finished', ok: true, steps }, `${successText}\n`),
   });

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { type Agents, type NodeStatus, parseIp } from '@krillmanager/core';
 import { contextHere } from '../testing/this-machine.ts';
-import { forPeople, forPrograms, statusEvery, type Words } from './status.ts';
+import { forPeople, forPrograms, type StatusFormat, statusEvery } from './status.ts';
 
 const own = {
   ip: parseIp('10.0.0.1'),
@@ -14,7 +14,7 @@ const own = {
 };
 
 /** The output of three refreshes. The agent does not answer the second one. */
-async function watched(words: Words): Promise<readonly string[]> {
+async function watched(words: StatusFormat): Promise<readonly string[]> {
   const answers = [own, null, own];
   const agents = {
     status: async () => answers.shift() as unknown as NodeStatus,
@@ -41,7 +41,7 @@ async function watched(words: Words): Promise<readonly string[]> {
 }
 
 test('--watch repeats the status, and continues if the agent does not answer for a moment', async () => {
-  const show: Words['show'] = ({ nodes }) => `${nodes.length} node`;
+  const show: StatusFormat['show'] = ({ nodes }) => `${nodes.length} node`;
   expect(await watched({ ...forPeople, show })).toEqual([
     '1 node',
     '✗ the agent of this server does not answer',

@@ -12,13 +12,13 @@ const watchEveryMs = 2000;
 const clearScreen = '\u001b[H\u001b[2J';
 
 /** How to print a status and a failure, for people or for programs. */
-export interface Words {
+export interface StatusFormat {
   readonly show: (status: ClusterStatus) => string;
   readonly fail: (error: unknown) => string;
 }
 
-export const forPeople: Words = { show: statusText, fail: errorText };
-export const forPrograms: Words = {
+export const forPeople: StatusFormat = { show: statusText, fail: errorText };
+export const forPrograms: StatusFormat = {
   show: (status) => `${JSON.stringify(status)}\n`,
   fail: errorJson,
 };
@@ -30,9 +30,9 @@ export async function statusCommand({
 }: Context): Promise<number> {
   const { show, fail } = json === true ? forPrograms : forPeople;
   if (watch === true) {
-    const before = machine.stdout.isTTY && json !== true ? clearScreen : '';
+    const prefix = machine.stdout.isTTY && json !== true ? clearScreen : '';
     for await (const text of statusEvery(machine, { show, fail })) {
-      machine.stdout.write(`${before}${text}`);
+      machine.stdout.write(`${prefix}${text}`);
     }
   }
   const status = await statusNow(machine);
@@ -43,7 +43,7 @@ export async function statusCommand({
 /** Yields the status again and again, also if the agent does not answer for a while. */
 export async function* statusEvery(
   machine: CommandMachine,
-  { show, fail }: Words,
+  { show, fail }: StatusFormat,
 ): AsyncIterable<string> {
   for (;;) {
     yield await statusNow(machine).then(show, fail);
@@ -53,7 +53,7 @@ export async function* statusEvery(
 
 async function statusNow(machine: CommandMachine): Promise<ClusterStatus> {
   const { agents, network } = machine;
-  const [found, configuration, release] = await Promise.all([
+  const [baseStatus, configuration, release] = await Promise.all([
     ownStatus(agents).then(
       (own) => clusterStatus(own, agents, network.resolve),
       (error: unknown) => explainSilentAgent(error, machine.server),
@@ -61,7 +61,7 @@ async function statusNow(machine: CommandMachine): Promise<ClusterStatus> {
     configurationDrift(machine),
     machine.release().catch(() => null),
   ]);
-  const notes = [...found.notes, ...noteOldImages(release?.refreshed, machine.clock.now())];
-  const status = { ...found, notes };
+  const notes = [...baseStatus.notes, ...noteOldImages(release?.refreshed, machine.clock.now())];
+  const status = { ...baseStatus, notes };
   return configuration === null ? status : { ...status, configuration };
 }

@@ -143,7 +143,7 @@ async function warnOfUnknownCas({ machine, log }: Context, { cas = [] }: Rights)
     log(`! Krill has no CA named ${ca} yet; "krillc list" shows the CAs`);
 }
 
-/** A Krill that refused its users would not start again. So a second one tries them first. */
+/** A Krill that refused its users would not start again. So a second, offline Krill tries them first. */
 async function tryUser({ machine, log }: Context, logins: Logins, name: string, rights: Rights) {
   const { settings, keys, stored } = logins;
   if (machine.stderr.isTTY) log('Checking that Krill accepts this user …');
@@ -182,7 +182,7 @@ interface UserChange {
   readonly done: string;
 }
 
-/** Krill reads its users only at its start. Its supervisor then ends outdated logins. */
+/** Krill reads its users only at its start. The supervisor then ends outdated logins. */
 function storeUser(
   context: Context,
   name: string,

@@ -18,11 +18,11 @@ export const readAppliedText = async (
 
 /**
  * The applied configuration as a file for people.
- * @param kept the file that was last applied. Flags, variables, `--slave-ips` or an older release
- *   may have changed the settings since, so only its comments and its own keys count.
+ * @param lastAppliedFile the file that was last applied. Flags, variables, `--slave-ips` or an older
+ * release may have changed the settings since, so only its comments and its own keys count.
  */
-export function appliedText(settings: ClusterSettings, kept: string | null): string {
-  const file = kept === null ? null : parseIfValid(kept);
+export function appliedText(settings: ClusterSettings, lastAppliedFile: string | null): string {
+  const file = lastAppliedFile === null ? null : parseIfValid(lastAppliedFile);
   const { nodes, krill } = file ?? {};
   const token = krill?.adminTokenFile;
   const defaults = {
@@ -30,7 +30,7 @@ export function appliedText(settings: ClusterSettings, kept: string | null): str
     krill: { ...settings.krill, ...(token && { adminTokenFile: token }) },
     ...(nodes && { nodes: isSame(nodes, settings.nodes) ? nodes : settings.nodes }),
   };
-  return configurationText(parseConfiguration({ file: null, defaults }), file && kept);
+  return configurationText(parseConfiguration({ file: null, defaults }), file && lastAppliedFile);
 }
 
 const isSame = (some: readonly Ip[], others: readonly Ip[]): boolean =>

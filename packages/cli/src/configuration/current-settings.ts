@@ -16,14 +16,14 @@ export type SettingsSources = Pick<Machine, 'mount' | 'files' | 'local'>;
 
 /**
  * The settings that were last applied. They come from the volume, because another manager may have
- * changed them a moment ago. If the volume cannot be read, they come from this server's own copy.
- * They can change at any time unless the caller holds the lock. Null: it is in no cluster.
+ * changed them a moment ago. If the volume cannot be read, they come from this server's own copy. They
+ * can change at any time unless the caller holds the lock. Null: this server is in no cluster.
  */
 export async function currentSettings({ mount, files, local }: SettingsSources) {
-  const { settings: remembered } = await localStore(local).load();
+  const { settings: localSettings } = await localStore(local).load();
   const { mounted, answering } = await mount.state();
   const readable = mounted && answering;
-  const settings = (readable ? await readSettings(files) : null) ?? remembered;
+  const settings = (readable ? await readSettings(files) : null) ?? localSettings;
   return { settings, readable };
 }
 
@@ -32,7 +32,7 @@ export const newestSettings = async (machine: SettingsSources): Promise<ClusterS
   (await currentSettings(machine).catch(() => localStore(machine.local).load())).settings;
 
 /**
- * The present settings, for a command that changes them.
+ * The current settings, for a command that changes them.
  * @throws UserError if this server does not know them
  */
 export async function settingsToChange(machine: SettingsSources): Promise<ClusterSettings> {
@@ -55,8 +55,9 @@ export async function refusePermanentChanges(
   const { settings, readable } = await currentSettings(machine);
   if (!readable) return;
   const krill = { state: await readKrillState(machine) };
-  const faults = checkPermanent({ settings, krill }, wanted);
-  if (faults.length > 0) throw new NodeErrors('the cluster cannot take this configuration', faults);
+  const findings = checkPermanent({ settings, krill }, wanted);
+  if (findings.length > 0)
+    throw new NodeErrors('the cluster cannot take this configuration', findings);
 }
 
 /** @throws UserError if this member has lost its address. A plan would take it for another server */
@@ -66,6 +67,6 @@ export async function requireOwnAddress({
   addresses,
 }: Pick<Machine, 'role' | 'local' | 'addresses'>): Promise<void> {
   const { settings } = await localStore(local).load();
-  const lost = role === 'member' && addressFault(settings?.nodes ?? [], addresses());
-  if (lost) throw new UserError(lost.what, { hint: lost.todo });
+  const lostAddressFault = role === 'member' && addressFault(settings?.nodes ?? [], addresses());
+  if (lostAddressFault) throw new UserError(lostAddressFault.what, { hint: lostAddressFault.todo });
 }

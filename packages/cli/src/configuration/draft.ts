@@ -8,7 +8,7 @@ import {
 } from '@krillmanager/core';
 import { runCommand } from '@krillmanager/host';
 
-/** A configuration that takes the place of this server's file. */
+/** A configuration that replaces this server's file. */
 export interface Draft extends NamedText {
   /**
    * The applied configuration that the draft changes, if it may come from another server. The
@@ -27,7 +27,8 @@ export interface Draft extends NamedText {
 }
 
 /**
- * Writes a configuration file, all of it or nothing. Another file of this name is kept.
+ * Writes a configuration file, all of it or nothing. An existing file with other content is kept under
+ * a dated name.
  * @returns the name of the kept file; null if there was none, or the same
  */
 export async function saveConfiguration(
@@ -37,10 +38,10 @@ export async function saveConfiguration(
   const current = await files.read(name, 'base64');
   if (current === Buffer.from(text).toString('base64')) return null;
   const stamp = new Date().toISOString().replaceAll(/[-:]|\..*/g, '');
-  const kept = `${name}.${stamp}`;
-  if (current !== null) await files.write(kept, current, rootOnly, 'base64');
+  const backupName = `${name}.${stamp}`;
+  if (current !== null) await files.write(backupName, current, rootOnly, 'base64');
   await files.write(name, text, readableToAll);
-  return current === null ? null : kept;
+  return current === null ? null : backupName;
 }
 
 /** How a text differs from a file, as `diff -u` shows it. */

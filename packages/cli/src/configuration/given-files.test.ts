@@ -156,11 +156,11 @@ test("a backup's copies stand in for files that are not written yet", async () =
     await readFile(at('good.key'), 'utf8'),
   ];
   const texts = { 'new.pem': chain, 'new.key': key, eab: 'aGVsbG8' };
-  const standIns = new Map(
+  const draftFiles = new Map(
     Object.entries(texts).map(([name, text]) => [at(name), new Secret(text)]),
   );
   const own = configuration('new.pem', 'new.key');
-  expect((await readGivenFiles(own, { standIns })).certificate?.certificate).toBe(chain);
+  expect((await readGivenFiles(own, { draftFiles })).certificate?.certificate).toBe(chain);
   const files = { authority: at('new.pem'), eabKeyId: 'a', eabKeyFile: at('eab') };
   const tls = {
     mode: 'acme',
@@ -168,6 +168,6 @@ test("a backup's copies stand in for files that are not written yet", async () =
     directory: 'https://acme.lab/',
     ...files,
   } as const;
-  const { acmeFiles } = await readGivenFiles({ ...own, tls }, { standIns });
+  const { acmeFiles } = await readGivenFiles({ ...own, tls }, { draftFiles });
   expect(acmeFiles).toEqual({ authority: chain, eabKey: 'aGVsbG8' });
 });

@@ -19,15 +19,15 @@ export interface GivenFiles {
   readonly acmeFiles?: AcmeFiles;
 }
 
-const shortestToken = 16;
+const minTokenLength = 16;
 
 /** The texts of files that are not written yet, by their paths. */
-type StandIns = ReadonlyMap<string, Secret>;
+type DraftFiles = ReadonlyMap<string, Secret>;
 
-export const withStandIns =
-  (standIns: StandIns, read: typeof readGivenFile): typeof readGivenFile =>
+export const withDraftFiles =
+  (draftFiles: DraftFiles, read: typeof readGivenFile): typeof readGivenFile =>
   async (key, file) =>
-    standIns.get(file)?.reveal() ?? read(key, file);
+    draftFiles.get(file)?.reveal() ?? read(key, file);
 
 /**
  * Reads the files that the configuration names.
@@ -38,39 +38,39 @@ export async function readGivenFiles(
   {
     pair = true,
     token = true,
-    standIns = new Map(),
-  }: { readonly pair?: boolean; readonly token?: boolean; readonly standIns?: StandIns } = {},
+    draftFiles = new Map(),
+  }: { readonly pair?: boolean; readonly token?: boolean; readonly draftFiles?: DraftFiles } = {},
 ): Promise<GivenFiles> {
   const names = [...new Set(Object.values(domains))];
   const file = token ? krill.adminTokenFile : undefined;
-  const given = await allOrFaults<GivenFiles>([
+  const parts = await allOrFaults<GivenFiles>([
     ...(file === undefined ? [] : [tokenIn(file).then((adminToken) => ({ adminToken }))]),
-    ...(tls.mode === 'own' && pair ? [pairOf(tls, names, standIns)] : []),
-    ...(tls.mode === 'acme' && pair ? [acmeFilesOf(tls, standIns)] : []),
+    ...(tls.mode === 'own' && pair ? [pairOf(tls, names, draftFiles)] : []),
+    ...(tls.mode === 'acme' && pair ? [acmeFilesOf(tls, draftFiles)] : []),
     ...(publication.mode === 'mirror' ? [originAuthorities(publication).then(() => ({}))] : []),
   ]);
-  return Object.assign({}, ...given);
+  return Object.assign({}, ...parts);
 }
 
 async function pairOf(
   files: PairFiles,
   names: readonly string[],
-  standIns: StandIns,
+  draftFiles: DraftFiles,
 ): Promise<GivenFiles> {
   const served = await readFile(`${paths.serving}/tls/server.pem`, 'utf8').catch(() => '');
   return {
-    certificate: await readPair(files, names, served, withStandIns(standIns, readGivenFile)),
+    certificate: await readPair(files, names, served, withDraftFiles(draftFiles, readGivenFile)),
   };
 }
 
 async function acmeFilesOf(
   tls: Extract<TlsSettings, { mode: 'acme' }>,
-  standIns: StandIns,
+  draftFiles: DraftFiles,
 ): Promise<GivenFiles> {
-  const read = withStandIns(standIns, readGivenFile);
+  const read = withDraftFiles(draftFiles, readGivenFile);
   const [tlsCa = null, eabKey = null] = await allOrFaults([
-    tls.authority === undefined ? none : readCertificates('tls.authority', tls.authority, read),
-    tls.eabKeyFile === undefined ? none : accountBinding(tls.eabKeyFile, standIns),
+    tls.authority === undefined ? noFile : readCertificates('tls.authority', tls.authority, read),
+    tls.eabKeyFile === undefined ? noFile : accountBinding(tls.eabKeyFile, draftFiles),
   ]);
   return { acmeFiles: { authority: tlsCa, eabKey } };
 }
@@ -78,10 +78,10 @@ async function acmeFilesOf(
 export const originAuthorities = ({ originAuthority }: { readonly originAuthority: string }) =>
   readCertificates('publication.originAuthority', originAuthority);
 
-const none = Promise.resolve(null);
+const noFile = Promise.resolve(null);
 
-async function accountBinding(file: string, standIns: StandIns): Promise<string> {
-  const text = (await withStandIns(standIns, readSecretFile)('tls.eabKeyFile', file)).trim();
+async function accountBinding(file: string, draftFiles: DraftFiles): Promise<string> {
+  const text = (await withDraftFiles(draftFiles, readSecretFile)('tls.eabKeyFile', file)).trim();
   if (/^[\w-]+=*$/.test(text)) return text;
   throw usageError(
     `tls.eabKeyFile: ${file} holds no HMAC key in base64url`,
@@ -91,11 +91,11 @@ async function accountBinding(file: string, standIns: StandIns): Promise<string>
 
 async function tokenIn(file: string): Promise<Secret> {
   const text = (await readSecretFile('krill.adminTokenFile', file)).trim();
-  if (/^[\x21-\x7e]+$/.test(text) && text.length >= shortestToken && !/["\\]/.test(text)) {
+  if (/^[\x21-\x7e]+$/.test(text) && text.length >= minTokenLength && !/["\\]/.test(text)) {
     return new Secret(text);
   }
   throw usageError(
     `krill.adminTokenFile: ${file} holds no token`,
-    `write one line of ${shortestToken} printable characters or more, without space, " and \\: openssl rand -hex 32 > ${file}`,
+    `write one line of ${minTokenLength} printable characters or more, without space, " and \\: openssl rand -hex 32 > ${file}`,
   );
 }

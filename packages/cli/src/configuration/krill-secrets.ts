@@ -5,8 +5,8 @@ import type { CommandMachine } from '../run/machine.ts';
 
 /**
  * Reads `krill.secretsFile`. The file may lie on another server, because the volume has its copy.
- * @param present the applied settings
- * @returns the secrets unless that copy stays, and whether they differ from it
+ * @param current the applied settings
+ * @returns the file's secrets if it is on this server, and whether they differ from the volume's copy
  * @throws UserError (usage)
  */
 export async function readKrillSecrets(
@@ -15,13 +15,13 @@ export async function readKrillSecrets(
   { files, readSecretFile }: Pick<CommandMachine, 'files' | 'readSecretFile'>,
 ): Promise<{ readonly krillSecrets?: Secret; readonly isNew: boolean }> {
   if (file === undefined) return { isNew: false };
-  const copy = current && (await files.read(onVolume.krillSecrets).catch(() => undefined));
+  const storedText = current && (await files.read(onVolume.krillSecrets).catch(() => undefined));
   const text = await readSecretFile('krill.secretsFile', file).catch((error: Error) => {
     const isElsewhere = errorCode(error.cause) === 'ENOENT' && current?.secretsFile === file;
-    if (isElsewhere && copy !== null) return null;
+    if (isElsewhere && storedText !== null) return null;
     throw error;
   });
   if (text === null) return { isNew: false };
   parseKrillSecrets(text, file);
-  return { krillSecrets: new Secret(text), isNew: text !== copy };
+  return { krillSecrets: new Secret(text), isNew: text !== storedText };
 }

@@ -22,7 +22,7 @@ export interface Surroundings {
   readonly hostName: (() => Promise<string>) | null;
   /** The applied settings if a cluster exists. They apply if there is no file. */
   readonly currentSettings?: () => Promise<ClusterSettings | null>;
-  /** A text that takes the place of the file. */
+  /** A text that replaces the file. */
   readonly draft?: NamedText;
   /** All nodes, if --slave-ips is given. */
   readonly nodes?: readonly Ip[];
@@ -84,7 +84,7 @@ async function publicName(hostName: () => Promise<string>): Promise<string> {
   const output = name === '' ? 'has no answer' : `is "${name}", which is not a public name`;
   throw usageError(
     `\`hostname -f\` ${output}`,
-    `add --wizard to be asked for the names, or write ${paths.configuration}; ${smallestOne}`,
+    `add --wizard to be asked for the names, or write ${paths.configuration}; ${minimalConfiguration}`,
   );
 }
 
@@ -102,7 +102,7 @@ const flagsOf = (options: Options, { nodes }: Surroundings): Flags => [
   ...(nodes === undefined ? [] : [{ path: ['nodes'], value: nodes, from: '--slave-ips' }]),
 ];
 
-const smallestOne = [
+const minimalConfiguration = [
   'the smallest that is valid:',
   '',
   'domains: rpki.example.net',
@@ -115,7 +115,7 @@ export const noConfiguration = (name: string = paths.configuration): UserError =
   usageError(
     `there is no configuration ${name}`,
     [
-      `write it; ${smallestOne}`,
+      `write it; ${minimalConfiguration}`,
       '',
       'or let "krillmanager init --wizard" ask for everything',
       "or give --private --yes, to use this server's name and certificates from the cluster's own TLS CA",
@@ -155,7 +155,7 @@ export const surroundingsOf = ({
  * Endings of names that are valid in one network only. They are reserved (RFC 2606, 6761, 6762,
  * 8375; ICANN for "internal"), never delegated, or assigned by routers and cloud providers.
  */
-const internalEnds = [
+const internalSuffixes = [
   'arpa corp example fritz.box home internal internal.cloudapp.net intra intranet invalid',
   'lab lan local localdomain localhost private test',
 ].flatMap((names) => names.split(' '));
@@ -164,7 +164,7 @@ const internalEnds = [
 export function isPublicName(name: string): boolean {
   const labels = name.toLowerCase().replace(/\.$/, '').split('.');
   const isIp = /^\d+$/.test(labels.at(-1) ?? '');
-  const isWhole = labels.length > 1 && labels[0] !== 'localhost' && !labels.includes('');
-  const ends = labels.map((_label, at) => labels.slice(at).join('.'));
-  return isWhole && !isIp && !ends.some((end) => internalEnds.includes(end));
+  const isQualified = labels.length > 1 && labels[0] !== 'localhost' && !labels.includes('');
+  const suffixes = labels.map((_label, at) => labels.slice(at).join('.'));
+  return isQualified && !isIp && !suffixes.some((suffix) => internalSuffixes.includes(suffix));
 }

@@ -14,7 +14,7 @@ import {
 import type { Machine } from '@krillmanager/machine/machine';
 import type { Context } from '../run/context.ts';
 import type { Draft } from './draft.ts';
-import { readGivenFiles, withStandIns } from './given-files.ts';
+import { readGivenFiles, withDraftFiles } from './given-files.ts';
 import { readKrillSecrets } from './krill-secrets.ts';
 import { noConfiguration, readConfiguration, surroundingsOf } from './read-configuration.ts';
 
@@ -29,39 +29,43 @@ export async function requestedSettings(
   listed: readonly Ip[] | null,
   draft?: Draft,
 ) {
-  const found = await readConfiguration(options, {
+  const source = await readConfiguration(options, {
     ...surroundingsOf(machine),
     currentSettings: async () => current,
     ...(listed && { nodes: listed }),
     ...(draft && { draft }),
   });
-  if (found === null) throw noConfiguration();
-  const { configuration, text, ownName } = found;
+  if (source === null) throw noConfiguration();
+  const { configuration, text, ownName } = source;
   if (ownName !== undefined && !options.yes && !options.dryRun) throw unconfirmedName(ownName);
   if (configuration.publication.mode === 'caching') throw noClusterCaches();
   const services = serviceSettings(configuration);
   // The volume has the certificate and its key, while the original files may lie on another node.
   // The pair is read again if the domains changed, because it may not be valid for them.
   const applied = draft?.applied;
-  const kept =
+  const keepsTls =
     (text === null || applied !== undefined) &&
     current !== null &&
     isSameJson(configuration.tls, current.tls) &&
     isSameJson(services.domains, current.domains);
   const hasToken =
     applied !== undefined && applied.krill.adminTokenFile === configuration.krill.adminTokenFile;
-  const standIns = draft?.files ?? new Map();
-  const given = await readGivenFiles(configuration, { pair: !kept, token: !hasToken, standIns });
-  const reader = { ...machine, readSecretFile: withStandIns(standIns, machine.readSecretFile) };
+  const draftFiles = draft?.files ?? new Map();
+  const givenFiles = await readGivenFiles(configuration, {
+    pair: !keepsTls,
+    token: !hasToken,
+    draftFiles,
+  });
+  const reader = { ...machine, readSecretFile: withDraftFiles(draftFiles, machine.readSecretFile) };
   const { isNew, ...secrets } = await readKrillSecrets(services.krill, current?.krill, reader);
   // Krill reads its token and its secrets only at its start.
   const restarts =
-    current && (isNew || (await getsOtherToken(given.adminToken, machine)))
+    current && (isNew || (await getsOtherToken(givenFiles.adminToken, machine)))
       ? withRestarted(current, ['krill']).restarts
       : current?.restarts;
   return {
-    services: kept ? { ...services, tls: current.tls } : services,
-    given: { ...given, ...secrets },
+    services: keepsTls ? { ...services, tls: current.tls } : services,
+    given: { ...givenFiles, ...secrets },
     restarts,
     text,
     nodes: configuration.nodes ?? null,
@@ -85,13 +89,13 @@ const noClusterCaches = (): UserError =>
 
 /** Also true if an initialised Krill has lost its token, because `init` creates a new one. */
 export async function getsOtherToken(
-  given: Secret | undefined,
+  givenFiles: Secret | undefined,
   { files }: Pick<Machine, 'files'>,
 ): Promise<boolean> {
   try {
     const inUse = (await files.read(onVolume.krillToken))?.trim();
     if (!inUse) return (await files.read(onVolume.krillSentinel)) !== null;
-    return given !== undefined && inUse !== given.reveal();
+    return givenFiles !== undefined && inUse !== givenFiles.reveal();
   } catch {
     return false;
   }

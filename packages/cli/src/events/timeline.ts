@@ -42,23 +42,23 @@ export function timeline(
 ) {
   const keyOf = ({ node, id, atMs }: ClusterEvent): string => `${node} ${id} ${atMs}`;
   const archivedKeys = new Set(archived.map(keyOf));
-  const unshown = [...archived];
+  const pendingArchived = [...archived];
   const lastIds = new Map<Ip | null, number>();
   const nameFailover = failoverNamer();
 
   const readPage = async (node: Ip | null): Promise<EventPage> => {
     const afterId = lastIds.get(node) ?? 0;
-    const asked = await askAgentFor(
+    const reply = await askAgentFor(
       machine,
       node,
       `/events?sinceMs=${sinceMs}&afterId=${afterId}`,
       eventPageSchema,
     );
-    if (asked.answer !== null) return asked.answer;
+    if (reply.answer !== null) return reply.answer;
     const isHere = node === null || machine.addresses().includes(node);
-    const saved =
+    const localPage =
       isHere && (await eventLog(machine.local, machine.clock).read({ sinceMs, afterId }));
-    return { events: [], hasMore: false, ...saved, problem: asked.problem };
+    return { events: [], hasMore: false, ...localPage, problem: reply.problem };
   };
 
   const readNode = async (node: Ip | null) => {
@@ -80,7 +80,7 @@ export function timeline(
       events: results
         .flatMap(({ events }) => events)
         .filter((event) => !archivedKeys.has(keyOf(event)))
-        .concat(unshown.splice(0))
+        .concat(pendingArchived.splice(0))
         .toSorted((a, b) => a.atMs - b.atMs)
         .flatMap(nameFailover),
       problems: results.flatMap(({ node, problem }) => (problem ? [{ node, problem }] : [])),
@@ -88,15 +88,15 @@ export function timeline(
   };
 }
 
-/** A node knows only that Krill starts there. It tells that again after each failed health check. */
+/** A node knows only that Krill starts there. The node reports that again after each failed health check. */
 function failoverNamer() {
   let lastStart: ClusterEvent | null = null;
   return (event: ClusterEvent): readonly ClusterEvent[] => {
-    const former = lastStart;
-    if (event.code !== 'krill-start' || event.atMs < (former?.atMs ?? 0)) return [event];
+    const previousStart = lastStart;
+    if (event.code !== 'krill-start' || event.atMs < (previousStart?.atMs ?? 0)) return [event];
     lastStart = event;
-    if (former === null) return [event];
-    if (former.node === event.node) return former.atMs === event.atMs ? [] : [event];
-    return [{ ...event, text: `${event.text}: a failover from ${former.node}` }];
+    if (previousStart === null) return [event];
+    if (previousStart.node === event.node) return previousStart.atMs === event.atMs ? [] : [event];
+    return [{ ...event, text: `${event.text}: a failover from ${previousStart.node}` }];
   };
 }

@@ -23,20 +23,20 @@ interface DraftOptions extends Pick<Draft, 'applied' | 'awaitsData' | 'files'> {
 export async function applyDraft(
   context: Context,
   draft: NamedText,
-  { file, ...more }: DraftOptions,
+  { file, ...extras }: DraftOptions,
 ): Promise<number | null> {
   const { machine, options, log } = context;
   let isAccepted = false;
-  const isEdit = more.applied !== undefined;
+  const isEdit = extras.applied !== undefined;
   const save = async (): Promise<void> => {
-    for (const [path, text] of more.files ?? [])
+    for (const [path, text] of extras.files ?? [])
       await machine.local.write(path, text.reveal(), rootOnly);
-    const kept =
+    const backupName =
       file === null ? null : await saveConfiguration(machine.local, { ...draft, name: file });
-    if (kept !== null) log(`The previous file is kept as ${kept}`);
+    if (backupName !== null) log(`The previous file is kept as ${backupName}`);
   };
   const accept = async (isPlanned: boolean): Promise<void> => {
-    if (!isAccepted) await requireGoOn(isPlanned, options);
+    if (!isAccepted) await confirmPlan(isPlanned, options);
     if (isEdit ? !isPlanned : !isAccepted) await save();
     isAccepted = true;
     stopListening();
@@ -44,15 +44,15 @@ export async function applyDraft(
   const { promise: interrupted, reject } = Promise.withResolvers<never>();
   const stopListening = onFirst('SIGINT', () => reject(new Stopped()));
   try {
-    return await Promise.race([initMaster(context, { ...draft, ...more, accept }), interrupted]);
+    return await Promise.race([initMaster(context, { ...draft, ...extras, accept }), interrupted]);
   } catch (error) {
     if (error instanceof WentBack) return null;
     if (isAccepted && isEdit && (await isApplied(draft, context))) await save();
     const canChange = error instanceof UserError && !(error instanceof Stopped) && isTerminal();
     if (isAccepted || !canChange) throw error;
     log(errorText(error));
-    const isAgain = await wantsRetry(error);
-    return isAgain ? applyDraft(context, draft, { file, ...more }) : null;
+    const shouldRetry = await wantsRetry(error);
+    return shouldRetry ? applyDraft(context, draft, { file, ...extras }) : null;
   } finally {
     stopListening();
   }
@@ -84,7 +84,7 @@ async function wantsRetry({ exitCode }: UserError): Promise<boolean> {
 }
 
 /** @throws WentBack if the operator wants to change something; UserError if it cannot ask */
-async function requireGoOn(isPlanned: boolean, { yes, input }: Options): Promise<void> {
+async function confirmPlan(isPlanned: boolean, { yes, input }: Options): Promise<void> {
   if (yes) return;
   if (input === false || !isTerminal()) {
     throw new UserError('the plan needs a confirmation', {

@@ -35,7 +35,7 @@ export async function awaitRepository(
   }
 }
 
-/** An agent looks at the volume every 10 s. */
+/** An agent polls the volume every 10 s. */
 const certificateTimeoutMs = 60_000;
 
 /** Waits until the nodes present the certificate that is on the volume. `status` names the others. */

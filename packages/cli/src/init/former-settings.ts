@@ -12,10 +12,10 @@ import type { Context } from '../run/context.ts';
 import { currentCluster } from '../run/current-cluster.ts';
 
 /**
- * If Krill does not start with new settings, it gets those with which it worked before.
+ * If Krill does not start with new settings, this rolls back to the settings with which Krill last worked.
  * @throws in any case: the error, or one that says what was done
  */
-export async function bringFormerBack(
+export async function rollBackKrillSettings(
   context: Context,
   error: unknown,
   { name, remedy }: { readonly name: string; readonly remedy: string },
@@ -31,8 +31,8 @@ export async function bringFormerBack(
     scope: servicesOnly({ krill: true }),
     desired: async () => ({
       // If only the secrets differ, nothing else would start Krill again.
-      ...(await currentCluster(machine, (now) =>
-        withRestarted({ ...now, ...settings }, ['krill']),
+      ...(await currentCluster(machine, (current) =>
+        withRestarted({ ...current, ...settings }, ['krill']),
       )),
       ...(secrets !== null && { krillSecrets: new Secret(secrets) }),
     }),

@@ -36,7 +36,7 @@ import type { Context } from '../run/context.ts';
 import { desiredCluster } from '../run/desired-cluster.ts';
 import { knownJoinSecrets, requireSecretSource } from '../run/join-secrets.ts';
 import { awaitCertificate, awaitRepository } from './await-clients.ts';
-import { bringFormerBack } from './former-settings.ts';
+import { rollBackKrillSettings } from './former-settings.ts';
 import { mirrorFiles, mirrorSummary, requireSameKind } from './mirror.ts';
 import {
   clusterNodes,
@@ -63,7 +63,7 @@ export async function initMaster(context: Context, given?: Draft): Promise<numbe
   const draft = isUsual ? await newerThanFile(context) : given;
   let certificateProblem: string | null = null;
   const warn = onChange(log);
-  let tried: Promise<void> | undefined;
+  let originCheck: Promise<void> | undefined;
   return changeCluster(context, {
     name: 'init',
     scope: withFinish(everything),
@@ -71,8 +71,8 @@ export async function initMaster(context: Context, given?: Draft): Promise<numbe
     desired: async () => {
       const requested = await requestedCluster(context, draft);
       warn(requested.warnings.map((each) => `! ${each}`).join('\n') || undefined);
-      tried ??= tryOrigins(context, requested.desired.settings);
-      await tried;
+      originCheck ??= tryOrigins(context, requested.desired.settings);
+      await originCheck;
       return requested.desired;
     },
     before: async (desired, observe) => {
@@ -99,7 +99,7 @@ export async function initMaster(context: Context, given?: Draft): Promise<numbe
       if (!draft?.awaitsData) await printWhenServed(inRole, desired, steps, certificateProblem);
     },
   }).catch((error: unknown) =>
-    bringFormerBack(context, error, {
+    rollBackKrillSettings(context, error, {
       name: 'init',
       remedy: given?.applied
         ? 'correct the settings, and run the command again'
@@ -121,8 +121,8 @@ async function warnOfSlowHeal({ machine, log }: Context, { settings, volume }: D
 /** Before the first change, so that the operator can still choose other servers. */
 async function logLatency({ machine, log }: Context, { self, nodes }: Desired): Promise<void> {
   const others = nodes.filter((ip) => ip !== self);
-  const far = describeDistance(await answersOf(others, machine.network.roundTrip));
-  if (far !== null) log(`! ${far}`);
+  const latencyWarning = describeDistance(await answersOf(others, machine.network.roundTrip));
+  if (latencyWarning !== null) log(`! ${latencyWarning}`);
 }
 
 /** An agent starts a glusterd that has failed, and writes its peer files anew if they are damaged. */
@@ -131,21 +131,21 @@ async function awaitGlusterd(
   nodes: readonly Ip[],
 ) {
   const peers = await pool.peers().catch(() => null);
-  const away = nodes.filter(
+  const absentIps = nodes.filter(
     (ip) => peers === null || (isPooled(peers, ip) && !isMember(peers, ip)),
   );
-  const tell = onChange(log);
+  const logProgress = onChange(log);
   const areStarted = async (): Promise<boolean> => {
-    const facts = await Promise.all(away.map((ip) => agents.facts(ip)));
-    const starting = away.filter((_ip, at) => facts[at]?.glusterStarts);
+    const facts = await Promise.all(absentIps.map((ip) => agents.facts(ip)));
+    const starting = absentIps.filter((_ip, at) => facts[at]?.glusterStarts);
     if (starting.length > 0)
-      tell(`Waiting for the agent on ${starting.join(', ')} to start glusterd …`);
+      logProgress(`Waiting for the agent on ${starting.join(', ')} to start glusterd …`);
     return starting.length === 0;
   };
   await waitAWhile(areStarted, { clock, timeoutMs: timeoutsMs.peerJoin });
 }
 
-/** A node that took itself for removed returns as soon as the other agents tell it otherwise. */
+/** A node that took itself for removed returns as soon as the other agents report that it is still a member. */
 async function awaitReturns(
   { machine: { agents, clock, pool }, log }: Context,
   nodes: readonly Ip[],
@@ -155,10 +155,12 @@ async function awaitReturns(
     nodes.filter((ip) => isMember(peers, ip)),
     agents.plainFacts,
   );
-  const away = [...claims].flatMap(([ip, { unverified }]) => (unverified.outlived ? [ip] : []));
-  if (away.length === 0) return;
-  log(`Waiting for ${away.join(', ')} to return to the cluster …`);
-  const areBack = async () => (await statusOfAll(away, agents)).size === away.length;
+  const absentIps = [...claims].flatMap(([ip, { unverified }]) =>
+    unverified.outlived ? [ip] : [],
+  );
+  if (absentIps.length === 0) return;
+  log(`Waiting for ${absentIps.join(', ')} to return to the cluster …`);
+  const areBack = async () => (await statusOfAll(absentIps, agents)).size === absentIps.length;
   await waitAWhile(areBack, { clock, timeoutMs: timeoutsMs.peerJoin });
 }
 
@@ -198,24 +200,24 @@ async function requestedCluster(context: Context, draft?: Draft) {
   const { settings: current } = await currentSettings(machine);
   const { slaveIps, advertise } = options;
   const addresses = machine.addresses();
-  const told = slaveIps === undefined ? null : parseSlaveIps(slaveIps, addresses);
-  const known = current?.nodes ?? [];
+  const slavesFromOption = slaveIps === undefined ? null : parseSlaveIps(slaveIps, addresses);
+  const currentNodes = current?.nodes ?? [];
   const serviceAddresses = machine.network.serviceAddresses();
-  refuseServiceAddress([advertise ?? [], told ?? []].flat(), serviceAddresses);
+  refuseServiceAddress([advertise ?? [], slavesFromOption ?? []].flat(), serviceAddresses);
   // If this server has several addresses, the kernel may choose another one than the cluster uses.
   const selfFor = (others: readonly Ip[], named: readonly Ip[] = []): Promise<Ip> =>
     ownClusterAddress(
-      advertise ?? ownListed([named, known], addresses),
+      advertise ?? ownListed([named, currentNodes], addresses),
       others.find((ip) => !addresses.includes(ip)),
       addresses,
       machine.network,
     );
-  const listed = told && [await selfFor(told), ...told];
-  const requested = await requestedSettings(context, current, listed, draft);
+  const listedNodes = slavesFromOption && [await selfFor(slavesFromOption), ...slavesFromOption];
+  const requested = await requestedSettings(context, current, listedNodes, draft);
   const { services, given, restarts, text } = requested;
   refuseServiceAddress(requested.nodes ?? [], serviceAddresses);
   const slaves = otherNodes(requested.nodes, addresses);
-  const self = await selfFor(slaves ?? known, requested.nodes ?? []);
+  const self = await selfFor(slaves ?? currentNodes, requested.nodes ?? []);
   const nodes = clusterNodes(self, slaves, current?.nodes ?? null);
   requireSameKind(services, current, nodes.length, machine);
   requireOneFamily(nodes);
@@ -237,20 +239,20 @@ async function requestedCluster(context: Context, draft?: Draft) {
     ...(restarts && { restarts }),
     ...(version !== undefined && { defaultsVersion: version }),
   };
-  const more = {
+  const extraInputs = {
     ...given,
     ...(text !== null && { configuration: new Secret(text) }),
     ...(draft?.applied && { replaces: serviceSettings(draft.applied) }),
   };
-  const desired = desiredCluster(settings, release, { self, slaveTimeoutSeconds, ...more });
+  const desired = desiredCluster(settings, release, { self, slaveTimeoutSeconds, ...extraInputs });
   // The settings of a backup were applied in its cluster, and must not stop its restore.
   const applied = draft?.awaitsData ? settings : current;
   const risks = await refuseNewRisks(desired, applied, machine.files);
   // A variable may have replaced the remote of a backup, so that one is read from the draft.
-  const former = draft?.awaitsData ? parseConfiguration({ file: draft }) : current;
+  const formerSettings = draft?.awaitsData ? parseConfiguration({ file: draft }) : current;
   const uploads = await refuseNewCleartext(
     services.backup.remote,
-    former?.backup.remote,
+    formerSettings?.backup.remote,
     machine.offSite,
   );
   const logins = {

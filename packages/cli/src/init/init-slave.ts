@@ -59,7 +59,7 @@ export async function initSlave(context: Context): Promise<number> {
     { initialized: true, ...(joinSecret && { joinSecret }) },
     `Slave initialized\n${joinSecret ? `Join secret: ${joinSecret}\n` : ''}`,
   );
-  const advice = isReturning ? returning : joinSecret && pasting;
+  const advice = isReturning ? returnWarning : joinSecret && pasteHint;
   if (advice && !options.json) log(advice);
   return finish(context, terms);
 }
@@ -90,11 +90,11 @@ async function prepareEnrolment(
     return null;
   }
   const formerTerms = await readTerms(local);
-  const generated =
+  const generatedSecret =
     (formerTerms?.isGenerated && formerTerms.secret) ||
     new Secret(randomToken().reveal().slice(0, generatedLength));
-  await writeTerms(local, { master, secret: generated, isGenerated: true });
-  return generated;
+  await writeTerms(local, { master, secret: generatedSecret, isGenerated: true });
+  return generatedSecret;
 }
 
 const waitingSteps = [
@@ -103,13 +103,13 @@ const waitingSteps = [
   ['agent.enable', `start ${agentUnit}`],
 ] as const;
 
-const pasting = 'Paste it when "krillmanager init" on the master asks for it.';
+const pasteHint = 'Paste it when "krillmanager init" on the master asks for it.';
 
 const returnSteps = [
   ['cluster.return', 'return to the former cluster, if it still lists this server'],
 ] as const;
 
-const returning =
+const returnWarning =
   '! It returns to its former cluster, if that still lists it. To add it as a new server, run "krillmanager leave" first.';
 
 const termsOf = async ({
@@ -174,16 +174,16 @@ async function differencesOf(
   nodes: readonly Ip[],
   { local, addresses }: Context['machine'],
 ): Promise<readonly string[]> {
-  const joined = await readTerms(local);
+  const joinTerms = await readTerms(local);
   const others = nodes.filter((ip) => !addresses().includes(ip));
   const differences: string[] = [];
   // Otherwise a server that has formed a cluster by mistake would seem to wait for a master.
-  if (joined === null && others[0] !== nodes[0])
+  if (joinTerms === null && others[0] !== nodes[0])
     differences.push('it is its master, and never ran with --slave');
   if (master !== null && !others.includes(master))
     differences.push(`--master=${master} is none of its other nodes`);
-  if (secret !== null && secret.reveal() !== joined?.secret?.reveal()) {
-    const how = joined?.secret ? 'with another secret than that of' : 'without';
+  if (secret !== null && secret.reveal() !== joinTerms?.secret?.reveal()) {
+    const how = joinTerms?.secret ? 'with another secret than that of' : 'without';
     differences.push(`it has joined ${how} --join-secret-file`);
   }
   return differences;

@@ -11,29 +11,29 @@ import {
 } from '@krillmanager/core';
 import type { CommandMachine } from '../run/machine.ts';
 
-/** @throws UserError (usage) with every fault of the list. */
+/** @throws UserError (usage) with every problem of the list. */
 export function parseSlaveIps(text: string, own: readonly Ip[]): readonly Ip[] {
   // An empty text is refused: it may come from a variable that a script forgot to set.
   if (text === 'none') return [];
   const words = wordsOfList(text);
   // Parsed before they are compared, because an address can be written in several ways.
   const ips = words.filter(isIp).map(parseIp);
-  const twice = ips.filter((ip, at) => ips.indexOf(ip) !== at);
-  const faults = [
-    ...new Set(words.flatMap(addressFault)),
-    ...new Set(twice.map((ip) => `"${ip}" appears twice`)),
+  const duplicates = ips.filter((ip, at) => ips.indexOf(ip) !== at);
+  const problems = [
+    ...new Set(words.flatMap(addressProblems)),
+    ...new Set(duplicates.map((ip) => `"${ip}" appears twice`)),
     ...new Set(ips.filter((ip) => own.includes(ip)).map((ip) => `${ip} is this server itself`)),
   ];
-  if (faults.length > 0) {
+  if (problems.length > 0) {
     throw usageError(
-      `--slave-ips: ${faults.join('; ')}`,
+      `--slave-ips: ${problems.join('; ')}`,
       'list the other nodes only, by their addresses: --slave-ips=10.0.0.2,10.0.0.3; for one server, --slave-ips=none',
     );
   }
   return ips;
 }
 
-function addressFault(word: string): readonly string[] {
+function addressProblems(word: string): readonly string[] {
   if (word === '') return ['an address is empty'];
   if (!isIp(word)) return [`"${word}" is not an address`];
   return isNodeAddress(word) ? [] : [`"${word}" is not the address of a server`];
@@ -55,8 +55,8 @@ export function otherNodes(
 }
 
 /**
- * The nodes that the cluster should have. If they are the present nodes, their order stays the
- * same. So `init` on another manager changes nothing.
+ * The nodes that the cluster should have. If they are the current nodes, their order stays the same. So
+ * `init` on another manager changes nothing.
  */
 export function clusterNodes(
   self: Ip,
@@ -65,16 +65,17 @@ export function clusterNodes(
 ): readonly Ip[] {
   if (slaves === null) return current ?? [self];
   const wanted = [self, ...slaves];
-  const same = current?.length === wanted.length && current.every((ip) => wanted.includes(ip));
-  return same ? current : wanted;
+  const isUnchanged =
+    current?.length === wanted.length && current.every((ip) => wanted.includes(ip));
+  return isUnchanged ? current : wanted;
 }
 
 /** @throws UserError (usage) for two address families: GlusterFS reaches its peers over one. */
 export function requireOneFamily(nodes: readonly Ip[]): void {
   if (new Set(nodes.map(familyOf)).size <= 1) return;
-  const odd = nodes.filter((ip) => familyOf(ip) !== familyOf(nodes[0] ?? ip));
+  const otherFamily = nodes.filter((ip) => familyOf(ip) !== familyOf(nodes[0] ?? ip));
   throw usageError(
-    `some nodes have IPv4 addresses and some IPv6: ${nodes[0]} and ${odd.join(', ')}`,
+    `some nodes have IPv4 addresses and some IPv6: ${nodes[0]} and ${otherFamily.join(', ')}`,
     'give all of them IPv4 addresses, or all of them IPv6 addresses; clients can use both in either case',
   );
 }
@@ -112,14 +113,14 @@ const insteadOfTwo = ([first, ...others]: readonly Ip[]): string =>
  * but nothing is sent.
  */
 export async function ownClusterAddress(
-  told: string | undefined,
+  advertised: string | undefined,
   slave: Ip | undefined,
   addresses: readonly Ip[],
   { addressTowards }: Pick<CommandMachine['network'], 'addressTowards'>,
 ): Promise<Ip> {
-  if (told !== undefined) {
-    if (isIp(told) && addresses.includes(parseIp(told))) return parseIp(told);
-    throw noAddress(`--advertise=${told} is not an address of this server`, addresses);
+  if (advertised !== undefined) {
+    if (isIp(advertised) && addresses.includes(parseIp(advertised))) return parseIp(advertised);
+    throw noAddress(`--advertise=${advertised} is not an address of this server`, addresses);
   }
   const [first] = addresses;
   const ip = slave === undefined ? first : await addressTowards(slave);

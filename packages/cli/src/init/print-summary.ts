@@ -23,7 +23,7 @@ interface Summary extends SetupProgress {
   readonly requests: Requests | null;
 }
 
-const alone =
+const singleNodeWarning =
   '  While this server is down, nothing is served.\n  "krillmanager --slave-ips=… init" adds others.';
 
 export function summaryText(summary: Summary): string {
@@ -35,20 +35,20 @@ export function summaryText(summary: Summary): string {
     done === 0
       ? 'Nothing to do: the cluster is as wanted.'
       : `Cluster of ${count(nodes.length, 'node')} is ready.`,
-    ...(nodes.length === 1 ? [alone] : []),
+    ...(nodes.length === 1 ? [singleNodeWarning] : []),
     ...(settings.stopped ? ['  It is stopped: "krillmanager start" starts it.'] : []),
     ...(settings.drained ?? []).map(
       (ip) => `  ${ip} is still drained: "krillmanager undrain ${ip}" puts it back into service.`,
     ),
     ...addresses(settings),
     '  look    krillmanager status',
-    ...next(summary),
+    ...nextStepLines(summary),
     '',
   ].join('\n');
 }
 
 /** The same steps as in `status`, with the text of the requests. */
-function next(summary: Summary): readonly string[] {
+function nextStepLines(summary: Summary): readonly string[] {
   const { ca, requests } = summary;
   const texts = new Map([
     [childRequestFile, requests?.child],
@@ -94,7 +94,7 @@ export async function readRequests(files: VolumeFiles): Promise<Requests | null>
 
 const waitOptions = { timeoutMs: 10_000, everyMs: 500 };
 
-/** A Krill that has just started reports it after a moment. */
+/** A Krill that has just started reports its setup progress after a moment. */
 export async function readSetupProgress(
   { settings: { krill, stopped }, nodes }: Summary['desired'],
   { agents, clock }: Pick<Ports, 'agents' | 'clock'>,

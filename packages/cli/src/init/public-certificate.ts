@@ -3,11 +3,11 @@ import type { Machine } from '@krillmanager/machine/machine';
 import { NotReady } from '@krillmanager/tls/acme/order-certificate';
 import type { Obtained } from '@krillmanager/tls/acme/public-certificate';
 
-const takesMs = 300_000;
+const orderTimeoutMs = 300_000;
 /** NGINX loads its new configuration a moment after a change. */
-const readyMs = 60_000;
+const nginxReadyTimeoutMs = 60_000;
 
-interface Wish {
+interface OrderRequest {
   readonly force?: boolean;
   readonly log: (line: string) => void;
 }
@@ -17,28 +17,33 @@ type AcmeMachine = Pick<Machine, 'clock'> & {
 };
 
 /**
- * Gets a certificate from the public authority now. If an agent is at it already, this waits for it.
+ * Gets a certificate from the ACME server now. If an agent is ordering one already, this waits for that
+ * order.
  * @throws UserError that says why there is none
  */
-export async function getPublicCertificate(machine: AcmeMachine, request: Wish): Promise<Obtained> {
+export async function getPublicCertificate(
+  machine: AcmeMachine,
+  request: OrderRequest,
+): Promise<Obtained> {
   const { clock } = machine;
   const startedMs = clock.now();
-  let end: Obtained = 'busy';
+  let outcome: Obtained = 'busy';
   const attempt = async (): Promise<boolean> => {
     try {
-      end = await machine.tls.obtainCertificate({ ...request, atOnce: true });
+      outcome = await machine.tls.obtainCertificate({ ...request, atOnce: true });
     } catch (error) {
-      if (!(error instanceof NotReady) || clock.now() - startedMs > readyMs) throw error;
+      if (!(error instanceof NotReady) || clock.now() - startedMs > nginxReadyTimeoutMs)
+        throw error;
       return false;
     }
-    return end !== 'busy';
+    return outcome !== 'busy';
   };
   await until(attempt, {
     clock,
-    timeoutMs: takesMs,
+    timeoutMs: orderTimeoutMs,
     everyMs: 2000,
     what: 'the agent that orders a certificate',
     hint: 'see "krillmanager status"',
   });
-  return end;
+  return outcome;
 }

@@ -12,7 +12,7 @@ import type { Context } from '../run/context.ts';
 /**
  * Reads the origins' notification as the mirror's krillsync will. A mirror goes on serving its old
  * content, so nothing else in `init` would show a wrong origin.
- * @throws UserError if no origin gives it. With the settings in use it only warns: a mirror that is
+ * @throws UserError if no origin gives it. With unchanged settings this only warns: a mirror that is
  * cut off may need a repair.
  */
 export async function tryOrigins({ machine, log }: Context, settings: ClusterSettings) {

@@ -17,18 +17,18 @@ type Probe = (ip: Ip) => Promise<boolean>;
 async function requireJoinable(
   silent: readonly Ip[],
   reaches: Probe,
-  foreign: Probe,
+  isInOtherCluster: Probe,
 ): Promise<void> {
-  const gone = await filterNodes(silent, async (ip) => !(await reaches(ip)));
-  if (gone.length > 0) {
-    const what = `${gone.join(', ')} cannot be reached: port ${agentPort} does not answer`;
+  const unreachable = await filterNodes(silent, async (ip) => !(await reaches(ip)));
+  if (unreachable.length > 0) {
+    const what = `${unreachable.join(', ')} cannot be reached: port ${agentPort} does not answer`;
     throw new UserError(what, {
       hint: 'see whether the address is right, the server is up, "open-cluster-ports" was run there, and no other firewall closes that port',
     });
   }
-  const refusing = await filterNodes(silent, foreign);
-  if (refusing.length === 0) return;
-  throw new UserError(`in another cluster: ${refusing.join(', ')}`, {
+  const foreignNodes = await filterNodes(silent, isInOtherCluster);
+  if (foreignNodes.length === 0) return;
+  throw new UserError(`in another cluster: ${foreignNodes.join(', ')}`, {
     hint: inOtherClusterHint,
   });
 }
@@ -42,7 +42,7 @@ function refuseLossy(self: Ip, lossy: readonly Ip[]): void {
   );
 }
 
-export interface Waiting {
+export interface SlaveWaitPorts {
   readonly log: (line: string) => void;
   /** Called once before the wait starts. @throws if the wait would be useless */
   readonly before: () => Promise<void>;
@@ -58,7 +58,7 @@ export interface Waiting {
 export async function waitForSlaves(
   { self, nodes, slaveTimeoutSeconds }: Pick<Desired, 'self' | 'nodes' | 'slaveTimeoutSeconds'>,
   { agents, clock, pool }: Pick<Ports, 'agents' | 'clock' | 'pool'>,
-  { log, before, requireSecrets, reaches, isForeign, losesLargePackets }: Waiting,
+  { log, before, requireSecrets, reaches, isForeign, losesLargePackets }: SlaveWaitPorts,
 ): Promise<void> {
   // Only glusterd knows which nodes are new. If it does not answer, preflight reports this together
   // with all other findings.
@@ -66,24 +66,24 @@ export async function waitForSlaves(
   if (peers === null) return;
   const isStranger = (ip: Ip): boolean => !peers.some((peer) => isPeer(peer, ip));
   const strangers = nodes.filter((ip) => ip !== self && isStranger(ip));
-  const tell = onChange(log);
+  const logProgress = onChange(log);
   let lossy: readonly Ip[] = [];
-  const silent = async (): Promise<readonly Ip[]> => {
+  const findSilent = async (): Promise<readonly Ip[]> => {
     lossy = await filterNodes(strangers, losesLargePackets);
     refuseLossy(self, lossy);
     return filterNodes(strangers, async (ip) => (await agents.plainFacts(ip)) === null);
   };
-  const first = await silent();
-  if (first.length === 0) return;
+  const initiallySilent = await findSilent();
+  if (initiallySilent.length === 0) return;
   await before();
-  await requireJoinable(first, (ip) => reaches(ip, agentPort), isForeign);
+  await requireJoinable(initiallySilent, (ip) => reaches(ip, agentPort), isForeign);
   requireSecrets(strangers);
   let missing: readonly Ip[] = [];
   await until(
     async () => {
-      missing = await silent();
+      missing = await findSilent();
       if (missing.length > 0) {
-        tell(`Waiting for ${missing.join(', ')}: run "krillmanager --slave=1 init" there`);
+        logProgress(`Waiting for ${missing.join(', ')}: run "krillmanager --slave=1 init" there`);
       }
       return missing.length === 0;
     },

@@ -46,7 +46,7 @@ async function ask(path: string, found: readonly (Ip | null)[], body = 'a ROA') 
     token: 't',
     author: 'zoë',
     tlsCa,
-    againMs: 1,
+    retryDelayMs: 1,
     port,
   });
   try {

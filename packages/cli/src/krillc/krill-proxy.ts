@@ -19,17 +19,17 @@ import { annotationHeaders } from '@krillmanager/krill-api';
 
 interface KrillProxyOptions {
   readonly socket: string;
-  /** The node on which Krill runs. It waits while Krill moves. Null: Krill runs on no node. */
+  /** The node on which Krill runs. Waits during a failover. Null: Krill runs on no node. */
   readonly find: () => Promise<Ip | null>;
   /** Called when Krill's node takes no connection. */
   readonly onWait?: () => void;
   readonly token: string;
   /** The person whom Krill's history names for each change. */
   readonly author?: string;
-  /** PEM of the authority that signed Krill's certificate. */
+  /** PEM of the TLS CA that signed Krill's certificate. */
   readonly tlsCa: string;
   /** Milliseconds before a request without a connection is sent again. 1 s by default. */
-  readonly againMs?: number;
+  readonly retryDelayMs?: number;
   readonly port?: number;
   /** Why a request must not reach Krill; null if it may. */
   readonly whyRefused?: (path: string, body: Buffer) => string | null;
@@ -91,7 +91,7 @@ async function forward(
       if (!(error instanceof NotSent)) throw new Error(`${failure}. ${unknownOutcome}`);
       if (attempt >= maxAttempts) throw new Error(failure);
       options.onWait?.();
-      await pause(options.againMs ?? 1000);
+      await pause(options.retryDelayMs ?? 1000);
     }
   }
 }
@@ -165,7 +165,7 @@ interface KrillSearch {
   readonly waitSeconds?: number;
 }
 
-/** The node on which Krill runs. Waits while Krill moves; null if that takes too long. */
+/** The node on which Krill runs. Waits during a failover; null if that takes too long. */
 export async function krillNode(
   nodes: readonly Ip[],
   { agents, clock, stopped, waitSeconds = 0 }: KrillSearch,

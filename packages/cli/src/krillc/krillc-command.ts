@@ -87,7 +87,7 @@ export async function krillcCommand(context: Context, ...argv: readonly string[]
       stdout: (chunk) => writeText(machine.stdout, chunk),
       stderr: (chunk) => writeText(machine.stderr, chunk),
     });
-    if (code === killedCode) log(killed);
+    if (code === killedCode) log(killedMessage);
     const [file, ...otherFiles] = files;
     if (
       code !== 0 &&
@@ -109,7 +109,7 @@ export async function krillcCommand(context: Context, ...argv: readonly string[]
 const memoryMiB = 256;
 /** 128 + SIGKILL. Docker has removed the container by then, so it cannot be asked for the cause. */
 const killedCode = 137;
-const killed = `✗ krillc was killed, most likely because Krill's answer does not fit into its ${memoryMiB} MiB
+const killedMessage = `✗ krillc was killed, most likely because Krill's answer does not fit into its ${memoryMiB} MiB
   for the ROAs of a large CA, use "krillmanager roas export"`;
 
 /** Krill answers "Ok" to a change that relying parties do not get. */

@@ -8,7 +8,7 @@ test.each([
 ])('a server that %s', (_what, hasBrick) => {
   const { warnings } = confirmationFor(
     parseIp('10.0.0.4'),
-    { leaves: true, told: 'it leaves the pool' },
+    { leaves: true, explanation: 'it leaves the pool' },
     hasBrick,
   );
   expect(warnings.some((line) => line.includes(paths.brick))).toBe(hasBrick);

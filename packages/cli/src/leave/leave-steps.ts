@@ -34,14 +34,15 @@ export interface LeaveStep {
 /** The steps that take this server out of its cluster, in their order. Each can be repeated. */
 export function leaveSteps(machine: LeavingMachine, exit: PoolExit): readonly LeaveStep[] {
   const { units, containers, swarm, mount, glusterd, names } = machine;
-  const unname = 'remove the names of the nodes from /etc/hosts';
+  const removeNames = 'remove the names of the nodes from /etc/hosts';
   const what = 'leave the storage pool: glusterd forgets its peers, its volumes and its identity';
   const stop = [
     { kind: 'agent.disable', what: 'stop the agent', run: () => units.disable(agentUnit) },
     { kind: 'serving.remove', what: 'stop serving', run: () => removeAll(containers) },
   ];
-  const last = { kind: 'cluster.forget', run: () => forget(machine) };
-  if (machine.role === 'mirror') return [...stop, { ...last, what: "delete the mirror's files" }];
+  const lastStep = { kind: 'cluster.forget', run: () => forget(machine) };
+  if (machine.role === 'mirror')
+    return [...stop, { ...lastStep, what: "delete the mirror's files" }];
   return [
     ...stop,
     { kind: 'swarm.leave', what: 'leave the Swarm', run: () => swarm.leave() },
@@ -50,8 +51,8 @@ export function leaveSteps(machine: LeavingMachine, exit: PoolExit): readonly Le
     // The pool uses these names for a server that stays in it, also to remove it.
     ...(staysInPool(exit)
       ? []
-      : [{ kind: 'names.assign', what: unname, run: () => names.assign([]) }]),
-    { ...last, what: 'forget the cluster' },
+      : [{ kind: 'names.assign', what: removeNames, run: () => names.assign([]) }]),
+    { ...lastStep, what: 'forget the cluster' },
   ];
 }
 
@@ -71,24 +72,25 @@ export interface PoolExit {
   /** This server removes itself from its storage pool. */
   readonly leaves: boolean;
   /** What this means, or why the server stays and what to do. Null if it is in no pool. */
-  readonly told: string | null;
+  readonly explanation: string | null;
 }
 
-export const staysInPool = ({ leaves, told }: PoolExit): boolean => !leaves && told !== null;
+export const staysInPool = ({ leaves, explanation }: PoolExit): boolean =>
+  !leaves && explanation !== null;
 
-const stays = (told: string): PoolExit => ({ leaves: false, told });
+const stays = (explanation: string): PoolExit => ({ leaves: false, explanation });
 
 /**
- * Decides whether this server can remove itself from its storage pool. It stays if it has a copy of
- * a volume that is in use, because `init` has to remove that copy. It also stays if it has data of
- * a volume that is not ours.
+ * Decides whether this server can remove itself from its storage pool. It stays if it has a brick of a
+ * volume that is in use, because `init` has to remove that brick. It also stays if it has data of a
+ * volume that is not ours.
  * @param isOutlived the cluster went on without this server, so its volume is not in use any more
  */
 export async function poolExit(
   { pool, glusterd }: Pick<Machine, 'pool' | 'glusterd'>,
   isOutlived = false,
 ): Promise<PoolExit> {
-  if (!(await glusterd.isPooled())) return { leaves: false, told: null };
+  if (!(await glusterd.isPooled())) return { leaves: false, explanation: null };
   const peers = await pool.peers().catch(() => null);
   if (peers === null) {
     return stays(
@@ -97,24 +99,24 @@ export async function poolExit(
   }
   const others = peers.map(({ hosts }) => hosts[0]).join(', ');
   const volumes = await Promise.all((await glusterd.volumes()).map((name) => pool.volume(name)));
-  const held = volumes.flatMap((volume) =>
+  const volumesWithBrick = volumes.flatMap((volume) =>
     volume?.bricks.some((brick) => isHere(brick, peers)) ? [volume.name] : [],
   );
-  const foreign = held.filter((name) => name !== volumeName);
-  if (foreign.length > 0) {
+  const foreignVolumes = volumesWithBrick.filter((name) => name !== volumeName);
+  if (foreignVolumes.length > 0) {
     return stays(
-      `it stays in the storage pool of ${others}, because it has data of the volume ${foreign.join(', ')}: remove its bricks, then run "gluster peer detach" for this server on another one`,
+      `it stays in the storage pool of ${others}, because it has data of the volume ${foreignVolumes.join(', ')}: remove its bricks, then run "gluster peer detach" for this server on another one`,
     );
   }
   const isUsed = peers.some(({ state, connected }) => state === 'member' && connected);
-  if (held.length > 0 && isUsed && !isOutlived) {
+  if (volumesWithBrick.length > 0 && isUsed && !isOutlived) {
     return stays(
       `its brick stays in use by ${others}, until "krillmanager init" on a manager removes this server`,
     );
   }
   return {
     leaves: true,
-    told: `it leaves the storage pool of ${others}: glusterd is stopped, its records of peers and volumes and its own identity are deleted, and it is started again`,
+    explanation: `it leaves the storage pool of ${others}: glusterd is stopped, its records of peers and volumes and its own identity are deleted, and it is started again`,
   };
 }
 
@@ -126,17 +128,17 @@ function isHere({ host }: Brick, peers: readonly PoolPeer[]): boolean {
 
 const backupFirst = `it can make no backup afterwards: unless other nodes have Krill's keys, run "krillmanager backup" first`;
 
-/** What the operator has to confirm. @param hasCopy this server has a copy of the volume */
+/** What the operator has to confirm. */
 export const confirmationFor = (
   self: Ip | null,
-  { told }: PoolExit,
+  { explanation }: PoolExit,
   hasBrick: boolean,
 ): SevereAct => ({
   what: `Leaving the cluster`,
   warnings: [
     `${self ?? 'this server'} stops serving RRDP and rsync, and Krill if it runs here`,
     'it leaves its Docker Swarm, even if the other nodes then lose their quorum',
-    ...(told === null ? [] : [told]),
+    ...(explanation === null ? [] : [explanation]),
     `the files that it serves and its records of the cluster are deleted${hasBrick ? `; ${paths.brick} and ${paths.keyStore} are kept` : ''}`,
     ...(hasBrick ? [backupFirst] : []),
   ],
@@ -152,5 +154,5 @@ export const confirmationOnMirror: SevereAct = {
   word: 'leave',
 };
 
-/** Printed at the end if a copy of the volume is left. */
+/** Printed at the end if a brick is left. */
 export const brickLeftNote = `  Its brick is left in ${paths.brick}, and its key store in ${paths.keyStore}. They may be the last copy of Krill's keys.\n  Rename the brick to brick.old before this server joins a cluster.\n`;

@@ -41,9 +41,9 @@ test.each([
   ],
   ['holds data of others', [peer(false)], { a: ['one', here] }, false, 'data of the volume a: '],
   ['cannot tell', null, {}, false, 'systemctl start glusterd'],
-])('a server that %s', async (_what, peers, volumes, leaves, told) => {
+])('a server that %s', async (_what, peers, volumes, leaves, explanation) => {
   const exit = await exitOf(peers, volumes);
   expect(exit.leaves).toBe(leaves);
-  if (told === null) expect(exit.told).toBeNull();
-  else expect(exit.told).toContain(told);
+  if (explanation === null) expect(exit.explanation).toBeNull();
+  else expect(exit.explanation).toContain(explanation);
 });

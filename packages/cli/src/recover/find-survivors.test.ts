@@ -1,7 +1,7 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { type HostFiles, type Ip, type NodeFacts, parseIp, paths } from '@krillmanager/core';
 import { storedSettings } from '@krillmanager/testkit/stored-settings';
-import { findSurvivors, recordBegun, survivingSettings } from './find-survivors.ts';
+import { findSurvivors, recordRecovery, survivingSettings } from './find-survivors.ts';
 
 const [h1, h2, h3] = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp) as [Ip, Ip, Ip];
 const files = new Map<string, string>();
@@ -58,10 +58,10 @@ test.each<Partial<NodeFacts>>([
 });
 
 test('another run goes on with the nodes and the epoch of the first one', async () => {
-  await recordBegun(local, await find([]));
+  await recordRecovery(local, await find([]));
   files.set(`${paths.local}/cluster.json`, '{"id":"c","epoch":2}');
   files.set(`${paths.local}/settings.json`, JSON.stringify(storedSettings({ nodes: [h1] })));
-  expect(await find([])).toMatchObject({ lost: [h2, h3], epoch: 2, isBegun: true });
+  expect(await find([])).toMatchObject({ lost: [h2, h3], epoch: 2, isResumed: true });
 });
 
 test('a server in no cluster has nothing to recover', async () => {
@@ -70,19 +70,19 @@ test('a server in no cluster has nothing to recover', async () => {
 });
 
 test('another run asks again if one more server is silent', async () => {
-  await recordBegun(local, await find([h2]));
+  await recordRecovery(local, await find([h2]));
   expect(await find([h2])).toMatchObject({ isConfirmed: true });
-  expect(await find([])).toMatchObject({ isBegun: true, isConfirmed: false });
+  expect(await find([])).toMatchObject({ isResumed: true, isConfirmed: false });
 });
 
 test.each([
   ['other servers', 2, [h1, '10.0.0.4']],
   ['a later epoch', 3, [h1, h2]],
 ])('an interrupted recovery is over if the cluster has %s', async (_what, epoch, nodes) => {
-  await recordBegun(local, await find([]));
+  await recordRecovery(local, await find([]));
   files.set(`${paths.local}/cluster.json`, JSON.stringify({ id: 'c', epoch }));
   files.set(`${paths.local}/settings.json`, JSON.stringify(storedSettings({ nodes })));
-  expect(await find([])).toMatchObject({ nodes, epoch: epoch + 1, isBegun: false });
+  expect(await find([])).toMatchObject({ nodes, epoch: epoch + 1, isResumed: false });
 });
 
 test('no server stays drained, whether it is lost or not', async () => {

@@ -1,3 +1,7 @@
+// Finds which nodes survive for `recover`, and which are lost. A run records its choice on this
+// server's disk, so that the next run continues an interrupted recovery with the same nodes and epoch.
+//
+// Invariant: a node counts as lost only if its server is off, or waits as a freshly installed slave.
 import {
   type Agents,
   agentPort,
@@ -22,8 +26,8 @@ import { ownAddressIn } from '../init/parse-options.ts';
 
 const file = paths.recovery;
 
-/** A recovery that has begun, on this server's disk. Another run goes on with it after a crash. */
-type BegunRecovery = RecordOf<typeof recoverySchema>;
+/** The record of a recovery that has begun. */
+type RecoveryRecord = RecordOf<typeof recoverySchema>;
 const recoverySchema = recordOf(() => ({
   /** The nodes before the loss. */
   nodes: field.ips,
@@ -32,14 +36,17 @@ const recoverySchema = recordOf(() => ({
   lost: field.ips.optional(),
 }));
 
-export interface Survivors extends BegunRecovery {
+export interface Survivors extends Omit<RecoveryRecord, 'lost'> {
   readonly settings: ClusterSettings;
   readonly self: Ip;
+  /** The nodes whose agents answer, with this one. */
   readonly living: readonly Ip[];
+  /** The nodes whose agents do not answer now. */
   readonly lost: readonly Ip[];
-  /** The lost ones at whose addresses waiting slaves answer. */
+  /** The lost nodes at whose addresses a freshly installed slave answers. */
   readonly reinstalled: readonly Ip[];
-  readonly isBegun: boolean;
+  /** This run continues an interrupted one. */
+  readonly isResumed: boolean;
   /** An earlier run has asked about all servers that are lost now. */
   readonly isConfirmed: boolean;
 }
@@ -49,7 +56,7 @@ type Reaches = (ip: Ip, port: number) => Promise<boolean>;
 
 /**
  * The nodes whose agents answer, and those that are lost.
- * @throws UserError if a lost one is up, unless it waits as a slave
+ * @throws UserError if the server of a lost node is up, unless it waits as a slave
  */
 export async function findSurvivors(
   machine: LocalPorts,
@@ -60,14 +67,17 @@ export async function findSurvivors(
   const { settings } = await currentSettings(machine);
   if (cluster === null || settings === null)
     throw notAMember('run the command on a server of the cluster that has a brick');
-  const recorded = await loadRecord(machine.local, file, recoverySchema);
+  const storedRecord = await loadRecord(machine.local, file, recoverySchema);
   // The cluster may have gone on since, by commands on another server.
   const isCurrent =
-    recorded !== null &&
-    recorded.epoch >= cluster.epoch &&
-    settings.nodes.every((ip) => recorded.nodes.includes(ip));
-  const begun = isCurrent ? recorded : null;
-  const { nodes, epoch } = begun ?? { nodes: settings.nodes, epoch: cluster.epoch + 1 };
+    storedRecord !== null &&
+    storedRecord.epoch >= cluster.epoch &&
+    settings.nodes.every((ip) => storedRecord.nodes.includes(ip));
+  const interruptedRecovery = isCurrent ? storedRecord : null;
+  const { nodes, epoch } = interruptedRecovery ?? {
+    nodes: settings.nodes,
+    epoch: cluster.epoch + 1,
+  };
   const self = ownAddressIn(nodes, machine.addresses());
   const lost = await filterNodes(nodes, async (ip) => ip !== self && (await facts(ip)) === null);
   const claims = await answersOf(lost, plainFacts);
@@ -79,35 +89,39 @@ export async function findSurvivors(
     reaches,
   );
   const living = nodes.filter((ip) => !lost.includes(ip));
-  const isBegun = begun !== null;
-  const isConfirmed = isBegun && lost.every((ip) => begun.lost?.includes(ip));
-  return { nodes, epoch, settings, self, living, lost, reinstalled, isBegun, isConfirmed };
+  const isResumed = interruptedRecovery !== null;
+  const confirmedLosses = interruptedRecovery?.lost ?? [];
+  const isConfirmed = isResumed && lost.every((ip) => confirmedLosses.includes(ip));
+  return { nodes, epoch, settings, self, living, lost, reinstalled, isResumed, isConfirmed };
 }
 
 /** The settings without the lost servers. No server stays drained, because none can be spared now. */
 export function survivingSettings({ settings, living }: Survivors): ClusterSettings {
   const { drained: _, ...others } = settings;
   const { arbiter, ...storage } = settings.storage;
-  const stays = arbiter !== undefined && living.includes(arbiter);
+  const keepsArbiter = arbiter !== undefined && living.includes(arbiter);
   return {
     ...others,
     nodes: living,
-    storage: { ...storage, ...(stays && { arbiter }) },
+    storage: { ...storage, ...(keepsArbiter && { arbiter }) },
   };
 }
 
 /** Agent, glusterd, SSH: a server that is up answers at one of them, or refuses. */
-const knockedPorts = [agentPort, 24_007, 22];
+const probedPorts = [agentPort, 24_007, 22];
 
 async function requireOff(lost: readonly Ip[], reaches: Reaches): Promise<void> {
-  const up = await filterNodes(lost, async (ip) =>
-    (await Promise.all(knockedPorts.map((port) => reaches(ip, port)))).includes(true),
+  const liveServers = await filterNodes(lost, async (ip) =>
+    (await Promise.all(probedPorts.map((port) => reaches(ip, port)))).includes(true),
   );
-  if (up.length === 0) return;
-  throw new UserError(`${up.join(', ')} is not lost: the server is up, but its agent is silent`, {
-    hint: 'run "systemctl start krillmanager-agent" there, and check its clock and port 9654; if it was reinstalled, run "krillmanager --slave=1 init" there; to go on without that server, switch it off for good first',
-  });
+  if (liveServers.length === 0) return;
+  throw new UserError(
+    `${liveServers.join(', ')} is not lost: the server is up, but its agent is silent`,
+    {
+      hint: 'run "systemctl start krillmanager-agent" there, and check its clock and port 9654; if it was reinstalled, run "krillmanager --slave=1 init" there; to go on without that server, switch it off for good first',
+    },
+  );
 }
 
-export const recordBegun = (local: Machine['local'], { nodes, epoch, lost }: BegunRecovery) =>
+export const recordRecovery = (local: Machine['local'], { nodes, epoch, lost }: RecoveryRecord) =>
   local.write(file, JSON.stringify({ nodes, epoch, lost }), rootOnly);

@@ -16,7 +16,7 @@ Exit codes: 0 done, 1 failed, 2 usage, 3 needs confirmation, 4 another run holds
 5 did not converge, 6 differs (with --exit-code).
 `;
 
-const ofCommands: Readonly<Record<string, readonly string[]>> = {
+const examplesByCommand: Readonly<Record<string, readonly string[]>> = {
   init: [
     'krillmanager init --wizard',
     'krillmanager init --slave=1',
@@ -159,6 +159,6 @@ const ofCommands: Readonly<Record<string, readonly string[]>> = {
 };
 
 export function examplesOf(command: string): string {
-  const lines = ofCommands[command];
+  const lines = examplesByCommand[command];
   return lines === undefined ? '' : `\nExamples:\n${lines.map((line) => `  ${line}\n`).join('')}`;
 }

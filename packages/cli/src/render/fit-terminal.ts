@@ -1,6 +1,6 @@
 import { wrapText } from '@krillmanager/core';
 
-const widest = 100;
+const maxColumns = 100;
 
 /** Columns are undefined if the output is no terminal. Then lines stay whole. */
 interface Screen {
@@ -10,9 +10,9 @@ interface Screen {
 /** Breaks lines so that they fit the terminal, each with this many columns of space before it. */
 export function fitTerminal(text: string, indent = 0, screen: Screen = process.stderr): string {
   const { columns } = screen;
-  const fitting =
-    columns === undefined ? text : wrapText(text, Math.min(columns, widest) - 1 - indent);
-  return fitting.replaceAll(/^(?=.)/gm, ' '.repeat(indent));
+  const wrappedText =
+    columns === undefined ? text : wrapText(text, Math.min(columns, maxColumns) - 1 - indent);
+  return wrappedText.replaceAll(/^(?=.)/gm, ' '.repeat(indent));
 }
 
 /** An item of a list. What does not fit on its line stands below its text, not below its number. */

@@ -36,7 +36,7 @@ function plainView(terminal: Terminal): ProgressView {
       else if (event.event === 'progress') {
         if (isNew(event.number, event.what)) terminal.write(`${counter(event)}   ${event.what}\n`);
       } else if (event.event === 'failed' || event.tookMs >= 1000) {
-        terminal.write(`${finished(event, terminal)}\n`);
+        terminal.write(`${resultLine(event, terminal)}\n`);
       }
     },
     end: () => {},
@@ -45,25 +45,25 @@ function plainView(terminal: Terminal): ProgressView {
 
 function liveView(terminal: Terminal): ProgressView {
   /** Several steps may wait at the same time. The one with the newest message is shown. */
-  const current = new Map<number, string>();
+  const runningSteps = new Map<number, string>();
   let sinceMs = 0;
   const draw = (): void => {
     const seconds = ((Date.now() - sinceMs) / 1000).toFixed(0);
-    const last = [...current.values()].at(-1);
+    const last = [...runningSteps.values()].at(-1);
     const line = last === undefined ? '' : `${last} … ${seconds} s`;
     terminal.write(`\r\u001b[K${line.slice(0, (terminal.columns ?? 80) - 1)}`);
   };
   const timer = setInterval(draw, frameMs);
   return {
     show: (event) => {
-      current.delete(event.number);
+      runningSteps.delete(event.number);
       if (event.event === 'started') {
-        current.set(event.number, `${counter(event)} ${event.title}`);
+        runningSteps.set(event.number, `${counter(event)} ${event.title}`);
         sinceMs = Date.now();
       } else if (event.event === 'progress') {
-        current.set(event.number, `${counter(event)} ${event.title}: ${event.what}`);
+        runningSteps.set(event.number, `${counter(event)} ${event.title}: ${event.what}`);
       } else {
-        terminal.write(`\r\u001b[K${finished(event, terminal)}\n`);
+        terminal.write(`\r\u001b[K${resultLine(event, terminal)}\n`);
       }
       draw();
     },
@@ -77,9 +77,9 @@ function liveView(terminal: Terminal): ProgressView {
 const counter = ({ number, of }: StepEvent): string =>
   `[${String(number).padStart(String(of).length)}/${of}]`;
 
-type Finished = StepEvent & { readonly tookMs: number };
+type FinishedEvent = StepEvent & { readonly tookMs: number };
 
-function finished(event: Finished, terminal: Terminal): string {
+function resultLine(event: FinishedEvent, terminal: Terminal): string {
   const mark = event.event === 'done' ? '✓' : '✗';
   const took = `(${(event.tookMs / 1000).toFixed(1)} s)`;
   return fitItem(`${counter(event)} ${mark} `, `${event.title} ${took}`, terminal);

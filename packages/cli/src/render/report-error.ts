@@ -30,12 +30,12 @@ const exitCodeOf = (error: unknown): number =>
   error instanceof UserError ? error.exitCode : exitCodes.failed;
 
 export const errorJson = (error: unknown): string =>
-  `${JSON.stringify({ ok: false, exitCode: exitCodeOf(error), ...told(error) })}\n`;
+  `${JSON.stringify({ ok: false, exitCode: exitCodeOf(error), ...errorFields(error) })}\n`;
 
-const told = (error: unknown): object => ({
+const errorFields = (error: unknown): object => ({
   message: error instanceof UserError ? error.message : messageOf(error),
   hint: error instanceof UserError ? (error.hint ?? null) : null,
-  ...(error instanceof NodeErrors && { findings: error.findings.map(told) }),
+  ...(error instanceof NodeErrors && { findings: error.findings.map(errorFields) }),
 });
 
 /** Whether a command line asks for JSON. The arguments after `krillc` belong to krillc. */

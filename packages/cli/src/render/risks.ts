@@ -1,5 +1,5 @@
 /** What a dangerous command can cost. The lines are wrapped for a terminal of 80 columns. */
-const ofCommands: Readonly<Record<string, string>> = {
+const risksByCommand: Readonly<Record<string, string>> = {
   init: `If you leave a node out of the list, init removes it and deletes its brick.
 It asks first. Use --dry-run to see the plan.`,
   leave: `This server stops serving. The files that it serves and its records of the
@@ -36,6 +36,6 @@ difference.`,
 };
 
 export function risksOf(command: string): string {
-  const text = ofCommands[command];
+  const text = risksByCommand[command];
   return text === undefined ? '' : `\nWhat can be lost:\n${text.replaceAll(/^/gm, '  ')}`;
 }

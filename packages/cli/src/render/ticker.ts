@@ -37,7 +37,7 @@ export async function withTicker<T>(
     Atomics.notify(writeCount, 0);
     stderr.write(eraseLine);
   };
-  const watched = (stream: Stream): Stream => {
+  const withErase = (stream: Stream): Stream => {
     const write = (chunk: Buffer, _encoding: string, done: () => void): void => {
       interrupt();
       stream.write(chunk);
@@ -51,7 +51,7 @@ export async function withTicker<T>(
   const ticker = new Worker(tickerSource, { eval: true, workerData }).on('error', () => undefined);
   try {
     return await run({
-      ...contextOf({ ...machine, stdout: watched(stdout), stderr: watched(stderr) }, options),
+      ...contextOf({ ...machine, stdout: withErase(stdout), stderr: withErase(stderr) }, options),
       confirm: (act) => {
         interrupt({ isQuestion: true });
         return context.confirm(act).finally(interrupt);
@@ -67,4 +67,4 @@ export async function withTicker<T>(
 export const addTicker =
   (run: (context: Context, ...words: string[]) => Promise<number>) =>
   (context: Context, ...words: string[]): Promise<number> =>
-    withTicker(context, (watched) => run(watched, ...words));
+    withTicker(context, (tickerContext) => run(tickerContext, ...words));

@@ -7,7 +7,7 @@ import { readTerms } from '@krillmanager/machine/enrolment/enrolment-terms';
 import type { Machine } from '@krillmanager/machine/machine';
 
 /** Shorter texts would also match where they are no secret. */
-const shortest = 8;
+const minSecretLength = 8;
 /** A dead disk may never answer. */
 const timeoutMs = 6000;
 
@@ -40,11 +40,11 @@ export async function knownSecrets(
       Promise.race([reading.catch(() => null), pause(timeoutMs, null, { ref: false })]),
     ),
   );
-  const found = texts
+  const secrets = texts
     .flat()
     .map((text) => text?.trim() ?? '')
-    .filter(({ length }) => length >= shortest);
-  return [...new Set(found)];
+    .filter(({ length }) => length >= minSecretLength);
+  return [...new Set(secrets)];
 }
 
 const valuesOf = (text: string | null) => secretValues(parseKrillSecrets(text ?? ''));

@@ -27,7 +27,7 @@ interface ReportSource {
 }
 
 /** Each of these processes of our own uses up to 100 MB. */
-const atOnce = 3;
+const concurrency = 3;
 /** Of each command's output, the end is kept. */
 const maxCharacters = 2_000_000;
 
@@ -44,29 +44,29 @@ async function collectAll(
   directory: string,
   { parts, secrets, collected, seconds = 20 }: ReportSource,
 ): Promise<readonly CollectedPart[]> {
-  const done = new Map<string, CollectedPart>();
-  const left = parts.values();
+  const collectedParts = new Map<string, CollectedPart>();
+  const pendingParts = parts.values();
   const clean = (text: string): string => removeSecrets(text, secrets);
   const work = async (): Promise<void> => {
-    for (const { file, commands } of left) {
+    for (const { file, commands } of pendingParts) {
       const answers = await runAll(commands, seconds);
       const text = answers.map((answer) => partText(answer, file, clean)).join('\n');
       await writeFile(join(directory, file), text, { mode: 0o600 });
       const problem = answers.find((answer) => answer.problem !== null)?.problem ?? null;
       const part = { file, problem: problem && clean(problem) };
-      done.set(file, part);
+      collectedParts.set(file, part);
       collected(part);
     }
   };
-  await Promise.all(Array.from({ length: atOnce }, work));
-  return parts.flatMap(({ file }) => done.get(file) ?? []);
+  await Promise.all(Array.from({ length: concurrency }, work));
+  return parts.flatMap(({ file }) => collectedParts.get(file) ?? []);
 }
 
 interface Answer {
   readonly command: string;
   readonly output: string;
   /** For the file, which has the output too. */
-  readonly ended: string | null;
+  readonly exitNote: string | null;
   /** For a list of the parts. */
   readonly problem: string | null;
 }
@@ -74,66 +74,67 @@ interface Answer {
 /** After a program did not answer, it is not run again for this part. */
 async function runAll(commands: readonly Argv[], seconds: number): Promise<readonly Answer[]> {
   const answers: Answer[] = [];
-  const silent = new Set<string>();
+  const hungPrograms = new Set<string>();
   for (const argv of commands) {
     const [name] = argv;
-    const answer = silent.has(name)
-      ? failed(argv, `left out, because ${name} did not answer before`)
+    const answer = hungPrograms.has(name)
+      ? failedAnswer(argv, `left out, because ${name} did not answer before`)
       : await answerOf(argv, seconds);
-    if (answer.ended?.startsWith(noAnswer)) silent.add(name);
+    if (answer.exitNote?.startsWith(noAnswer)) hungPrograms.add(name);
     answers.push(answer);
   }
   return answers;
 }
 
 const noAnswer = 'no answer';
-const failed = (argv: Argv, problem: string, output = ''): Answer => ({
+const failedAnswer = (argv: Argv, problem: string, output = ''): Answer => ({
   command: argv.join(' '),
   output,
-  ended: problem,
+  exitNote: problem,
   problem,
 });
 
-/** What timeout(1) ends with if the program did not end, or was not found. */
-const [late, missing] = [124, 127];
+/** The exit codes of timeout(1) if the program did not exit in time, or was not found. */
+const [timeoutExitCode, notFoundExitCode] = [124, 127];
 const anyCode = Array.from({ length: 255 }, (_, at) => at + 1);
 
 /** With timeout(1), the output until then is kept. */
 async function answerOf(argv: Argv, seconds: number): Promise<Answer> {
   const [name, ...rest] = argv;
   const isOurs = name === program;
-  const real = isOurs ? ourselves(...rest) : argv;
+  const realArgv = isOurs ? ourselves(...rest) : argv;
   // Our own commands wait for several daemons and nodes, and report the silent ones.
   const limit = isOurs ? 3 * seconds : seconds;
   try {
-    const { stdout, stderr, exitCode } = await runCommand(['timeout', `${limit}`, ...real], {
+    const { stdout, stderr, exitCode } = await runCommand(['timeout', `${limit}`, ...realArgv], {
       accept: anyCode,
       timeoutMs: (limit + 2) * 1000,
     });
     const output = stdout + stderr;
-    if (exitCode === late) return failed(argv, `${noAnswer} within ${limit} s`, output);
-    if (exitCode === missing) return failed(argv, `${name} is not installed`);
-    if (exitCode === 0) return { ...failed(argv, '', output), ended: null, problem: null };
-    // "status" also ends with 1 if it has found a problem. Then it says so in its answer only.
+    if (exitCode === timeoutExitCode)
+      return failedAnswer(argv, `${noAnswer} within ${limit} s`, output);
+    if (exitCode === notFoundExitCode) return failedAnswer(argv, `${name} is not installed`);
+    if (exitCode === 0) return { ...failedAnswer(argv, '', output), exitNote: null, problem: null };
+    // "status" also exits with 1 if it has found a problem. Then it says so in its answer only.
     const isAnswer = isOurs && stderr === '';
     const [printed = ''] = (stderr || stdout).trim().split('\n');
     const problem = isAnswer ? null : printed.replace(/^✗ /, '') || `exit code ${exitCode}`;
-    return { ...failed(argv, `exit code ${exitCode}`, isAnswer ? stdout : output), problem };
+    return { ...failedAnswer(argv, `exit code ${exitCode}`, isAnswer ? stdout : output), problem };
   } catch (error) {
-    return failed(argv, `${noAnswer}: ${messageOf(error)}`);
+    return failedAnswer(argv, `${noAnswer}: ${messageOf(error)}`);
   }
 }
 
 /** JSON has no heading, so that programs can read it. */
 function partText(
-  { command, output, ended }: Answer,
+  { command, output, exitNote }: Answer,
   file: string,
   clean: (text: string) => string,
 ): string {
-  const whole = clean(output);
-  if (file.endsWith('.json') && whole.startsWith('{'))
-    return whole.slice(0, whole.indexOf('\n') + 1);
-  const cut = whole.length > maxCharacters ? '… the beginning is left out\n' : '';
-  const end = ended === null ? '' : `✗ ${clean(ended)}\n`;
-  return `$ ${clean(command)}\n${cut}${whole.slice(-maxCharacters)}${end}`;
+  const cleanOutput = clean(output);
+  if (file.endsWith('.json') && cleanOutput.startsWith('{'))
+    return cleanOutput.slice(0, cleanOutput.indexOf('\n') + 1);
+  const truncationNote = cleanOutput.length > maxCharacters ? '… the beginning is left out\n' : '';
+  const end = exitNote === null ? '' : `✗ ${clean(exitNote)}\n`;
+  return `$ ${clean(command)}\n${truncationNote}${cleanOutput.slice(-maxCharacters)}${end}`;
 }

@@ -51,23 +51,23 @@ import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
 import { currentCluster } from '../run/current-cluster.ts';
 import { checkNames } from '../status/check-names.ts';
-import { settingsChange, started } from './settings-change.ts';
+import { settingsChange, withoutStop } from './settings-change.ts';
 
 /** Replaces Krill's data by that of a backup, or of a plain Krill that moves into this cluster. */
 export async function restoreData(context: Context, file: string): Promise<number> {
   const { machine, options, log } = context;
-  // A wrong place is reported before the file is read.
+  // A server without a cluster is reported before the file is read.
   const { settings } = await currentCluster(machine);
   return machine.withWorkDirectory(async (work) => {
     log(`Checking ${file} …`);
     const backup = await openBackup(resolveBackup(file), work, settings.proxy);
-    const { conf, change, others, gone, losses, inherits } = await judgeData(
+    const { conf, change, others, gone, losses, inherits } = await assessBackup(
       context,
       backup,
       work,
       settings,
     );
-    const brought = await settingsChange(machine, settings, conf);
+    const newSettings = await settingsChange(machine, settings, conf);
     if (options.dryRun && !options.json) machine.stdout.write(`${losses.join('\n')}\n`);
     // Otherwise the question has them. A run after an interruption no longer knows who was removed.
     else if (options.yes) losses.forEach(log);
@@ -88,21 +88,21 @@ export async function restoreData(context: Context, file: string): Promise<numbe
         from,
         bytes,
         cas: others.withParents,
-        hasSettings: brought !== null,
+        hasSettings: newSettings !== null,
       }),
-      desired: () => brought?.desired() ?? currentCluster(machine, started),
+      desired: () => newSettings?.desired() ?? currentCluster(machine, withoutStop),
       planFields: result,
       confirm: () =>
         context.confirm({ what: "Replacing Krill's data", warnings: losses, word: 'restore' }),
       warn: (_step, what) => log(what),
       isConfirmed: ({ kind }) => kind === 'data.replace' || kind === 'parents.rejoin',
       finish: (_desired, steps) => printRestored(context, result, steps),
-    }).catch((error: unknown) => rollBack(context, id, brought?.former, error));
+    }).catch((error: unknown) => rollBack(context, id, newSettings?.former, error));
   });
 }
 
 /** Tries the data, and finds what its restore changes. @throws UserError if it cannot work here */
-async function judgeData(
+async function assessBackup(
   { machine, options, log }: Context,
   backup: OpenedBackup,
   work: string,
@@ -114,9 +114,9 @@ async function judgeData(
   if (uris !== null) refuseOtherNames(uris, settings);
   const conf = await openKrillConf(backup, options.krillConf);
   log('Trying it with a Krill that has no network …');
-  const wanted = { ...settings, krill: withKrillConf(settings.krill, conf) };
-  if (conf !== null) await checkKrillConf(conf, wanted, settings, machine);
-  const { formerAddress, warnings, others, gone } = await machine.dryRunData(backup, work, wanted);
+  const target = { ...settings, krill: withKrillConf(settings.krill, conf) };
+  if (conf !== null) await checkKrillConf(conf, target, settings, machine);
+  const { formerAddress, warnings, others, gone } = await machine.dryRunData(backup, work, target);
   const change = await compareData(backup, settings, machine.krillData);
   const notes = [...warnings, ...(await checkNames(domains, nodes, machine.network.resolve))];
   for (const note of notes) log(`! ${note}`);
@@ -130,7 +130,7 @@ async function judgeData(
     ...(isForeign && isLive ? [originalMustBeOff] : []),
     ...describeOthers(others, gone),
     ...describeMove(formerAddress ?? addressOfRepository(former, conf, settings), domains),
-    ...(inherits && backup.cluster !== null ? [inherited] : []),
+    ...(inherits && backup.cluster !== null ? [inheritedSecretsWarning] : []),
     ...(isForeign && former !== null ? describeLeftBehind(former, settings) : []),
     ...describeKrillConf(conf),
   ];
@@ -154,7 +154,7 @@ function addressOfRepository(
   return name && name !== domains.krill ? `https://${name}/` : null;
 }
 
-const inherited =
+const inheritedSecretsWarning =
   "the backup is from another cluster: its administrator's token, private TLS CA, certificate and ACME account replace those of this one";
 
 /**
@@ -175,7 +175,7 @@ async function rollBack(
   await changeCluster(context, {
     name: 'restore',
     scope: formerDataOnly(id, former !== undefined),
-    desired: former ?? (() => currentCluster(machine, started)),
+    desired: former ?? (() => currentCluster(machine, withoutStop)),
     finish: () => undefined,
   });
   const what = former === undefined ? 'data' : 'data and settings';
@@ -194,12 +194,12 @@ async function printRestored(
   const { machine, log, print } = context;
   // The operator has to act on this now. No later command can name those who were removed.
   const { others, removedOthers } = change;
-  const toTell = describeOthers(
+  const reminders = describeOthers(
     { ...others, withParents: [] },
     removedOthers,
     removedOthers.length,
   );
-  for (const line of toTell) log(`! ${line}`);
+  for (const line of reminders) log(`! ${line}`);
   log('Checking the ROAs …');
   let audit = await runAudit(context).catch(() => null);
   const isSettled = async (): Promise<boolean> => {
@@ -213,23 +213,24 @@ async function printRestored(
     everyMs: 3000,
   });
   if (!audit?.cas.every(isRestored)) {
-    const found = audit === null ? 'the audit fails' : describeAudit(audit.summary, null);
-    throw new UserError(`the data is restored, but is not healthy: ${found}`, {
+    const auditText = audit === null ? 'the audit fails' : describeAudit(audit.summary, null);
+    throw new UserError(`the data is restored, but is not healthy: ${auditText}`, {
       hint: '"krillmanager audit" says what is wrong',
     });
   }
   const record = await readRecord(machine.files, onVolume.restore, restoreSchema);
-  const kept = (await listFormerData(machine)).map(
+  const cleanupHints = (await listFormerData(machine)).map(
     (path) =>
       `Former data is in ${paths.volume}/${path}. It holds keys: remove it once the cluster is healthy.\n`,
   );
-  if (record?.before) kept.push(`Then remove ${paths.volume}/${onVolume.formerSecrets}, too.\n`);
+  if (record?.before)
+    cleanupHints.push(`Then remove ${paths.volume}/${onVolume.formerSecrets}, too.\n`);
   const result = { event: 'finished', ok: true, steps, ...change, before: record?.before ?? null };
   const roas = describeAudit(audit.summary, null);
   const headline = headlineOf(audit.cas, audit.summary.pending);
   if (audit.summary.problems?.length)
     log('! not all that is configured is valid: see "krillmanager audit"');
-  print({ ...result, audit: audit.summary }, `${headline}\n${roas}.\n${kept.join('')}`);
+  print({ ...result, audit: audit.summary }, `${headline}\n${roas}.\n${cleanupHints.join('')}`);
 }
 
 /** A ROA of returned addresses, or of a suspended child, is in the data. No restore makes it valid. */
@@ -239,9 +240,9 @@ const isRestored = ({ reasons, cannotSign }: CaAudit): boolean =>
 /** An unreachable parent is no fault of the restore, and a second restore would not repair it. */
 function headlineOf(cas: readonly CaAudit[], pendingCount: number): string {
   const ca = cas.find(({ unchecked }) => unchecked !== null);
-  if (ca === undefined) return pendingCount === 0 ? 'Restored.' : stillOnTheirWay;
+  if (ca === undefined) return pendingCount === 0 ? 'Restored.' : unpublishedHeadline;
   return `Restored, but not verified. CA ${ca.handle} is not checked: ${ca.unchecked}\nRepair that, and run "krillmanager audit".`;
 }
 
-const stillOnTheirWay =
+const unpublishedHeadline =
   'The data is in place, but another repository has not published it yet. "krillmanager status" shows a problem if that takes over an hour.';

@@ -15,7 +15,8 @@ import { readAppliedText } from '../configuration/applied-text.ts';
 import { currentCluster } from '../run/current-cluster.ts';
 import type { CommandMachine } from '../run/machine.ts';
 
-export const started = ({ stopped: _, ...settings }: ClusterSettings): ClusterSettings => settings;
+export const withoutStop = ({ stopped: _, ...settings }: ClusterSettings): ClusterSettings =>
+  settings;
 
 /** What a krill.conf adds to a restore; null if nothing. @throws UserError if the result is invalid */
 export async function settingsChange(
@@ -23,18 +24,19 @@ export async function settingsChange(
   current: ClusterSettings,
   conf: KrillConf | null,
 ) {
-  const wanted = { ...current, krill: withKrillConf(current.krill, conf) };
+  const desiredSettings = { ...current, krill: withKrillConf(current.krill, conf) };
   const secrets = conf?.secrets ?? null;
-  if (isSameJson(wanted.krill, current.krill) && secrets === null) return null;
+  if (isSameJson(desiredSettings.krill, current.krill) && secrets === null) return null;
   const name = paths.configuration;
-  const before = await readAppliedText(current, machine);
-  const applied = parseConfiguration({ file: { name, text: before } });
+  const formerText = await readAppliedText(current, machine);
+  const applied = parseConfiguration({ file: { name, text: formerText } });
   const defaults = { ...applied, krill: withKrillConf(applied.krill, conf) };
-  const text = configurationText(parseConfiguration({ file: null, defaults }), before);
+  const text = configurationText(parseConfiguration({ file: null, defaults }), formerText);
   return {
     desired: async (): Promise<Desired> => ({
-      ...(await currentCluster(machine, (now) => {
-        if (isSameJson(now.krill, current.krill)) return started({ ...now, krill: wanted.krill });
+      ...(await currentCluster(machine, (latest) => {
+        if (isSameJson(latest.krill, current.krill))
+          return withoutStop({ ...latest, krill: desiredSettings.krill });
         throw new UserError("another command has changed Krill's settings meanwhile", {
           hint: 'nothing was changed; run the restore again',
         });
@@ -45,8 +47,10 @@ export async function settingsChange(
     }),
     /** For a rollback. */
     former: async (): Promise<Desired> => ({
-      ...(await currentCluster(machine, (now) => started({ ...now, krill: current.krill }))),
-      configuration: new Secret(before),
+      ...(await currentCluster(machine, (latest) =>
+        withoutStop({ ...latest, krill: current.krill }),
+      )),
+      configuration: new Secret(formerText),
     }),
   };
 }

@@ -17,7 +17,7 @@ export type AddRoaCommand = (
 export function addRoaCommands(program: Command, addPlain: AddRoaCommand): void {
   const add = (parent: Command, name: string, options: readonly Option[], run: Run<BusyContext>) =>
     addPlain(parent, name, options, withStatusLine(run));
-  const ofServer = [
+  const serverOptions = [
     new Option(
       '--server <url>',
       "use Krill's API there, without root or a node (KRILL_CLI_SERVER)",
@@ -27,42 +27,44 @@ export function addRoaCommands(program: Command, addPlain: AddRoaCommand): void 
     new Option('--token-file <file>', 'a token instead (or in KRILL_CLI_TOKEN)').conflicts('user'),
     new Option('--ca-file <file>', 'a private TLS CA to trust, in PEM (KRILL_HTTPS_ROOT_CERTS)'),
   ];
-  const ofReading = [
+  const readOptions = [
     new Option('--ca <name>', 'only this CA'),
     new Option('--from <backup>', 'read an archive of "backup" instead of the cluster').conflicts(
       'server',
     ),
-    ...ofServer,
+    ...serverOptions,
     json,
   ];
-  const ofApply = [
+  const applyOptions = [
     new Option('--ca <name>', 'only this CA; needed if the file has no column "ca"'),
     new Option('--message <text>', 'why, such as a ticket: "roas history" shows it'),
     new Option('--allow-removal', "with --yes: also confirm a removal above the hold's limits"),
     new Option('--exit-code', 'with --dry-run: exit with code 6 if there is a difference'),
-    ...ofServer,
+    ...serverOptions,
     ...[dryRun, yes, noInput, json],
   ];
   const roas = program
     .command('roas')
     .description('export the ROAs as CSV, apply such a file, or show who changed them');
-  add(roas, 'export', ofReading, roasExport).description('print the configured ROAs as sorted CSV');
-  add(roas, 'apply', ofApply, roasApply)
+  add(roas, 'export', readOptions, roasExport).description(
+    'print the configured ROAs as sorted CSV',
+  );
+  add(roas, 'apply', applyOptions, roasApply)
     .description('add and delete ROAs, so that each CA in the file has exactly those listed')
     .argument(
       '<file>',
       "CSV with ca,asn,prefix,max_length,comment, or a validator's CSV or JSON; - is standard input",
     );
-  add(roas, 'history', ofReading, roasHistory)
+  add(roas, 'history', readOptions, roasHistory)
     .description('show each change of ROAs and ASPAs, with its time, author and message')
     .argument('[prefix|asn]', 'only this AS, or the ROAs that cover this prefix or lie within it');
   const aspas = program
     .command('aspas')
     .description('export the ASPAs as CSV, or apply such a file');
-  add(aspas, 'export', ofReading, aspasExport).description(
+  add(aspas, 'export', readOptions, aspasExport).description(
     'print the configured ASPAs as sorted CSV',
   );
-  add(aspas, 'apply', ofApply, aspasApply)
+  add(aspas, 'apply', applyOptions, aspasApply)
     .description('change ASPAs, so that each CA in the file has exactly those listed')
     .argument('<file>', 'CSV with ca,customer,provider, or JSON; - is standard input');
 }

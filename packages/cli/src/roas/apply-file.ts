@@ -71,8 +71,8 @@ export async function applyFile<Payload, Step extends { readonly ca: string }>(
     await mapCas(
       steps.map(({ ca }) => ca),
       async (ca) => {
-        const known = observed.get(ca);
-        if (known) observed.set(ca, { ...known, current: await change.read(ca) });
+        const observedCa = observed.get(ca);
+        if (observedCa) observed.set(ca, { ...observedCa, current: await change.read(ca) });
       },
     );
     return change.plan(observed).length === 0;
@@ -88,9 +88,9 @@ export async function applyFile<Payload, Step extends { readonly ca: string }>(
   busy('Waiting for the repository');
   if (isAnyHere)
     await target.awaitServed(wanted, { surplus, isLarge: removal.aboveLimits }, onChange(log));
-  const isNews = steps.length + differing.length > 0;
+  const hasChanges = steps.length + differing.length > 0;
   const outcome = `Changed ${count(steps.length, 'CA')}. ${target.describeServed(noun, elsewhere)}`;
-  print({ ok: true, ...plan, elsewhere }, `${isNews ? outcome : 'Nothing to do.'}\n`);
+  print({ ok: true, ...plan, elsewhere }, `${hasChanges ? outcome : 'Nothing to do.'}\n`);
   return exitCodes.ok;
 }
 
@@ -134,10 +134,10 @@ async function requireConsent(
 /** @returns --message as Krill will store it. A dry run checks it, too, so a merge request fails early */
 async function checkMessage({ options, log }: BusyContext, { api, remedies }: ApplyTarget) {
   if (options.message === undefined) return undefined;
-  const isKept = await api
+  const keepsMessage = await api
     .keepsAnnotations()
     .catch(rethrowAs('cannot ask Krill whether it keeps a message', remedies.silentKrill));
-  if (!isKept) {
+  if (!keepsMessage) {
     throw usageError(
       '--message needs a Krill with the patch "authors", and this one lacks it',
       'nothing was changed; leave out --message, and use the column "comment" for a ROA',

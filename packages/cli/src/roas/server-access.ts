@@ -19,10 +19,10 @@ export async function readServerAccess({
 }: Pick<RoaContext, 'options' | 'environment' | 'node'>): Promise<ServerAccess | null> {
   // A CI system sets a variable that it does not share with a job to the empty text.
   const variable = (name: string) => environment[name] || undefined;
-  const inEnvironment = options.from === undefined ? variable('KRILL_CLI_SERVER') : undefined;
+  const serverVariable = options.from === undefined ? variable('KRILL_CLI_SERVER') : undefined;
   // As for krillc, root on a node means the cluster's Krill, whatever the environment says.
   const server =
-    options.server ?? (inEnvironment && (await node?.isUsable()) ? undefined : inEnvironment);
+    options.server ?? (serverVariable && (await node?.isUsable()) ? undefined : serverVariable);
   if (server === undefined) {
     for (const [key, option] of Object.entries(serverOptions))
       if (key in options) throw usageError(`${option} needs --server`, 'nothing was done; add it');
@@ -54,8 +54,8 @@ export async function readServerAccess({
   return { url, user, secret: new Secret(secret), tlsCas, environment };
 }
 
-function parseServer(given: string): string {
-  const url = URL.parse(given);
+function parseServer(text: string): string {
+  const url = URL.parse(text);
   const example = 'write it as https://krill.example.net';
   // The message omits the URL, which may have a password.
   if (url === null || !/^https?:$/.test(url.protocol) || url.search !== '')

@@ -1,6 +1,6 @@
 import type { Clock, Swarm } from '@krillmanager/core';
 
-const questionMs = 3000;
+const requestTimeoutMs = 3000;
 const timeoutMs = 60_000;
 
 /**
@@ -17,10 +17,10 @@ export async function awaitLeader(
   const endMs = clock.now() + timeoutMs;
   let isLogged = false;
   while (clock.now() < endMs) {
-    const askedMs = clock.now();
-    const answer = await swarm.membership(questionMs).catch(() => null);
+    const sentAtMs = clock.now();
+    const answer = await swarm.membership(requestTimeoutMs).catch(() => null);
     const isElecting =
-      answer === null ? clock.now() - askedMs >= questionMs : answer.problem !== null;
+      answer === null ? clock.now() - sentAtMs >= requestTimeoutMs : answer.problem !== null;
     if (isElecting && !isLogged) {
       await beforeWaiting();
       log('Waiting for the managers of the Docker Swarm to elect a leader …');

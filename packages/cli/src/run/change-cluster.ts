@@ -49,28 +49,28 @@ export interface ClusterCommand {
  * again. The second plan must be empty. With --dry-run it only checks, and prints the plan.
  * @throws NodeErrors with all findings if the servers are not ready
  */
-export async function changeCluster(given: Context, command: ClusterCommand): Promise<number> {
+export async function changeCluster(caller: Context, command: ClusterCommand): Promise<number> {
   const { name } = command;
-  given.machine.requireRoot(`krillmanager ${name}`);
-  await requireOwnAddress(given.machine);
+  caller.machine.requireRoot(`krillmanager ${name}`);
+  await requireOwnAddress(caller.machine);
   // Wrong usage is reported without taking the lock.
-  const unlocked = await command.desired();
-  const role = roleOf(unlocked.settings);
+  const desiredBeforeLock = await command.desired();
+  const role = roleOf(desiredBeforeLock.settings);
   const scope = { member: command.scope, mirror: command.mirrorScope }[role];
   if (scope === undefined) throw new Error(`"${name}" has no plan for a ${role}`);
   const context =
-    role === given.machine.role ? given : { ...given, machine: given.machine.inRole(role) };
+    role === caller.machine.role ? caller : { ...caller, machine: caller.machine.inRole(role) };
   const { machine, options, log } = context;
-  for (const warning of unlocked.certificate?.warnings ?? []) log(`! ${warning}`);
+  for (const warning of desiredBeforeLock.certificate?.warnings ?? []) log(`! ${warning}`);
   const check = (observed: Observed, desired: Desired): void => {
     refuse(scope.check(observed, desired));
     for (const warning of scope.warnings?.(observed, desired) ?? []) log(`! ${warning}`);
   };
   if (options.dryRun) {
-    const observed = await observeWithSecrets(context, unlocked, scope);
-    check(observed, unlocked);
-    const plan = scope.plan(observed, unlocked);
-    const review = reviewOf(plan, observed, unlocked);
+    const observed = await observeWithSecrets(context, desiredBeforeLock, scope);
+    check(observed, desiredBeforeLock);
+    const plan = scope.plan(observed, desiredBeforeLock);
+    const review = reviewOf(plan, observed, desiredBeforeLock);
     context.print(
       { ...plan, ...review, ...command.planFields },
       planText(plan, review, machine.stdout),
@@ -79,13 +79,13 @@ export async function changeCluster(given: Context, command: ClusterCommand): Pr
   }
   const lock = await takeLock(`krillmanager ${name}`, machine);
   try {
-    // Asked again under the lock, because another command may have changed the cluster before.
+    // Computed again under the lock, because another command may have changed the cluster before.
     const desired = await command.desired();
     const inspect = (): Promise<Observed> => observeCluster(context, desired, scope);
     await command.before?.(desired, inspect);
     const firstObservations = [await observeWithSecrets(context, desired, scope)];
-    let confirmed: Promise<void> | undefined;
-    const { done, left } = await converge({
+    let confirmation: Promise<void> | undefined;
+    const { done, left: rest } = await converge({
       scope,
       desired,
       observe: async () => firstObservations.pop() ?? inspect(),
@@ -93,8 +93,8 @@ export async function changeCluster(given: Context, command: ClusterCommand): Pr
       run: async (plan, observed) => {
         if (!options.json)
           machine.stderr.write(planText(plan, reviewOf(plan, observed, desired), machine.stderr));
-        confirmed ??= command.confirm?.();
-        await confirmed;
+        confirmation ??= command.confirm?.();
+        await confirmation;
         await requireConsent(
           context,
           plan.steps.filter((step) => !command.isConfirmed?.(step)),
@@ -106,7 +106,7 @@ export async function changeCluster(given: Context, command: ClusterCommand): Pr
         });
       },
     });
-    requireEmpty(left, machine.stderr);
+    requireEmpty(rest, machine.stderr);
     await command.finish(desired, done, context);
     return exitCodes.ok;
   } finally {
@@ -128,7 +128,7 @@ async function observeWithSecrets(
   return hasAsked ? observeCluster(context, desired, scope) : observed;
 }
 
-const silentMs = 2000;
+const noticeDelayMs = 2000;
 
 /** Observes the whole cluster. Prints a notice if that takes long, e.g. if a server is down. */
 async function observeCluster(
@@ -140,7 +140,7 @@ async function observeCluster(
   const joinSecrets = await knownJoinSecrets(context);
   const notice = setTimeout(() => {
     if (machine.stderr.isTTY) log('looking at the servers …');
-  }, silentMs);
+  }, noticeDelayMs);
   try {
     // `recover` is the remedy for a Swarm that can never elect a leader.
     const refuseHopeless = async () => (lost ? undefined : refuseReinstalled(machine));
@@ -162,16 +162,18 @@ async function observeCluster(
 
 export function refuse(findings: readonly UserError[]): void {
   if (findings.length === 0) return;
-  const asked = findings.some(({ exitCode }) => exitCode === exitCodes.usage);
-  const why = asked ? 'the cluster cannot take this configuration' : 'the servers are not ready';
+  const isUsageError = findings.some(({ exitCode }) => exitCode === exitCodes.usage);
+  const why = isUsageError
+    ? 'the cluster cannot take this configuration'
+    : 'the servers are not ready';
   throw new NodeErrors(`${why}; nothing was changed`, findings);
 }
 
 /** @throws UserError (exit 5) if steps are left, after it has printed them */
-export function requireEmpty(left: Plan, stderr: Stream): void {
-  if (left.steps.length === 0) return;
-  stderr.write(stepsText(left, stderr));
-  throw new UserError(`${left.steps.length} steps are still needed after all steps were done`, {
+export function requireEmpty(rest: Plan, stderr: Stream): void {
+  if (rest.steps.length === 0) return;
+  stderr.write(stepsText(rest, stderr));
+  throw new UserError(`${rest.steps.length} steps are still needed after all steps were done`, {
     hint: 'run the same command again; if they stay, see "krillmanager status"',
     exitCode: exitCodes.notConverged,
   });
@@ -185,12 +187,12 @@ export async function requireConsent(
   { confirm }: Pick<Context, 'confirm'>,
   steps: readonly Step[],
 ): Promise<void> {
-  const severe = destructiveSteps(steps);
-  if (severe.length === 0) return;
-  const questions = questionsOf(severe);
+  const destructive = destructiveSteps(steps);
+  if (destructive.length === 0) return;
+  const questions = questionsOf(destructive);
   await confirm({
     what: questions.map(({ title }) => title).join('; '),
-    warnings: severe.map(describe),
+    warnings: destructive.map(describe),
     word: questions.map(({ word }) => word).join(', '),
   });
 }

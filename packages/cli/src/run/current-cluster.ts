@@ -7,8 +7,8 @@ import { desiredCluster } from './desired-cluster.ts';
 import type { CommandMachine } from './machine.ts';
 
 /**
- * The present cluster in this server's release, with changed settings.
- * @throws UserError if this server does not know the present settings
+ * The current cluster in this server's release, with changed settings.
+ * @throws UserError if this server does not know the current settings
  */
 export async function currentCluster(
   machine: CommandMachine,
@@ -17,8 +17,8 @@ export async function currentCluster(
   const release = await machine.release();
   const current = await settingsToChange(machine);
   // A lost token is created again, and Krill reads it only at its start.
-  const lost = await getsOtherToken(undefined, machine);
-  const settings = change(lost ? withRestarted(current, ['krill']) : current);
+  const isTokenLost = await getsOtherToken(undefined, machine);
+  const settings = change(isTokenLost ? withRestarted(current, ['krill']) : current);
   const self = ownAddressIn(settings.nodes, machine.addresses());
   return desiredCluster(settings, release, { self, slaveTimeoutSeconds: 0 });
 }

@@ -8,14 +8,14 @@ type GivenFiles = 'adminToken' | 'krillSecrets' | 'certificate' | 'acmeFiles';
 
 /** The cluster that has these settings, in this server's release. */
 export function desiredCluster(
-  wanted: Omit<ClusterSettings, 'release'>,
+  requested: Omit<ClusterSettings, 'release'>,
   release: InstalledRelease,
-  given: Pick<Desired, 'self' | 'slaveTimeoutSeconds' | GivenFiles>,
+  inputs: Pick<Desired, 'self' | 'slaveTimeoutSeconds' | GivenFiles>,
 ): Desired {
-  const settings: ClusterSettings = { ...wanted, release: release.release };
+  const settings: ClusterSettings = { ...requested, release: release.release };
   const { nodes, storage } = settings;
   return {
-    ...given,
+    ...inputs,
     nodes,
     settings,
     newClusterId: randomUUID(),

@@ -42,15 +42,17 @@ export async function askJoinSecrets(
   const { agents, seal } = context.machine;
   for (const { node } of unproven) {
     // Asked each time, because the operator may have run the slave's command again meanwhile.
-    const faultOf = async (secrets: readonly Secret[]): Promise<string | null> => {
+    const problemWith = async (secrets: readonly Secret[]): Promise<string | null> => {
       const facts = (await agents.plainFacts(node))?.unverified;
       if (facts === undefined) return `${node} does not answer any more`;
       if (provenSecret(facts, secrets, seal)) return null;
       return `${node} has another one. "krillmanager --slave=1 init" there prints it again`;
     };
     // Slaves with the same file have the same secret.
-    if ((await faultOf(pastedSecrets)) === null) continue;
-    pastedSecrets.push(await askSecret(`Join secret of ${node}:`, (secret) => faultOf([secret])));
+    if ((await problemWith(pastedSecrets)) === null) continue;
+    pastedSecrets.push(
+      await askSecret(`Join secret of ${node}:`, (secret) => problemWith([secret])),
+    );
   }
   return true;
 }

@@ -1,7 +1,7 @@
 import { detachChildren, interruptChildren } from '@krillmanager/host';
 
 /**
- * For the time of a plan. A second signal ends the process at once.
+ * Calls the listener at SIGINT or SIGTERM while a plan runs. A second signal ends the process at once.
  * @returns a function that ends the listening
  */
 export function onInterrupt(listener: () => void): () => void {
@@ -18,8 +18,8 @@ export function onInterrupt(listener: () => void): () => void {
 }
 
 /**
- * Like `process.once`. But that removes its listener before others run, and signal-exit then takes the
- * signal for unhandled, and ends the process.
+ * Like `process.once`, which cannot be used: it removes its listener before others run, and signal-exit
+ * then takes the signal for unhandled, and ends the process.
  * @returns a function that ends the listening
  */
 export function onFirst(signal: NodeJS.Signals, listener: () => void): () => void {

@@ -18,36 +18,36 @@ export type ClusterLock = Awaited<ReturnType<typeof takeLock>>;
  */
 export async function takeLock(command: string, machine: CommandMachine, { isLocal = false } = {}) {
   const { mount, volumeLock } = machine;
-  const here = await takeLocalLock(command, machine);
-  let there: HeldVolumeLock | null = null;
+  const localLock = await takeLocalLock(command, machine);
+  let heldVolumeLock: HeldVolumeLock | null = null;
   const release = async (): Promise<void> => {
-    await there?.release();
-    await here.release();
+    await heldVolumeLock?.release();
+    await localLock.release();
   };
-  const onVolume = async (): Promise<void> => {
-    there ??= await take(volumeLock(command), machine);
+  const lockVolume = async (): Promise<void> => {
+    heldVolumeLock ??= await take(volumeLock(command), machine);
   };
   try {
     const { mounted, answering } = await mount.state();
-    if (mounted && answering && !isLocal) await onVolume();
+    if (mounted && answering && !isLocal) await lockVolume();
   } catch (error) {
     await release();
     throw error;
   }
   const mountAndLock = async (volume: string): Promise<void> => {
     await mount.mount(volume);
-    await onVolume();
+    await lockVolume();
   };
   const unlockAndUnmount = async (): Promise<void> => {
-    await there?.release();
-    there = null;
+    await heldVolumeLock?.release();
+    heldVolumeLock = null;
     await mount.unmount();
   };
   return {
     /** It also takes the volume's lock as soon as the volume is mounted. */
     mount: { ...mount, mount: mountAndLock, unmount: unlockAndUnmount },
     /** Renews the volume's lock if it is held. @throws UserError if it was lost */
-    renew: async () => there?.renew(),
+    renew: async () => heldVolumeLock?.renew(),
     release,
   };
 }
@@ -58,7 +58,7 @@ export const takeLocalLock = (command: string, machine: CommandMachine) =>
 
 const repairTimeoutMs = 10 * minuteMs;
 
-/** Other hosts see a new holder's name, and the end of a killed one, a moment later. */
+/** Other hosts see a new holder's name, or that a killed holder has exited, only after a moment. */
 const holderNameTimeoutMs = 3000;
 
 interface Lock<Held extends HeldLock> {
@@ -70,13 +70,13 @@ async function take<Held extends HeldLock>(
   { clock, stderr }: CommandMachine,
 ): Promise<Held> {
   let attempt = await lock.tryLock();
-  const isClear = (): boolean =>
-    attempt.held || (attempt.holder !== null && !isGone(attempt.holder));
+  const isDecided = (): boolean =>
+    attempt.held || (attempt.holder !== null && !hasExited(attempt.holder));
   const tryAgain = async (): Promise<boolean> => {
     attempt = await lock.tryLock();
-    return isClear();
+    return isDecided();
   };
-  if (!isClear())
+  if (!isDecided())
     await waitAWhile(tryAgain, { clock, timeoutMs: holderNameTimeoutMs, everyMs: 250 });
   const isRepairing = (): boolean => !attempt.held && attempt.holder?.command === repairOfBricks;
   if (isRepairing()) {
@@ -96,7 +96,7 @@ async function take<Held extends HeldLock>(
   });
 }
 
-/** A separate process holds the lock on the volume. It ends a moment after the command. */
-function isGone({ host, pid }: LockHolder): boolean {
+/** A separate process holds the lock on the volume. It exits a moment after the command. */
+function hasExited({ host, pid }: LockHolder): boolean {
   return host === hostname() && !isProcessRunning(pid);
 }

@@ -23,7 +23,7 @@ export async function checkNames(
   const names = [...new Set(Object.values(domains) as readonly string[])];
   const notes = names.map(async (name) => {
     const addresses = await resolve(name).catch(() => null);
-    return addresses === null ? unresolved(name) : strangers(name, addresses, nodes);
+    return addresses === null ? unresolved(name) : mixedNote(name, addresses, nodes);
   });
   return (await Promise.all(notes)).filter((note) => note !== null);
 }
@@ -34,10 +34,10 @@ export async function describeName(
   nodes: readonly Ip[],
   resolve: Resolve = resolveName,
 ): Promise<{ readonly isExpected: boolean; readonly note: string }> {
-  const found = await resolve(name).catch(() => []);
-  if (found.length === 0) return { isExpected: false, note: unresolved(name) };
-  const pointsTo = `${name} points to ${found.join(', ')}`;
-  const ips = found.filter(isIp).map(parseIp);
+  const resolved = await resolve(name).catch(() => []);
+  if (resolved.length === 0) return { isExpected: false, note: unresolved(name) };
+  const pointsTo = `${name} points to ${resolved.join(', ')}`;
+  const ips = resolved.filter(isIp).map(parseIp);
   if (ips.some((ip) => nodes.includes(ip))) return { isExpected: true, note: pointsTo };
   // Debian and Ubuntu list a server's own name in /etc/hosts as 127.0.1.1.
   if (ips.every(isLoopback))
@@ -67,11 +67,11 @@ const isPublicIpv4 = (ip: Ip): boolean =>
 const unresolved = (name: string): string =>
   `this server finds no address for ${name}: clients may not find one either`;
 
-function strangers(name: string, addresses: readonly string[], nodes: readonly Ip[]) {
+function mixedNote(name: string, addresses: readonly string[], nodes: readonly Ip[]) {
   const family = nodes[0] === undefined ? null : familyOf(nodes[0]);
-  const found = addresses.filter(isIp).map(parseIp);
+  const resolved = addresses.filter(isIp).map(parseIp);
   const [ours, others] = [true, false].map((isNode) =>
-    found.filter((ip) => familyOf(ip) === family && nodes.includes(ip) === isNode),
+    resolved.filter((ip) => familyOf(ip) === family && nodes.includes(ip) === isNode),
   );
   if (!ours?.length || !others?.length) return null;
   return `${name} points to servers of this cluster, but also to ${others.join(', ')} outside the cluster: clients may get old data there`;

@@ -22,16 +22,17 @@ const loopback = parseIp('127.0.0.1');
 
 /** Asks the agents of all nodes. It works on every member and needs no manager. */
 export async function clusterStatus(
-  own: NodeStatus,
+  localStatus: NodeStatus,
   agents: Agents,
   resolve?: Resolve,
 ): Promise<ClusterStatus> {
   const [answers, notes] = await Promise.all([
-    plainStatusOfAll(own, agents),
-    own.domains === null ? [] : checkNames(own.domains, own.nodes, resolve),
+    plainStatusOfAll(localStatus, agents),
+    localStatus.domains === null ? [] : checkNames(localStatus.domains, localStatus.nodes, resolve),
   ]);
-  const summary = summarise(own, answers.unverified);
-  const enrolment = own.cluster === null ? (await agents.facts(loopback))?.recruit : undefined;
+  const summary = summarise(localStatus, answers.unverified);
+  const enrolment =
+    localStatus.cluster === null ? (await agents.facts(loopback))?.recruit : undefined;
   return {
     ...summary,
     notes: [...notes, ...summary.notes],
@@ -42,8 +43,8 @@ export async function clusterStatus(
 /** The status from this server's agent. @throws UserError if it does not answer */
 export async function ownStatus({ status }: Pick<Agents, 'status'>): Promise<NodeStatus> {
   // A busy server is slow.
-  const own = await status(loopback, 30_000);
-  if (own !== null) return own;
+  const localStatus = await status(loopback, 30_000);
+  if (localStatus !== null) return localStatus;
   throw new UserError('the agent of this server does not answer', {
     hint: 'it may be starting, or the server may be overloaded: see "systemctl status krillmanager-agent". On a server that is in no cluster yet, "krillmanager init" starts it',
   });

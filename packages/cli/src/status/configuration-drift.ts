@@ -37,13 +37,14 @@ type Settings = Readonly<Record<string, unknown>>;
 
 /** The top-level keys that differ from the applied settings; null if the file is not valid. */
 export function driftedKeys(text: string, applied: ClusterSettings): readonly string[] | null {
-  const wanted = parseIfValid(text);
-  if (wanted === null) return null;
-  const now: Settings = servicesOf(applied);
-  const then: Settings = serviceSettings(wanted);
-  const keys = [...new Set([...Object.keys(now), ...Object.keys(then)])];
-  const differing = keys.filter((key) => !isSameJson(now[key], then[key]));
-  const { nodes } = wanted;
-  const same = nodes === undefined || nodes.toSorted().join() === applied.nodes.toSorted().join();
-  return same ? differing : ['nodes', ...differing];
+  const configuration = parseIfValid(text);
+  if (configuration === null) return null;
+  const appliedValues: Settings = servicesOf(applied);
+  const fileValues: Settings = serviceSettings(configuration);
+  const keys = [...new Set([...Object.keys(appliedValues), ...Object.keys(fileValues)])];
+  const differing = keys.filter((key) => !isSameJson(appliedValues[key], fileValues[key]));
+  const { nodes } = configuration;
+  const hasSameNodes =
+    nodes === undefined || nodes.toSorted().join() === applied.nodes.toSorted().join();
+  return hasSameNodes ? differing : ['nodes', ...differing];
 }

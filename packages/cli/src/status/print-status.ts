@@ -22,7 +22,7 @@ export function statusText(status: ClusterStatus): string {
     node.role,
     node.online ? 'online' : 'OFFLINE',
     ...(origins ? [] : [storageText(node), node.swarm]),
-    content(node.serial, status),
+    serialText(node.serial, status),
     node.ip === krill.node ? 'Krill' : '',
   ]);
   const faults = status.faults.filter((fault) => !isInHeadline(fault));
@@ -40,9 +40,9 @@ export function statusText(status: ClusterStatus): string {
     ...(status.backup === null ? [] : [lastBackup(status.backup)]),
     ...(faults[0] ? ['', ...faults.flatMap(faultLines), '', runbookHint(faults[0])] : []),
     ...(notes.length > 0 ? ['', ...notes] : []),
-    ...(status.configuration === undefined ? [] : ['', drift(status.configuration)]),
-    ...(uris === null ? [] : ['', ...table(given(uris))]),
-    ...next(status),
+    ...(status.configuration === undefined ? [] : ['', driftLine(status.configuration)]),
+    ...(uris === null ? [] : ['', ...table(uriRows(uris))]),
+    ...nextStepLines(status),
     '',
   ].join('\n');
 }
@@ -57,7 +57,7 @@ function faultLines(fault: ClusterFault): readonly string[] {
 const runbookHint = ({ code }: ClusterFault): string =>
   `  For the impact and the repair, run "krillmanager explain ${code}".`;
 
-function next(status: ClusterStatus): readonly string[] {
+function nextStepLines(status: ClusterStatus): readonly string[] {
   const steps = nextSteps(status);
   return steps.length === 0
     ? []
@@ -80,7 +80,7 @@ function ago(at: string): string {
   return hours < 48 ? `${hours} h` : `${Math.floor(hours / 24)} days`;
 }
 
-const drift = ({ file, keys }: ConfigurationDrift): string =>
+const driftLine = ({ file, keys }: ConfigurationDrift): string =>
   keys === null
     ? `  ! ${file} is not valid: see "krillmanager config check"`
     : `  ! ${file} differs from what was applied (${keys.join(', ')}): "krillmanager init" applies it, unless "krillmanager edit" has replaced it since`;
@@ -123,11 +123,11 @@ function headline(status: ClusterStatus): string {
   return '✓ all is served, and bricks are healing: stop no other server yet';
 }
 
-const given = (uris: NonNullable<ClusterStatus['uris']>): readonly (readonly string[])[] =>
+const uriRows = (uris: NonNullable<ClusterStatus['uris']>): readonly (readonly string[])[] =>
   Object.entries(uris).flatMap(([name, uri]) => (uri === null ? [] : [[name, uri]]));
 
 /** With a third party's repository there is no content. */
-function content(serial: number | null, { uris }: ClusterStatus): string {
+function serialText(serial: number | null, { uris }: ClusterStatus): string {
   if (serial !== null) return `serial ${serial}`;
   return uris?.rrdp === null ? '' : 'no content';
 }

@@ -11,7 +11,7 @@ import {
 } from '@krillmanager/core';
 import { defaultsOnly } from '@krillmanager/plan';
 import { currentSettings, settingsToChange } from '../configuration/current-settings.ts';
-import { bringFormerBack } from '../init/former-settings.ts';
+import { rollBackKrillSettings } from '../init/former-settings.ts';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
 import { currentCluster } from '../run/current-cluster.ts';
@@ -60,7 +60,7 @@ export async function applyDefaults(context: Context): Promise<number> {
         `${steps === 0 ? 'Nothing to do: the' : 'The'} cluster has today's defaults.\n`,
       ),
   }).catch((error: unknown) =>
-    bringFormerBack(context, error, {
+    rollBackKrillSettings(context, error, {
       name: 'upgrade',
       remedy: 'remove the cause, or keep a former value with its key, and run the command again',
     }),

@@ -23,7 +23,7 @@ export const inputPassword = (prompt: string): Promise<string> =>
     : text(process.stdin);
 
 /** Krill does not limit the attempts to log in. */
-const shortest = 12;
+const minPasswordLength = 12;
 
 /** @throws UserError (usage) */
 export async function readNewPassword({ machine, options }: Context, name: string) {
@@ -31,15 +31,15 @@ export async function readNewPassword({ machine, options }: Context, name: strin
   const isTyped = file === undefined && process.stdin.isTTY;
   const sources = 'type it at a terminal, pipe it in, or name a file with --password-file';
   if (isTyped && input === false) throw usageError('--no-input forbids to ask for it', sources);
-  const given = await (file === undefined
+  const typedText = await (file === undefined
     ? inputPassword(`Password of ${name}:`)
     : machine.readSecretFile('--password-file', file));
-  const password = given.trim();
+  const password = typedText.trim();
   if (password === '') throw usageError('the password is empty', sources);
   // Krill's web interface encodes other characters in a way that Krill refuses.
-  if (password.length < shortest || !/^[\x20-\x7e]+$/.test(password)) {
+  if (password.length < minPasswordLength || !/^[\x20-\x7e]+$/.test(password)) {
     throw usageError(
-      `the password must be one line of ${shortest} or more ASCII characters`,
+      `the password must be one line of ${minPasswordLength} or more ASCII characters`,
       '"openssl rand -hex 24" makes one',
     );
   }

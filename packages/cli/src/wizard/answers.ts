@@ -36,9 +36,9 @@ export const emptyTls = {
   acme: { mode: 'acme', email: '', directory: letsEncrypt },
 } as const;
 
-/** What is known before the first question: the present configuration, if there is one. */
+/** What is known before the first question: the current configuration, if there is one. */
 export function firstAnswers(current: Configuration | null, others: readonly Ip[]): Answers {
-  const { krill } = current ?? smallest;
+  const { krill } = current ?? minimalConfiguration;
   const tls = current?.tls ?? emptyTls.acme;
   const domains = current?.domains ?? {};
   return {
@@ -59,34 +59,37 @@ export const serverCount = ({ isAlone, others }: Answers): number =>
 
 /** The backup's copies of the files that the answers still name. */
 export function filesOf({ backup, krill, tls }: Answers): ReadonlyMap<string, Secret> {
-  const named: readonly unknown[] = [krill.secretsFile, ...Object.values(tls)];
-  return new Map([...(backup?.files ?? [])].filter(([path]) => named.includes(path)));
+  const namedPaths: readonly unknown[] = [krill.secretsFile, ...Object.values(tls)];
+  return new Map([...(backup?.files ?? [])].filter(([path]) => namedPaths.includes(path)));
 }
 
-const smallest = parseConfiguration({
+const minimalConfiguration = parseConfiguration({
   file: null,
   defaults: { domains: 'example.net', tls: { mode: 'private' } },
 });
 
 /**
  * The configuration file that says what was answered.
- * @param present its other keys stay
- * @param before the present file, whose comments stay
+ * @param current the existing configuration, whose other keys stay
+ * @param formerText the existing file, whose comments stay
  * @throws UserError if the answers do not go together
  */
 export function fileOf(
   answers: Answers,
   current: Configuration | null,
-  before: string | null,
+  formerText: string | null,
 ): string {
   const { backup, arbiter, krill, domains, tls, clients, ownPublishers: own } = answers;
   const restored =
     backup && withNewServers(backup.configuration, { count: serverCount(answers), arbiter });
   // The command line names the nodes, and the cluster keeps them.
-  const { nodes: _, ...kept } = restored ?? current ?? smallest;
-  const access = { ...kept.access, krill: clients };
+  const { nodes: _, ...base } = restored ?? current ?? minimalConfiguration;
+  const access = { ...base.access, krill: clients };
   const isListed = own !== undefined && backup?.text == null;
-  const publishers = isListed ? { ...kept.publishers, own } : kept.publishers;
-  const defaults = { ...kept, krill, domains, tls, access, publishers };
-  return configurationText(parseConfiguration({ file: null, defaults }), backup?.text ?? before);
+  const publishers = isListed ? { ...base.publishers, own } : base.publishers;
+  const defaults = { ...base, krill, domains, tls, access, publishers };
+  return configurationText(
+    parseConfiguration({ file: null, defaults }),
+    backup?.text ?? formerText,
+  );
 }

@@ -15,7 +15,7 @@ import type { Surroundings } from './pages/surroundings.ts';
 /** The page to begin with if the command line names the servers. Esc still leads back to them. */
 export const afterServers = servers.length;
 
-export const pagesFor = (around: Surroundings): readonly Page<Answers>[] =>
+export const pagesFor = (server: Surroundings): readonly Page<Answers>[] =>
   [
     ...servers,
     join,
@@ -27,4 +27,4 @@ export const pagesFor = (around: Surroundings): readonly Page<Answers>[] =>
     ...certificates,
     ...clients,
     ...lifetimes,
-  ].map((page) => page(around));
+  ].map((page) => page(server));

@@ -73,9 +73,9 @@ export async function readOrigin(
     settings === null
       ? await plainOrigin(backup, krillConf)
       : await ownOrigin(file, openSettings(JSON.parse(settings)), read);
-  const wanted = { ...serviceSettings(origin.configuration), release: '', nodes: [] };
-  if (conf !== null) await checkKrillConf(conf, wanted, null, machine);
-  const { others, warnings } = await machine.dryRunData(backup, work, wanted);
+  const trialSettings = { ...serviceSettings(origin.configuration), release: '', nodes: [] };
+  if (conf !== null) await checkKrillConf(conf, trialSettings, null, machine);
+  const { others, warnings } = await machine.dryRunData(backup, work, trialSettings);
   return {
     ...origin,
     file,
@@ -87,20 +87,20 @@ export async function readOrigin(
   };
 }
 
-type Found = ServerFiles &
+type OriginDetails = ServerFiles &
   Pick<BackupOrigin, 'text' | 'nodes' | 'cas'> & { readonly conf: KrillConf | null };
 
 async function ownOrigin(
   file: string,
   settings: ClusterSettings,
   read: (path: string) => Promise<string | null>,
-): Promise<Found> {
+): Promise<OriginDetails> {
   const text = appliedText(settings, await read(onVolume.configuration));
   const found = await findServerFiles(parseConfiguration({ file: { name: file, text } }), read);
   return { ...found, text, nodes: settings.nodes, cas: [], conf: null };
 }
 
-async function plainOrigin(backup: OpenedBackup, krillConf?: string): Promise<Found> {
+async function plainOrigin(backup: OpenedBackup, krillConf?: string): Promise<OriginDetails> {
   const cas = await listCas(backup.data);
   const [ca = 'ca'] = cas;
   const found = await repositorySettings(backup.data);
@@ -110,8 +110,8 @@ async function plainOrigin(backup: OpenedBackup, krillConf?: string): Promise<Fo
   const domains = found === null ? (name ?? 'example.net') : { ...found.domains, krill: name };
   // Only a test bed serves its trust anchor. Krill makes no CAs if it has some.
   const testBed = { mode: 'testbed', cas: 1, roas: 1 } as const;
-  const isAlone = found !== null && cas.length === 0;
-  const plain = isAlone ? ({ mode: 'repository' } as const) : ({ mode, ca } as const);
+  const isRepositoryOnly = found !== null && cas.length === 0;
+  const plain = isRepositoryOnly ? ({ mode: 'repository' } as const) : ({ mode, ca } as const);
   const krill = withKrillConf((await isTestBed(backup.data)) ? testBed : plain, conf);
   const defaults = { ...found, domains, krill, tls: { mode: 'private' } };
   const configuration = parseConfiguration({ file: null, defaults });

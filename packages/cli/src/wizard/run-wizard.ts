@@ -22,7 +22,7 @@ import { isTerminal } from '../ask.ts';
 import { readAppliedText } from '../configuration/applied-text.ts';
 import { currentSettings } from '../configuration/current-settings.ts';
 import { differenceFrom } from '../configuration/draft.ts';
-import { withStandIns } from '../configuration/given-files.ts';
+import { withDraftFiles } from '../configuration/given-files.ts';
 import {
   isPublicName,
   readConfiguration,
@@ -53,7 +53,7 @@ import { type BackupOrigin, readOrigin } from './read-origin.ts';
 export const forbiddingQuestions = (options: Options) =>
   (['yes', 'input', 'json'] as const).filter((name) => options[name] !== undefined);
 
-/** Whether `init` may ask, and has no configuration. --private is none: it names no domain. */
+/** Whether `init` may ask, and has no configuration. --private does not count as one: it names no domain. */
 export async function needsWizard({ machine, options }: Context): Promise<boolean> {
   if (!isTerminal() || forbiddingQuestions(options).length > 0) return false;
   const current = async () => (await currentSettings(machine)).settings;
@@ -85,28 +85,29 @@ export async function runWizard({ machine, options, log }: Context): Promise<num
   }
   const { wizard: _, config: file = paths.configuration, ...others } = options;
   const { settings } = await currentSettings(machine);
-  const before = (await textIn(file)) ?? (settings && (await readAppliedText(settings, machine)));
-  const current = before === null ? null : parse(file, before);
+  const formerText =
+    (await textIn(file)) ?? (settings && (await readAppliedText(settings, machine)));
+  const current = formerText === null ? null : parse(file, formerText);
   const members = settings?.nodes ?? [];
-  const around = await observe(machine, options, members);
-  const pages = pagesFor(around);
-  const told = await toldServers(options, current, around);
+  const server = await observe(machine, options, members);
+  const pages = pagesFor(server);
+  const slaveList = await parseSlaveOption(options, current, server);
   log(fitTerminal(welcome));
-  if (told !== null)
-    log(`✔ Servers: this server ${told.length > 0 ? `and ${told.join(', ')}` : 'only'}`);
+  if (slaveList !== null)
+    log(`✔ Servers: this server ${slaveList.length > 0 ? `and ${slaveList.join(', ')}` : 'only'}`);
   let answers = firstAnswers(
     current,
-    told ?? members.filter((ip) => !around.addresses.includes(ip)),
+    slaveList ?? members.filter((ip) => !server.addresses.includes(ip)),
   );
-  for (let first = told === null ? 0 : afterServers; ; first = -1) {
+  for (let first = slaveList === null ? 0 : afterServers; ; first = -1) {
     answers = await askPages(pages, answers, first);
-    const text = fileOf(answers, current, before);
-    log(`\n${await shown(file, text)}`);
+    const text = fileOf(answers, current, formerText);
+    log(`\n${await previewFile(file, text)}`);
     for (const name of ownVariables(machine))
       log(`! ${name} is not saved, and overrides the file: set it for each "init".`);
     const slaveIps = answers.isAlone ? 'none' : answers.others.join();
     const { backup } = answers;
-    if (backup !== null) log(fitTerminal(restoreFollows(backup, machine.clock.now())));
+    if (backup !== null) log(fitTerminal(describeRestore(backup, machine.clock.now())));
     const files = filesOf(answers);
     const context = contextOf(machine, { ...others, slaveIps });
     const code = await applyDraft(
@@ -115,9 +116,9 @@ export async function runWizard({ machine, options, log }: Context): Promise<num
       { file, awaitsData: backup !== null, files },
     );
     if (code === null) continue;
-    if (backup !== null) await bringData(context, backup);
+    if (backup !== null) await restoreBackup(context, backup);
     if (!options.dryRun)
-      log(`\nThe same without questions:\n  ${repeating(file, context.options, answers)}`);
+      log(`\nThe same without questions:\n  ${equivalentCommand(file, context.options, answers)}`);
     return code;
   }
 }
@@ -126,7 +127,7 @@ export async function runWizard({ machine, options, log }: Context): Promise<num
  * The other servers; null without --slave-ips.
  * @throws UserError (usage) for a list that `init` would refuse after the last question
  */
-async function toldServers(
+async function parseSlaveOption(
   { slaveIps }: Options,
   current: Configuration | null,
   { addresses, serviceAddresses, addressTowards }: Surroundings,
@@ -142,7 +143,7 @@ async function toldServers(
   return slaves;
 }
 
-const restoreFollows = ({ file, madeAtMs, others }: BackupOrigin, nowMs: number): string =>
+const describeRestore = ({ file, madeAtMs, others }: BackupOrigin, nowMs: number): string =>
   [
     `After the steps of the plan, Krill gets the data of ${file}. It is from ${timeText(madeAtMs)}, ${durationText(nowMs - madeAtMs)} ago.`,
     ...describeOthers(others, []).map((line) => `! ${line}`),
@@ -150,7 +151,7 @@ const restoreFollows = ({ file, madeAtMs, others }: BackupOrigin, nowMs: number)
   ].join('\n');
 
 /** The cluster is stopped until then, so that clients never see it without its data. */
-async function bringData(
+async function restoreBackup(
   { machine, options, log }: Context,
   { file }: BackupOrigin,
 ): Promise<void> {
@@ -159,14 +160,14 @@ async function bringData(
   await withTicker(contextOf(machine, { yes: true }), (context) => restoreData(context, file));
 }
 
-/** The new file, or how it differs from the present one. */
-async function shown(file: string, text: string): Promise<string> {
+/** The new file, or how it differs from the existing one. */
+async function previewFile(file: string, text: string): Promise<string> {
   const current = await textIn(file);
   if (current === null) return `${file}:\n\n${text}`;
   return current === text ? `${file} stays as it is.` : differenceFrom(file, text);
 }
 
-const repeating = (
+const equivalentCommand = (
   file: string,
   { advertise, useLetsEncryptStaging }: Options,
   { isAlone, others, backup }: Answers,
@@ -232,7 +233,7 @@ async function observe(
       const { tls, domains } = answers;
       if (tls.mode !== 'own') return null;
       const names = [...new Set(Object.values(domains))];
-      const read = withStandIns(filesOf(answers), readGivenFile);
+      const read = withDraftFiles(filesOf(answers), readGivenFile);
       return readPair(tls, names, '', read).then(() => null, messageOf);
     },
   };

@@ -9,18 +9,21 @@ export const arbiter: readonly Ask[] = [
     ask: async (answers) => {
       const { backup, others } = answers;
       const former = backup?.configuration.storage.arbiter;
-      const own = await Promise.all(others.slice(0, 1).map(addressTowards));
+      const ownAddresses = await Promise.all(others.slice(0, 1).map(addressTowards));
       const choices = [
         { name: 'none', value: null, description: 'Each brick has all the data.' },
-        ...[...own, ...others].map((ip) => ({
+        ...[...ownAddresses, ...others].map((ip) => ({
           name: ip,
           value: ip,
           description: 'Its brick has file names but no data. This is permanent.',
         })),
       ];
-      const usual = choices.find(({ value }) => value === (answers.arbiter ?? former))?.value;
+      const preset = choices.find(({ value }) => value === (answers.arbiter ?? former))?.value;
       const question = `The former arbiter was ${former}. The new one:`;
-      return { ...answers, arbiter: await askChoice<Ip | null>(question, choices, usual ?? null) };
+      return {
+        ...answers,
+        arbiter: await askChoice<Ip | null>(question, choices, preset ?? null),
+      };
     },
   }),
 ];

@@ -10,28 +10,29 @@ import { type Answers, firstAnswers, serverCount } from '../answers.ts';
 import type { BackupOrigin } from '../read-origin.ts';
 import type { Ask, Surroundings } from './surroundings.ts';
 
-const anew = 'new';
-const other = 'other';
+const newKrill = 'new';
+const otherSource = 'other';
 
-const start: Ask = (around) => ({
-  when: () => !around.isInitialised,
+const start: Ask = (server) => ({
+  when: () => !server.isInitialised,
   ask: async (answers) => {
     const choices = [
-      { name: 'a new one', value: anew },
-      ...around.backups.map((file) => ({ name: `from ${basename(file)}`, value: file })),
+      { name: 'a new one', value: newKrill },
+      ...server.backups.map((file) => ({ name: `from ${basename(file)}`, value: file })),
       {
         name: 'from another backup, or from a Krill that runs elsewhere',
-        value: other,
+        value: otherSource,
         description: 'All CAs, keys and ROAs are restored, or migrated.',
       },
     ];
-    const file = answers.backup?.file ?? anew;
-    const usual = choices.some(({ value }) => value === file) ? file : other;
-    const chosen = await askChoice('Krill:', choices, usual);
-    if (chosen === anew) return { ...answers, backup: null };
-    const origin = chosen === other ? await askOrigin(answers, around) : await read(chosen, around);
+    const file = answers.backup?.file ?? newKrill;
+    const preset = choices.some(({ value }) => value === file) ? file : otherSource;
+    const chosen = await askChoice('Krill:', choices, preset);
+    if (chosen === newKrill) return { ...answers, backup: null };
+    const origin =
+      chosen === otherSource ? await askOrigin(answers, server) : await read(chosen, server);
     if (origin.isLive) await requireOriginalOff();
-    return takeOver(origin, answers, around);
+    return takeOver(origin, answers, server);
   },
 });
 
@@ -45,16 +46,16 @@ async function requireOriginalOff(): Promise<void> {
   throw new AskAgain();
 }
 
-async function askOrigin({ backup }: Answers, around: Surroundings): Promise<BackupOrigin> {
+async function askOrigin({ backup }: Answers, server: Surroundings): Promise<BackupOrigin> {
   let origin: BackupOrigin | null = null;
   await askText({
     message: "Archive, or Krill's data directory:",
     ...(backup && { default: backup.file }),
     fault: async (text) => {
       if (text === '') return 'type a path on this server, or on a remote of rclone';
-      const found = await originOrFault(text, around);
-      if (typeof found === 'string') return found;
-      origin = found;
+      const result = await originOrProblem(text, server);
+      if (typeof result === 'string') return result;
+      origin = result;
       return null;
     },
   });
@@ -62,15 +63,15 @@ async function askOrigin({ backup }: Answers, around: Surroundings): Promise<Bac
   return origin;
 }
 
-async function read(file: string, around: Surroundings): Promise<BackupOrigin> {
-  const found = await originOrFault(file, around);
-  if (typeof found !== 'string') return found;
-  log(fitTerminal(found, 2));
+async function read(file: string, server: Surroundings): Promise<BackupOrigin> {
+  const result = await originOrProblem(file, server);
+  if (typeof result !== 'string') return result;
+  log(fitTerminal(result, 2));
   throw new AskAgain();
 }
 
 /** The wizard does not go on while a login or a signer lacks a file. */
-async function originOrFault(
+async function originOrProblem(
   file: string,
   { readBackup }: Surroundings,
 ): Promise<BackupOrigin | string> {
@@ -95,9 +96,9 @@ async function takeOver(
   const { krill, domains, tls, clients } = firstAnswers(backup.configuration, []);
   const nodes = [...addresses, ...serviceAddresses, ...answers.others];
   const { krill: interfaceName, ...repository } = backup.configuration.domains;
-  const known = backup.text === null ? repository : { ...repository, interfaceName };
+  const knownDomains = backup.text === null ? repository : { ...repository, interfaceName };
   if (krill.mode !== 'third-party') {
-    for (const name of new Set(Object.values(known))) {
+    for (const name of new Set(Object.values(knownDomains))) {
       log(fitTerminal((await describeName(name, nodes, resolve)).note, 2));
     }
   }
@@ -106,10 +107,10 @@ async function takeOver(
     addresses: answers.isAlone ? addresses : nodes,
   });
   for (const note of [...backup.notes, ...changes]) log(fitTerminal(note, 2));
-  const taken = { ...answers, backup, arbiter: null, krill, domains };
-  if (backup.text !== null) return { ...taken, tls, clients };
+  const inheritedAnswers = { ...answers, backup, arbiter: null, krill, domains };
+  if (backup.text !== null) return { ...inheritedAnswers, tls, clients };
   const bgp = answers.krill.bgp === false && { bgp: false };
-  return { ...taken, krill: { ...withVendorFiles(krill, answers.krill), ...bgp } };
+  return { ...inheritedAnswers, krill: { ...withVendorFiles(krill, answers.krill), ...bgp } };
 }
 
 /** krill.conf names the library of an HSM, but not what that library needs. */

@@ -28,7 +28,7 @@ export const certificates: readonly Ask[] = [
   ({ isPrivate }) => ({
     when: ({ tls }) => !isPrivate || tls.mode !== 'private',
     ask: async (answers) => {
-      // --private also overrides what a present file or a backup says.
+      // --private also overrides what an existing file or a backup says.
       if (isPrivate) return { ...answers, tls: emptyTls.private };
       const { tls } = answers;
       const ownFiles = {

@@ -34,11 +34,11 @@ export const clients: readonly Ask[] = [
   ({ operator }) => ({
     when: (answers) => answers.clients.join() !== everywhere,
     ask: async (answers) => {
-      const usual = answers.clients.join(', ') || (operator ?? '127.0.0.1');
-      if (usual === '127.0.0.1') log(throughTunnel(answers.domains.krill));
+      const defaultValue = answers.clients.join(', ') || (operator ?? '127.0.0.1');
+      if (defaultValue === '127.0.0.1') log(throughTunnel(answers.domains.krill));
       const text = await askText({
         message: 'Their addresses or networks:',
-        default: usual,
+        default: defaultValue,
         fault: (typed) =>
           typed === '' ? 'type one or more, such as 192.0.2.0/24' : keyFault('access.krill', typed),
       });

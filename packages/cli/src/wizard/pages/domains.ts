@@ -16,24 +16,24 @@ const isGiven = (key: Domain, { backup }: Answers): boolean =>
 const domain = (
   key: Domain,
   message: string,
-  usual: (answers: Answers, around: Surroundings) => string | null | undefined,
+  suggestName: (answers: Answers, server: Surroundings) => string | null | undefined,
 ): Ask => {
-  return (around) => ({
+  return (server) => ({
     when: (answers) =>
-      hasRepository(answers) ? !around.isInitialised && !isGiven(key, answers) : key === 'krill',
+      hasRepository(answers) ? !server.isInitialised && !isGiven(key, answers) : key === 'krill',
     ask: async (answers) => {
       const { domains } = answers;
-      const known = domains[key] ?? usual(answers, around);
+      const defaultName = domains[key] ?? suggestName(answers, server);
       if (key === 'rrdp') log(fitTerminal(whySeparate, 2));
       const name = await askText({
         // Krill's certificates contain the names of its own repository.
         message: `${message}${hasRepository(answers) ? ' (permanent)' : ''}:`,
-        ...(known ? { default: known } : {}),
+        ...(defaultName ? { default: defaultName } : {}),
         fault: (text) => keyFault(`domains.${key}`, text),
       });
       const isNew = !Object.values(domains).includes(name);
-      const addresses = [...around.addresses, ...around.serviceAddresses, ...answers.others];
-      if (isNew) await requireExpected(name, addresses, around);
+      const addresses = [...server.addresses, ...server.serviceAddresses, ...answers.others];
+      if (isNew) await requireExpected(name, addresses, server);
       // Without a repository, the other names lead nowhere.
       const all = { krill: name, rrdp: name, rsync: name };
       return { ...answers, domains: hasRepository(answers) ? { ...domains, [key]: name } : all };

@@ -13,10 +13,10 @@ function silentServers(
 }
 
 /** `init` asks for their join secrets later, before it shows its plan. */
-export const join: Ask = (around) => ({
-  when: async (answers) => (await silentServers(answers, around)).length > 0,
+export const join: Ask = (server) => ({
+  when: async (answers) => (await silentServers(answers, server)).length > 0,
   ask: async (answers) => {
-    const unprepared = await silentServers(answers, around);
+    const unprepared = await silentServers(answers, server);
     if (unprepared.length === 0) return answers;
     log(`\nInstall the same package on ${unprepared.join(', ')}, and run this there as root.`);
     log('Keep the join secret that it prints. You paste it here before the plan.\n');
@@ -24,7 +24,7 @@ export const join: Ask = (around) => ({
     await askText({
       message: 'Press Enter when it says "Slave initialized" everywhere.',
       fault: async () => {
-        const silent = await silentServers(answers, around);
+        const silent = await silentServers(answers, server);
         if (silent.length === 0) return null;
         return `${silent.join(', ')} does not answer on port 9655: run the command there, or press Esc to correct the address`;
       },

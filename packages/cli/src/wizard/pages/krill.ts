@@ -11,19 +11,19 @@ export const krill: readonly Ask[] = [
         value: 'own' as const,
         description: 'These servers publish what your CA signs, over RRDP and rsync.',
       };
-      const foreign = {
+      const thirdParty = {
         name: "a third party's, such as that of your RIR",
         value: 'third-party' as const,
         description: 'Less to look after, if it is offered to you. Only Krill runs here.',
       };
-      const alone = {
+      const withoutCa = {
         name: 'your own, without a CA',
         value: 'repository' as const,
         description: 'Only a publication server, for CAs that run elsewhere.',
       };
       const { mode: current, ca, ...rest } = { ca: 'ca', ...answers.krill };
-      const usual = current === 'testbed' ? 'own' : current;
-      const mode = await askChoice('Repository:', [own, foreign, alone], usual);
+      const defaultValue = current === 'testbed' ? 'own' : current;
+      const mode = await askChoice('Repository:', [own, thirdParty, withoutCa], defaultValue);
       return {
         ...answers,
         krill: mode === 'repository' ? { ...rest, mode } : { ...rest, mode, ca },

@@ -23,8 +23,8 @@ const isAlone: Ask = () => ({
 
 const isSeveral = ({ isAlone }: Answers): boolean => !isAlone;
 
-const none = (usual: Ip | undefined): string =>
-  usual === undefined ? 'Enter if there is none' : 'Backspace and Enter if there is none';
+const skipHint = (defaultValue: Ip | undefined): string =>
+  defaultValue === undefined ? 'Enter if there is none' : 'Backspace and Enter if there is none';
 
 /** Asks for one address after the other. Esc takes back the last one. */
 const others: Ask = ({ addresses }) => ({
@@ -33,11 +33,11 @@ const others: Ask = ({ addresses }) => ({
     let ips: readonly Ip[] = [];
     for (;;) {
       const isEnough = ips.length >= 2;
-      const usual = answers.others[ips.length];
+      const defaultValue = answers.others[ips.length];
       try {
         const text = await askText({
-          message: `Address of server ${ips.length + 2}${isEnough ? ` (${none(usual)})` : ''}:`,
-          ...(usual === undefined ? {} : { default: usual }),
+          message: `Address of server ${ips.length + 2}${isEnough ? ` (${skipHint(defaultValue)})` : ''}:`,
+          ...(defaultValue === undefined ? {} : { default: defaultValue }),
           fault: (typed) => (isEnough && typed === '' ? null : addressFault(typed, ips, addresses)),
         });
         if (text === '') return { ...answers, others: ips };
@@ -50,12 +50,12 @@ const others: Ask = ({ addresses }) => ({
   },
 });
 
-function addressFault(text: string, before: readonly Ip[], own: readonly Ip[]): string | null {
+function addressFault(text: string, earlierIps: readonly Ip[], own: readonly Ip[]): string | null {
   if (text === '') return 'a cluster needs one server, or three and more';
   const fault = keyFault('nodes', text);
   if (fault !== null) return fault;
   try {
-    requireOneFamily(parseSlaveIps([...before, text].join(), own));
+    requireOneFamily(parseSlaveIps([...earlierIps, text].join(), own));
     return null;
   } catch (error) {
     return messageOf(error).replace('--slave-ips: ', '');

@@ -31,4 +31,4 @@ export interface Surroundings {
   readonly certificateFault: (answers: Answers) => Promise<string | null>;
 }
 
-export type Ask = (around: Surroundings) => Page<Answers>;
+export type Ask = (server: Surroundings) => Page<Answers>;
