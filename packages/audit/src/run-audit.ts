@@ -56,8 +56,8 @@ export async function runAudit({ machine, log }: AuditContext, isScheduled = fal
   // The validator runs in a container, so `process.cpuUsage` does not include it.
   let validatorMs = 0;
   // Files that were cached before the cutoff are fetched again. A manual audit sets it to now. A
-  // scheduled one inherits it from the last audit on any node, which saved it as `fetchedAtMs`.
-  // That value is capped at the present, in case a clock was ahead.
+  // scheduled one inherits it from the last audit on any node, which saved it as `fetchedAtMs`. That
+  // value is capped at the current time, in case a clock was ahead.
   const previousCutoffMs = Math.min(previousRecord.fetchedAtMs ?? 0, triedAtMs);
   let cacheCutoffMs = isScheduled ? previousCutoffMs : triedAtMs;
   const saveRecord = (change: Partial<AuditRecord>): Promise<void> => {

@@ -10,14 +10,14 @@ export interface ArchiveFile {
   readonly isNameGenerated: boolean;
 }
 
-/** Only the usual directory may be missing. @throws UserError (usage) if the place is unsuitable */
-export async function archiveFile(given: string | undefined, name: string): Promise<ArchiveFile> {
-  if (given === undefined) return { file: join(paths.backups, name), isNameGenerated: true };
-  const path = resolve(given);
-  const found = await orWhenMissing(null, stat(path));
-  const isDirectory = found?.isDirectory() === true;
+/** Only the usual directory may be missing. @throws UserError (usage) if the destination is unsuitable */
+export async function archiveFile(target: string | undefined, name: string): Promise<ArchiveFile> {
+  if (target === undefined) return { file: join(paths.backups, name), isNameGenerated: true };
+  const path = resolve(target);
+  const stats = await orWhenMissing(null, stat(path));
+  const isDirectory = stats?.isDirectory() === true;
   // The archive is renamed to this path, so it would replace /dev/null.
-  if (found !== null && !isDirectory && !found.isFile()) {
+  if (stats !== null && !isDirectory && !stats.isFile()) {
     throw usageError(`${path} is not a regular file`, 'name a file or a directory');
   }
   const file = outsideVolume(isDirectory ? join(path, name) : path);
@@ -32,18 +32,18 @@ export async function archiveFile(given: string | undefined, name: string): Prom
  * become a local file. Either would leave the private keys where nobody expects them.
  * @throws UserError (usage) unless it is a path, a name with an extension, or a directory
  */
-export async function refuseBareWord(given: string): Promise<void> {
-  if ((await orWhenMissing(null, stat(given)))?.isDirectory()) return;
-  const asFile = `to write a file of this name, use ./${given}`;
-  if (isRemotePath(given)) {
+export async function refuseBareWord(target: string): Promise<void> {
+  if ((await orWhenMissing(null, stat(target)))?.isDirectory()) return;
+  const asFile = `to write a file of this name, use ./${target}`;
+  if (isRemotePath(target)) {
     throw usageError(
-      `"${given}" looks like a remote of rclone, so no backup was made`,
+      `"${target}" looks like a remote of rclone, so no backup was made`,
       `set backup.remote to copy backups there; ${asFile}`,
     );
   }
-  if (/[./]/.test(given)) return;
+  if (/[./]/.test(target)) return;
   throw usageError(
-    `"${given}" is no command of "backup", and no directory, so no backup was made`,
+    `"${target}" is no command of "backup", and no directory, so no backup was made`,
     `the commands are "list" and "verify"; ${asFile}`,
   );
 }

@@ -15,7 +15,7 @@ export const backupList = 'backup.json';
 export const volumePart = 'volume';
 export const configurationPart = 'krillmanager.yaml';
 
-/** Every release has written all that are not optional. */
+/** Every release has written all fields that are not optional. */
 export type BackupList = RecordOf<typeof backupListSchema>;
 const backupListSchema = recordOf(() => ({
   format: field.number,

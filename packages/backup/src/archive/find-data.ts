@@ -3,19 +3,19 @@ import { join, relative } from 'node:path';
 import { rethrowAs, UserError } from '@krillmanager/core';
 
 /** What a plain Krill has in an archive or a directory. */
-interface Found {
+interface KrillFiles {
   readonly data: string;
   /** Its krill.conf; null if there is none. */
   readonly configuration: string | null;
 }
 
 /** Deep enough for a Docker volume by its full path. */
-const deepest = 8;
+const maxDepth = 8;
 /** A search through a whole disk would take minutes. */
 const maxDirectories = 20_000;
 
 /** @throws UserError unless exactly one directory has CAs or a repository */
-export async function findData(content: string, file: string): Promise<Found> {
+export async function findData(content: string, file: string): Promise<KrillFiles> {
   const [directories, configurations] = [[], []] as [string[], string[]];
   const hint =
     'name an archive of "krillmanager backup", or the data directory of a Krill or a tar archive of it';
@@ -27,14 +27,14 @@ export async function findData(content: string, file: string): Promise<Found> {
     const entries = await readdir(directory, { withFileTypes: true }).catch(
       rethrowAs(`cannot search ${file}`, hint),
     );
-    const below = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
+    const subdirectories = entries.filter((entry) => entry.isDirectory()).map(({ name }) => name);
     if (entries.some((entry) => entry.isFile() && entry.name === 'krill.conf')) {
       configurations.push(join(directory, 'krill.conf'));
     }
     // Krill keeps former and half-converted data inside its own directory.
-    if (below.some((name) => ['cas', 'pubd'].includes(name))) directories.push(directory);
-    else if (depth < deepest)
-      for (const name of below) await search(join(directory, name), depth + 1);
+    if (subdirectories.some((name) => ['cas', 'pubd'].includes(name))) directories.push(directory);
+    else if (depth < maxDepth)
+      for (const name of subdirectories) await search(join(directory, name), depth + 1);
   };
   await search(content, 0);
   const requireOne = (found: readonly string[], what: string, remedy: string): void => {

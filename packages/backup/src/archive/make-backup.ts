@@ -82,10 +82,10 @@ export const makeBackup = (file: string, source: BackupSource): Promise<Backup> 
       const { parts = [], hashes = {} } = (await source.history?.complete(content)) ?? {};
       await writeList(content, { ...source, objects }, missingKeys, hashes);
       const others = (await readdir(content)).filter((name) => name !== backupList);
-      const collected = { directory: content, names: [backupList, ...others], parts };
+      const archiveContent = { directory: content, names: [backupList, ...others], parts };
       return missingKeys.length === 0
-        ? { ...collected, about: { objects } }
-        : { ...collected, about: { objects, missingKeys }, file: incompleteName(file) };
+        ? { ...archiveContent, about: { objects } }
+        : { ...archiveContent, about: { objects, missingKeys }, file: incompleteName(file) };
     },
     source,
   );
@@ -99,7 +99,7 @@ async function* withProgress({ krill, progress }: BackupSource): AsyncIterable<B
   }
 }
 
-/** Later files of an export replace earlier ones, and its list names those that are left. */
+/** Later files of an export replace earlier ones, and its list names the files that still exist. */
 async function unpackExport(copy: Readable, data: string): Promise<void> {
   await runTar(['--extract', '--ignore-zeros', `--directory=${data}`], { input: copy });
   // Krill's account may have written this export.
@@ -134,8 +134,8 @@ async function copySettings(
   workDir: string,
 ): Promise<void> {
   const archive = join(workDir, 'small');
-  // A full disk may leave a temporary file that cannot be read, because only one copy has it.
-  // The list of publishers is replaced at each serial, which could fail its reader on another node.
+  // A full disk may leave a temporary file that cannot be read, because only one brick has it. The list
+  // of publishers is replaced at each serial, which could fail its reader on another node.
   const excludes = ['lock.?', '.*', '*.new', onVolume.publisherList].map(
     (pattern) => `--exclude=${pattern}`,
   );

@@ -182,8 +182,8 @@ async function verify(file: string, content: string, list: BackupList): Promise<
     // With the slash first, ".." ends at the top of the archive.
     const found = await orWhenMissing(null, hashFile(join(content, join('/', path))));
     if (found === hash) continue;
-    const fault = found === null ? 'lacks' : 'has a damaged';
-    throw new UserError(`${file} ${fault} ${path}`, {
+    const verb = found === null ? 'lacks' : 'has a damaged';
+    throw new UserError(`${file} ${verb} ${path}`, {
       hint: 'nothing was changed; take another backup',
     });
   }

@@ -7,21 +7,25 @@ import { explainFullDisk, hashFile, orWhenMissing, writeArchivePart } from '@kri
 import { listOldHistory } from '@krillmanager/krill-data';
 import { volumePart } from './backup-list.ts';
 
-/** Fewer commands are packed with each backup. More would make the deletion of one CA expensive. */
+/**
+ * Fewer than `least` commands get no part. A part with more than `most` would make the deletion of one
+ * CA expensive.
+ */
 const commandsInPart = { least: 1000, most: 10_000 };
 
 /** The record `HASH.json` of the part `HASH.tgz`. The hash is that of the record. */
 interface PartRecord {
   readonly sha256: string;
-  /** The path below Krill's data, what identifies that file in the brick, and its SHA-256. */
-  readonly files: readonly (readonly [path: string, mark: string, sha256: string])[];
+  /** The path below Krill's data, the file's inode, size and mtime in the brick, and its SHA-256. */
+  readonly files: readonly (readonly [path: string, fingerprint: string, sha256: string])[];
 }
 
 const inArchive = (path: string): string => `${volumePart}/${onVolume.krillData}/${path}`;
 
 /**
- * A stored command never changes. So old commands are read, checked and compressed once, and each later
- * backup takes these parts as they are. The cache may be deleted at any time.
+ * Caches Krill's old command files as compressed archive parts. A stored command never changes, so it
+ * is read, checked and compressed once, and each later backup appends these parts unchanged. The cache
+ * may be deleted at any time.
  * @param data Krill's data in this server's brick
  */
 export async function openPackedHistory(cache: string, data: string) {
@@ -31,24 +35,24 @@ export async function openPackedHistory(cache: string, data: string) {
     parts.set(name, record);
     for (const [path] of record.files) packed.add(path);
   };
-  const markOf = (path: string): string => {
-    const found = statSync(`${data}/${path}`, { throwIfNoEntry: false });
-    return `${found?.ino} ${found?.size} ${found?.mtimeMs}`;
+  const fingerprintOf = (path: string): string => {
+    const stats = statSync(`${data}/${path}`, { throwIfNoEntry: false });
+    return `${stats?.ino} ${stats?.size} ${stats?.mtimeMs}`;
   };
   const isCurrent = ({ files }: PartRecord): boolean =>
-    files.every(([path, mark]) => markOf(path) === mark);
+    files.every(([path, fingerprint]) => fingerprintOf(path) === fingerprint);
   const partFile = (name: string): string => join(cache, `${name}.tgz`);
 
   const names = await orWhenMissing([], readdir(cache));
   // After a restore, a CA's snapshot may be older again. A check then reads the commands after it.
-  const old = new Set(names.length === 0 ? [] : await listOldHistory(data));
+  const oldHistory = new Set(names.length === 0 ? [] : await listOldHistory(data));
   for (const name of names.flatMap((each) => /^(\w{64})\.json$/.exec(each)?.[1] ?? [])) {
     const record = await readPart(cache, name);
     // Two backups at the same time may have packed the same commands.
     if (
       record &&
       isCurrent(record) &&
-      record.files.every(([path]) => old.has(path) && !packed.has(path))
+      record.files.every(([path]) => oldHistory.has(path) && !packed.has(path))
     )
       add(name, record);
   }
@@ -60,10 +64,13 @@ export async function openPackedHistory(cache: string, data: string) {
 
   const pack = async (content: string, paths: readonly string[]): Promise<void> => {
     const files = paths.flatMap((path): PartRecord['files'] => {
-      const [mark, copy] = [markOf(path), readFileSync(join(content, inArchive(path)))];
+      const [fingerprint, copy] = [
+        fingerprintOf(path),
+        readFileSync(join(content, inArchive(path))),
+      ];
       // A restore may have replaced the data since the copy.
       return copy.equals(readFileSync(join(data, path)))
-        ? [[path, mark, hash('sha256', copy)]]
+        ? [[path, fingerprint, hash('sha256', copy)]]
         : [];
     });
     const part = join(cache, `${process.pid}.new`);
@@ -93,9 +100,9 @@ export async function openPackedHistory(cache: string, data: string) {
     complete: async (content: string) => {
       if (![...parts.values()].every(isCurrent))
         throw new Error("Krill's history has changed meanwhile");
-      const more = await listOldHistory(join(content, inArchive('')));
-      for (let at = 0; more.length - at >= commandsInPart.least; at += commandsInPart.most)
-        await pack(content, more.slice(at, at + commandsInPart.most)).catch(
+      const unpackedPaths = await listOldHistory(join(content, inArchive('')));
+      for (let at = 0; unpackedPaths.length - at >= commandsInPart.least; at += commandsInPart.most)
+        await pack(content, unpackedPaths.slice(at, at + commandsInPart.most)).catch(
           explainFullDisk(cache, "Krill's packed history"),
         );
       const files = [...parts.values()].flatMap((part) => part.files);

@@ -23,7 +23,10 @@ const listSchema = recordOf(() => ({
   }),
 }));
 
-/** Also those that the operator has named. A file with a backup's usual name counts even if it is damaged. */
+/**
+ * Includes archives that the operator has named. A file with a backup's usual name counts even if it is
+ * damaged.
+ */
 export async function findBackupsIn(directory: string): Promise<readonly StoredBackup[]> {
   const backups: StoredBackup[] = [];
   for (const name of await orWhenMissing([], readdir(directory))) {

@@ -7,7 +7,7 @@ import { listCopies } from '../retention/remote-copies.ts';
 import type { StoredBackup } from './node-backups.ts';
 
 /**
- * The copies of all servers, also of those that are gone. It goes by their names, and reads none.
+ * The uploaded backups of all servers, including former ones. This lists them by name, and reads none.
  * @throws UserError with rclone's message
  */
 export async function findRemoteBackups(remote: string, proxy: ProxySettings | undefined) {

@@ -8,7 +8,10 @@ import {
   rootOnly,
 } from '@krillmanager/core';
 
-/** What this node knows of its copies. If it is lost or damaged, the copies are read again. */
+/**
+ * What this node knows of its uploaded backups (copies). If the record is lost or damaged, the copies
+ * are read again.
+ */
 type CopiesRecord = RecordOf<typeof schema>;
 const schema = recordOf(() => ({
   /**
@@ -22,17 +25,20 @@ const schema = recordOf(() => ({
 
 const file = `${paths.local}/backup-copies.json`;
 /** Twice the largest `backup.keepRemote`. */
-const mostOrigins = 20_000;
+const maxOrigins = 20_000;
 
 export type RecordDisk = Pick<HostFiles, 'read' | 'write'>;
 
 export const loadCopies = async (local: Pick<HostFiles, 'read'>): Promise<CopiesRecord> =>
   (await loadRecord(local, file, schema).catch(() => null)) ?? { origins: {} };
 
-/** It reads the record again, because the command and the agent both add to it. */
-export async function recordCopies(local: RecordDisk, news: Partial<CopiesRecord>): Promise<void> {
+/** Reads the record again, because the command and the agent both add to it. */
+export async function recordCopies(
+  local: RecordDisk,
+  update: Partial<CopiesRecord>,
+): Promise<void> {
   const former = await loadCopies(local);
-  const origins = Object.entries({ ...former.origins, ...news.origins }).slice(-mostOrigins);
-  const record = { ...former, ...news, origins: Object.fromEntries(origins) };
+  const origins = Object.entries({ ...former.origins, ...update.origins }).slice(-maxOrigins);
+  const record = { ...former, ...update, origins: Object.fromEntries(origins) };
   await local.write(file, JSON.stringify(record), rootOnly);
 }

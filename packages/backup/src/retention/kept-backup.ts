@@ -30,9 +30,9 @@ const readKeptBackup = (local: Pick<HostFiles, 'read'>): Promise<KeptBackup | nu
   loadRecord(local, file, keptSchema);
 
 /**
- * Keeps this backup in place of the former one, unless a CA of that one has lost its directory. In the mode
- * `repository`, Krill needs no CA, but must still have its repository.
- * @returns a note for `status` in that case
+ * Keeps this backup in place of the former one, unless a CA in the former backup has lost its
+ * directory. In the mode `repository`, Krill needs no CA, but must still have its repository.
+ * @returns a note for `status` if a CA is lost
  */
 export async function keepBackup(
   name: string,
@@ -64,7 +64,7 @@ async function hasRepository(files: Pick<VolumeFiles, 'list'>): Promise<boolean>
 type ListPorts = Parameters<typeof backupsIn>[0];
 
 /** From a change in Krill until krillsync holds it. */
-const noticeMs = 10_000;
+const holdDetectionMs = 10_000;
 
 /** The name of this node's last backup that still has what a held update removes. */
 export async function backupBefore(
@@ -73,7 +73,7 @@ export async function backupBefore(
   ports: ListPorts,
 ): Promise<string | undefined> {
   const serialMs = 1000 * serialSeconds(settings, objects * usualObjectBytes);
-  const beforeMs = Date.parse(since ?? '') - noticeMs - serialMs;
+  const beforeMs = Date.parse(since ?? '') - holdDetectionMs - serialMs;
   const backups = await backupsIn(ports, settings.backup.directory);
   return backups.findLast(({ at }) => Date.parse(at) < beforeMs)?.name;
 }
@@ -99,7 +99,7 @@ export async function keptBackups(
   );
 }
 
-/** Those of them that a new backup cannot replace, because Krill's data lacks a CA or held objects. */
+/** The kept backups that a new backup cannot replace, because Krill's data lacks a CA or held objects. */
 export async function irreplaceableBackups(
   ports: KeepPorts & { readonly files: Pick<VolumeFiles, 'list'> },
   settings: ClusterSettings,

@@ -34,8 +34,8 @@ interface Archive {
 }
 
 /**
- * Copies the newest of these backups, unless they are there. Deletes the oldest there. Without
- * backups, it only checks the remote.
+ * Uploads the newest of these backups that the remote lacks, and deletes the oldest copies on it. Without
+ * backups, this only checks the remote.
  * @param archives the oldest first
  * @throws CleartextRemote before it touches the store; UserError if one is not stored. All else is a note
  */
@@ -53,58 +53,59 @@ export async function uploadBackups(
     sections,
   );
   const store = remoteCopies(remote, proxy);
-  const wanted = (await ownArchives(archives, cluster)).slice(-keepRemote);
-  const origins = Object.fromEntries(wanted.map((each) => [keyOf(each), cluster]));
+  const uploads = (await ownArchives(archives, cluster)).slice(-keepRemote);
+  const origins = Object.fromEntries(uploads.map((each) => [keyOf(each), cluster]));
   await recordCopies(local, { origins });
 
-  // A key may be unable to list. It then gets only the newest backup.
+  // The remote's access key may lack the right to list. Then only the newest backup is uploaded.
   let listError: unknown;
   let deleteError: unknown;
-  const listed = await store.list().catch((error: unknown) => {
+  const remoteFiles = await store.list().catch((error: unknown) => {
     if (!isRefusal(error)) throw error;
     listError = error;
     return [];
   });
-  const stored = new Set(await ownNames(listed, target, store, local));
-  const known = new Set([...stored, ...wanted.map(nameOf)]);
-  const others = listed.filter(({ name }) => !known.has(name)).length;
-  const newest = wanted.at(-1)?.name ?? '';
+  const storedNames = new Set(await ownNames(remoteFiles, target, store, local));
+  const ownOrWantedNames = new Set([...storedNames, ...uploads.map(nameOf)]);
+  const foreignCount = remoteFiles.filter(({ name }) => !ownOrWantedNames.has(name)).length;
+  const newest = uploads.at(-1)?.name ?? '';
 
   const deleteSurplus = async (): Promise<void> => {
-    const surplus = surplusOf([...stored], newest, target);
+    const surplus = surplusOf([...storedNames], newest, target);
     if (deleteError !== undefined || surplus.length === 0) return;
     deleteError = await store.delete(surplus).then(
       () => undefined,
       (error: unknown) => error,
     );
-    for (const name of surplus) stored.delete(name);
+    for (const name of surplus) storedNames.delete(name);
   };
 
-  const newestFirst = (listError === undefined ? wanted : wanted.slice(-1)).toReversed();
+  const newestFirst = (listError === undefined ? uploads : uploads.slice(-1)).toReversed();
   // A full store may have room after this.
   await deleteSurplus();
   for (const { file, name } of newestFirst) {
-    if (!stored.has(name)) {
+    if (!storedNames.has(name)) {
       // The uploads before may have taken hours.
       await requireEncrypted(remote);
       await store.write(file, name);
     }
-    stored.add(name);
+    storedNames.add(name);
     if (name === newest && whyHere === null)
       await recordCopies(local, { last: { remote, cluster, name } });
     await deleteSurplus();
   }
 
-  const isMixed = hasCrypt && (await hasOtherPassword(remote, { proxy }).catch(() => false));
+  const hasMixedPasswords =
+    hasCrypt && (await hasOtherPassword(remote, { proxy }).catch(() => false));
   const notes = [
     whyHere !== null && `backups in ${remote} are not off site: ${whyHere}`,
-    isMixed && otherPassword(remote),
-    // With keepRemote 0, a stored copy shows that the key is meant to be so.
+    hasMixedPasswords && otherPassword(remote),
+    // With keepRemote 0 and a successful upload, a write-only access key is intended, and needs no note.
     listError !== undefined &&
-      (keepRemote > 0 || wanted.length === 0) &&
+      (keepRemote > 0 || uploads.length === 0) &&
       notListed(remote, listError),
     deleteError !== undefined && notDeleted(remote, deleteError),
-    others > 0 && keepRemote > 0 && notOwn(remote, others),
+    foreignCount > 0 && keepRemote > 0 && notOwn(remote, foreignCount),
   ];
   return { isOffSite: whyHere === null, notes: notes.filter((note) => note !== false) };
 }
@@ -114,17 +115,20 @@ const keyOf = ({ name, bytes }: Copy): string => `${name} ${bytes}`;
 
 /** An operator may have fetched a lost cluster's backup into `backup.directory`. */
 async function ownArchives(archives: readonly Archive[], cluster: string) {
-  const found: (Archive & Copy)[] = [];
+  const ownFiles: (Archive & Copy)[] = [];
   for (const archive of archives) {
     const origin = (await clusterOfArchive(archive.file)) ?? cluster;
     const facts = await orWhenMissing(null, stat(archive.file));
-    if (origin === cluster && facts !== null) found.push({ ...archive, bytes: facts.size });
+    if (origin === cluster && facts !== null) ownFiles.push({ ...archive, bytes: facts.size });
   }
-  return found;
+  return ownFiles;
 }
 
-/** After so many, the key presumably may not read, and the other copies are not tried. */
-const mostFailedReads = 3;
+/**
+ * After so many failures, the access key presumably lacks the right to read, and the other copies are
+ * not tried.
+ */
+const maxFailedReads = 3;
 
 /**
  * Reads the beginning of copies that are not in the record: those of an earlier release or server.
@@ -138,16 +142,18 @@ async function ownNames(
 ): Promise<readonly string[]> {
   const origins = { ...(await loadCopies(local)).origins };
   const ownKeys = Object.keys(origins).filter((key) => origins[key] === cluster);
-  const recorded = new Set(ownKeys.map((key) => key.split(' ')[0]));
-  const unread = copies.filter((copy) => !(keyOf(copy) in origins || recorded.has(copy.name)));
+  const recordedNames = new Set(ownKeys.map((key) => key.split(' ')[0]));
+  const unreadCopies = copies.filter(
+    (copy) => !(keyOf(copy) in origins || recordedNames.has(copy.name)),
+  );
   let failedReads = 0;
   // If nothing is deleted, their origin does not matter.
-  for (const copy of keepRemote === 0 ? [] : unread.toReversed()) {
+  for (const copy of keepRemote === 0 ? [] : unreadCopies.toReversed()) {
     try {
       origins[keyOf(copy)] = (await store.readCluster(copy.name)) ?? '';
     } catch {
       failedReads += 1;
-      if (failedReads === mostFailedReads) break;
+      if (failedReads === maxFailedReads) break;
     }
   }
   await recordCopies(local, { origins });

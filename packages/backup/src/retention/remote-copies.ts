@@ -14,16 +14,16 @@ export interface Copy {
 export const remoteDirectoryOf = (remote: string): string => below(remote, hostname());
 
 /**
- * The backups on a remote, sorted by their paths below `place`.
+ * The backups on a remote, sorted by their paths below `root`.
  * @param depth 2 includes the directory of each server
  */
 export async function listCopies(
-  place: string,
+  root: string,
   depth: 1 | 2,
   proxy: ProxySettings | undefined,
 ): Promise<readonly Copy[]> {
   const filter = ['--recursive', `--max-depth=${depth}`, '--include=backup-*.tgz'];
-  const argv = ['lsf', '--files-only', '--format=ps', ...filter, '--', place];
+  const argv = ['lsf', '--files-only', '--format=ps', ...filter, '--', root];
   const lines = (await rclone(argv, { proxy, mayBeMissing: true })).split('\n').toSorted();
   return lines.flatMap((line) => {
     const [name = '', bytes] = line.split(';');
@@ -33,21 +33,24 @@ export async function listCopies(
 
 /** This server's directory on a remote. Each operation needs one right of the store, and no other. */
 export function remoteCopies(remote: string, proxy: ProxySettings | undefined) {
-  const place = remoteDirectoryOf(remote);
+  const root = remoteDirectoryOf(remote);
   return {
     /** The oldest first. A backup that was renamed is left out. */
-    list: () => listCopies(place, 1, proxy),
+    list: () => listCopies(root, 1, proxy),
     write: (file: string, name: string) =>
-      rclone(['copyto', '--no-check-dest', file, `${place}/${name}`], { proxy, isSecret: true }),
+      rclone(['copyto', '--no-check-dest', file, `${root}/${name}`], {
+        proxy,
+        isSecret: true,
+      }),
     readCluster: async (name: string): Promise<string | null> => {
-      const argv = ['cat', `--head=${headBytes}`, `${place}/${name}`];
+      const argv = ['cat', `--head=${headBytes}`, `${root}/${name}`];
       const head = await rclone(argv, { proxy, isBinary: true });
       // To rclone, an S3 object that it may not read is an empty directory.
       if (head === '') throw new Error(`${name} cannot be read`);
       return fieldInHead(Buffer.from(head, 'latin1'), 'cluster');
     },
     delete: (names: readonly string[]) =>
-      rclone(['delete', '--files-from-raw=-', place], { names, proxy }),
+      rclone(['delete', '--files-from-raw=-', root], { names, proxy }),
   };
 }
 

@@ -6,14 +6,14 @@ import { holdKrill } from '@krillmanager/krill-locks/hold-krill';
 
 /** Exports the data of a Krill that does not run, and keeps it from starting meanwhile. */
 export async function exportAtRest(volume: string = paths.volume): Promise<Readable> {
-  const held = await holdKrill(0, volume);
-  const freeze = async () => ({ release: () => !held.lost.aborted });
-  const copy = new PassThrough();
-  void withoutLinks(volume, (view) => writeExport(`${view}/${onVolume.krillData}`, freeze, copy))
+  const locks = await holdKrill(0, volume);
+  const freeze = async () => ({ release: () => !locks.lost.aborted });
+  const output = new PassThrough();
+  void withoutLinks(volume, (view) => writeExport(`${view}/${onVolume.krillData}`, freeze, output))
     .then(
-      () => copy.end(),
-      (error: Error) => copy.destroy(error),
+      () => output.end(),
+      (error: Error) => output.destroy(error),
     )
-    .finally(() => held.release());
-  return copy;
+    .finally(() => locks.release());
+  return output;
 }

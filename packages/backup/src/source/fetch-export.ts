@@ -23,14 +23,14 @@ const minGrowthBytes = 16 * mebibyte;
 /** GET /krill-copy on the cluster port: an export of Krill's data; 404 if Krill does not run here. */
 export const exportRoute =
   (socketPath: string = socket): Route =>
-  async (_query, to, gone) => {
+  async (_query, response, signal) => {
     const answer = await askSupervisor(socketPath);
-    to.writeHead(answer?.statusCode ?? 404).flushHeaders();
-    if (answer === null) return void to.end();
-    const endKeeping = keepMemorySmall(collectEveryMs, minGrowthBytes);
-    await pipeline(answer, to, { signal: gone })
+    response.writeHead(answer?.statusCode ?? 404).flushHeaders();
+    if (answer === null) return void response.end();
+    const stopCollecting = keepMemorySmall(collectEveryMs, minGrowthBytes);
+    await pipeline(answer, response, { signal })
       .finally(() => answer.destroy())
-      .finally(endKeeping);
+      .finally(stopCollecting);
   };
 
 /** Null if no supervisor listens, because Krill does not run on this node. */

@@ -9,7 +9,7 @@ import {
   waitAWhile,
 } from '@krillmanager/core';
 
-/** Krill may be moving, or its server may be too busy for one answer. */
+/** Krill may be failing over, or its server may be too busy for one answer. */
 const timeoutMs = 20_000;
 
 /** The node on which Krill answers; null if there is none. */
@@ -18,15 +18,15 @@ export async function findKrill(
   { agents, clock }: { readonly agents: Pick<Agents, 'status'>; readonly clock: Clock },
   log: (line: string) => void,
 ): Promise<Ip | null> {
-  let found: Ip | null = null;
-  const tell = onChange(log);
+  let krillNode: Ip | null = null;
+  const logProgress = onChange(log);
   const isKnown = async (): Promise<boolean> => {
     const answers = await statusOfAll(nodes, agents);
-    found = nodes.find((ip) => hasComponent(answers.get(ip), 'krill')) ?? null;
-    if (found !== null || stopped === true) return true;
-    tell('Looking for Krill …');
+    krillNode = nodes.find((ip) => hasComponent(answers.get(ip), 'krill')) ?? null;
+    if (krillNode !== null || stopped === true) return true;
+    logProgress('Looking for Krill …');
     return false;
   };
   await waitAWhile(isKnown, { clock, timeoutMs });
-  return found;
+  return krillNode;
 }

@@ -21,8 +21,8 @@ export interface SourceMachine
 }
 
 /**
- * Gives Krill's data to `use`, from the best place. This server's brick is quick, and needs no
- * quorum. If it is not good, the data comes from Krill's supervisor, or from the volume.
+ * Gives Krill's data to `use`, from the best source. This server's brick is quick, and needs no quorum.
+ * If it is not good, the data comes from Krill's supervisor, or from the volume.
  */
 export async function readKrill<T>(
   context: JobContext<SourceMachine>,
@@ -33,25 +33,25 @@ export async function readKrill<T>(
   const { machine, log } = context;
   const self = settings.nodes.find((ip) => machine.addresses().includes(ip));
   const hasData = self !== undefined && self !== settings.storage.arbiter;
-  const poll = () => statusOfAll(settings.nodes, machine.agents);
-  const stateNow = async (): Promise<ReplicaState | null> =>
-    hasData ? replicaState(self, await poll()) : null;
-  const state = await stateNow();
+  const askNodes = () => statusOfAll(settings.nodes, machine.agents);
+  const readReplicaState = async (): Promise<ReplicaState | null> =>
+    hasData ? replicaState(self, await askNodes()) : null;
+  const state = await readReplicaState();
   if (state === 'good') {
     log("Copying Krill's data (from this server's brick) …");
     const { krill, ...others } = await machine.localBackupSource();
-    const checked = async function* () {
+    const checkedExport = async function* () {
       yield* krill;
-      if ((await stateNow()) !== 'good')
+      if ((await readReplicaState()) !== 'good')
         throw new Error(
           isBrickOnly ? postponedMessage : 'this brick has missed a change meanwhile',
         );
     };
     try {
-      return await use({ krill: Readable.from(checked()), ...others });
+      return await use({ krill: Readable.from(checkedExport()), ...others });
     } catch (error) {
       if (isBrickOnly) throw error;
-      // The other way would have the same data, and the same disk for the archive.
+      // An export from Krill would have the same data, and the same disk for the archive.
       if (error instanceof UserError && error.hint !== undefined) throw error;
       log(`! ${messageOf(error)}`);
     }
@@ -68,12 +68,15 @@ export async function readKrill<T>(
     );
     return use(await machine.localBackupSource());
   }
-  const answers = await poll();
-  const good = settings.nodes.filter(
+  const answers = await askNodes();
+  const goodNodes = settings.nodes.filter(
     (ip) => ip !== self && ip !== settings.storage.arbiter && replicaState(ip, answers) === 'good',
   );
   throw new UserError('the volume cannot be read here, and this server has no good brick', {
-    hint: good.length > 0 ? `run the command on ${good.join(' or ')}` : 'see "krillmanager status"',
+    hint:
+      goodNodes.length > 0
+        ? `run the command on ${goodNodes.join(' or ')}`
+        : 'see "krillmanager status"',
   });
 }
 

@@ -12,10 +12,10 @@ import { checkEncryption } from './check-encryption.ts';
 import { copyOffSite } from './off-site.ts';
 import type { BackupTaskPorts } from './ports.ts';
 
-/** A new cluster is left alone for this long. It is also the longest pause after failures. */
-const restMs = hourMs;
+/** A new cluster makes no scheduled backup for this long. This is also the longest pause after failures. */
+const gracePeriodMs = hourMs;
 /** Backups after a new key: the least time since the last one, and how many in one interval. */
-const extra = { restMs: 5 * minuteMs, most: 3 };
+const extraBackupLimits = { restMs: 5 * minuteMs, most: 3 };
 
 /** The first two nodes that are up make backups on their own disks, and delete the oldest. */
 export function backupTasks(ports: BackupTaskPorts): readonly Task[] {
@@ -23,18 +23,18 @@ export function backupTasks(ports: BackupTaskPorts): readonly Task[] {
   const startedAtMs = monotonicMs();
   const upMs = (): number => monotonicMs() - startedAtMs;
   /** Null until they are listed. */
-  let made: readonly MadeBackup[] | null = null;
+  let backups: readonly MadeBackup[] | null = null;
   let extraAtMs: readonly number[] = [];
-  const lastAt = (): string | null => made?.at(-1)?.at ?? null;
+  const lastAt = (): string | null => backups?.at(-1)?.at ?? null;
   const doneAtMs = (): number | null => Date.parse(lastAt() ?? '') || null;
 
-  /** A backup without a CA's present key is of little use. But extra ones must not push out all others. */
+  /** A backup without a CA's current key is of little use. But extra ones must not push out all others. */
   const wantsExtra = (view: NodeView): boolean =>
     (doneAtMs() ?? 0) < state.keysSinceMs &&
-    monotonicMs() - (extraAtMs.at(-extra.most) ?? -Infinity) >=
+    monotonicMs() - (extraAtMs.at(-extraBackupLimits.most) ?? -Infinity) >=
       settingsOf(view).backup.everyHours * hourMs;
 
-  /** If the volume does not answer, the former one stays. */
+  /** If the volume does not answer, the former kept backup stays. */
   const keepIfGood = async (
     view: NodeView,
     backup: MadeBackup | undefined,
@@ -55,8 +55,8 @@ export function backupTasks(ports: BackupTaskPorts): readonly Task[] {
     dependsOn: (view) => `${settingsOf(view).backup.directory} ${lastAt()}`,
     run: async (view) => {
       const { directory } = settingsOf(view).backup;
-      made = await backupsIn(ports, directory);
-      const last = made.at(-1);
+      backups = await backupsIn(ports, directory);
+      const last = backups.at(-1);
       const file = last && { lastBackupFile: join(directory, last.name) };
       return { notes: await keepIfGood(view, last), status: { lastBackup: lastAt(), ...file } };
     },
@@ -68,27 +68,27 @@ export function backupTasks(ports: BackupTaskPorts): readonly Task[] {
     roles: membersOnly,
     runsOn: 'first-two',
     everyMs: (_, view) => {
-      if (wantsExtra(view)) return extra.restMs;
-      return lastAt() === null ? restMs : settingsOf(view).backup.everyHours * hourMs;
+      if (wantsExtra(view)) return extraBackupLimits.restMs;
+      return lastAt() === null ? gracePeriodMs : settingsOf(view).backup.everyHours * hourMs;
     },
     timeoutMs: 3 * hourMs,
     isNeeded: async (view) => {
-      if (!isScheduled(view) || made === null) return false;
-      if (upMs() >= restMs) return true;
+      if (!isScheduled(view) || backups === null) return false;
+      if (upMs() >= gracePeriodMs) return true;
       if (upMs() < staggeredStartMs('backup', view) || !wantsExtra(view)) return false;
-      // A new server would read from Krill, which stands still for that while the volume is busiest.
+      // A new server would read from Krill, which is paused for that while the volume is busiest.
       return lastAt() !== null || (await ports.brick.report())?.complete !== false;
     },
     doneAtMs,
-    retryMs: backOff(minuteMs, restMs),
+    retryMs: backOff(minuteMs, gracePeriodMs),
     run: async (view) => {
       const { directory } = settingsOf(view).backup;
       const isExtra = wantsExtra(view);
       await backUpInTurn(ports, directory);
-      if (isExtra) extraAtMs = [...extraAtMs, monotonicMs()].slice(-extra.most);
+      if (isExtra) extraAtMs = [...extraAtMs, monotonicMs()].slice(-extraBackupLimits.most);
       await keepIfGood(view, (await backupsIn(ports, directory)).at(-1));
       await deleteOldBackups(ports, settingsOf(view), view.localState.cluster?.id);
-      made = await backupsIn(ports, directory);
+      backups = await backupsIn(ports, directory);
       log(`backup made in ${directory}`);
     },
     explain: ({ error, forMs }, view) => {
@@ -107,7 +107,12 @@ export function backupTasks(ports: BackupTaskPorts): readonly Task[] {
     },
   };
   const encryption = checkEncryption(ports.offSite, lastAt);
-  return [list, make, encryption.task, copyOffSite(ports, () => made ?? [], encryption.isRefused)];
+  return [
+    list,
+    make,
+    encryption.task,
+    copyOffSite(ports, () => backups ?? [], encryption.isRefused),
+  ];
 }
 
 const isScheduled = ({ localState }: NodeView): boolean =>
@@ -119,7 +124,7 @@ function backupFails(what: string, view: NodeView): Findings {
   return { faults: [fault('backup-fails', what, `run "${command}" on this node`)] };
 }
 
-/** Agents that started together want their backups at the same time. Krill gives one at a time. */
+/** Agents that started together want their backups at the same time. Krill gives one export at a time. */
 function backUpInTurn(ports: BackupTaskPorts, directory: string): Promise<void> {
   const { jobs, clock, isDegraded, hasShutOut } = ports;
   const isMade = async (): Promise<boolean> =>
@@ -127,7 +132,7 @@ function backUpInTurn(ports: BackupTaskPorts, directory: string): Promise<void> 
     'made';
   return until(isMade, {
     clock,
-    timeoutMs: restMs,
+    timeoutMs: gracePeriodMs,
     everyMs: minuteMs,
     what: 'another backup to end',
   });

@@ -13,12 +13,12 @@ import type { BackupTaskPorts } from './ports.ts';
 /**
  * Copies backups to `backup.remote`: a new one at once, and all that are missing there. A node without
  * backups checks the remote, so that a mistake shows before the node has to take over.
- * @param made this node's backups, the oldest first
+ * @param localBackups this node's backups, the oldest first
  * @param isRefused whether the task "backup-encryption" reports the remote
  */
 export function copyOffSite(
   ports: BackupTaskPorts,
-  made: () => readonly MadeBackup[],
+  localBackups: () => readonly MadeBackup[],
   isRefused: () => boolean,
 ): Task {
   const {
@@ -32,7 +32,7 @@ export function copyOffSite(
   let copiedAt: string | null = null;
   const remoteOf = (view: NodeView): string => view.localState.settings?.backup.remote ?? '';
   const makesBackups = (view: NodeView): boolean => isChosen('first-two', view);
-  const backupsOf = (view: NodeView) => (makesBackups(view) ? made() : []);
+  const backupsOf = (view: NodeView) => (makesBackups(view) ? localBackups() : []);
   const statusOf = (view: NodeView) =>
     backupsOf(view).length === 0 ? {} : { lastCopiedBackup: copiedAt };
 
