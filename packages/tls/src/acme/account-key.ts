@@ -9,7 +9,7 @@ export function publicJwk(key: string) {
   return { crv, kty, x, y };
 }
 
-/** It is a part of the answer to each challenge (RFC 8555, 8.1). */
+/** The key's thumbprint, which is part of the answer to each challenge (RFC 8555, 8.1). */
 export const thumbprintOf = (key: string): string =>
   hash('sha256', JSON.stringify(publicJwk(key)), 'base64url');
 
@@ -38,7 +38,7 @@ export interface AccountBinding {
   readonly hmacKey: string;
 }
 
-/** Proves that the account belongs to a customer of the authority (RFC 8555, 7.3.4). */
+/** Proves that the account belongs to a customer of the ACME server (RFC 8555, 7.3.4). */
 export function boundAccount(key: string, url: string, { keyId, hmacKey }: AccountBinding) {
   const text = {
     protected: base64url({ alg: 'HS256', kid: keyId, url }),

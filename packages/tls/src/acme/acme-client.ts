@@ -16,7 +16,7 @@ import { type RenewalWindow, renewalWindow } from './renewal-info.ts';
 
 export interface AcmeOptions {
   readonly directory: string;
-  /** PEM of the authority of the directory's own certificate; null: one that clients know. */
+  /** PEM of the TLS CA of the directory's own certificate; null: a public one. */
   readonly authority: string | null;
   /** The account's key, PEM. */
   readonly key: string;
@@ -34,11 +34,11 @@ export interface AcmeOrder {
   /** The key of the new certificate. */
   readonly key: Secret;
   /** The URL of an earlier order for the same names and key, which is resumed if it still can be. */
-  readonly earlier: string | null;
+  readonly earlierOrderUrl: string | null;
   /** The certificate that the new one replaces, by its identifier; null if there is none. */
   readonly replaces: string | null;
   /** Called with the order's URL before anything else. */
-  readonly placed: (url: string) => Promise<void>;
+  readonly onPlaced: (url: string) => Promise<void>;
   readonly log: (line: string) => void;
 }
 
@@ -80,13 +80,13 @@ export type AcmeClient = ReturnType<typeof acmeClient>;
 export function acmeClient(options: AcmeOptions) {
   const { key, email, binding, dnsHook, scratch } = options;
   const ask = askDirectory(options.authority, options.proxy);
-  let known: Promise<Directory> | undefined;
+  let cachedDirectory: Promise<Directory> | undefined;
   let nonce: string | undefined;
   let account: string | undefined;
 
   const directory = (): Promise<Directory> => {
-    known ??= ask('GET', options.directory).then((answer) => parsed<Directory>(answer));
-    return known;
+    cachedDirectory ??= ask('GET', options.directory).then((answer) => parsed<Directory>(answer));
+    return cachedDirectory;
   };
 
   const post = async (
@@ -94,17 +94,17 @@ export function acmeClient(options: AcmeOptions) {
     payload: object | null,
     triesLeft = nonceTries,
   ): Promise<Answer> => {
-    const fresh = async () =>
+    const fetchNonce = async () =>
       (await ask('HEAD', (await directory()).newNonce)).headers['replay-nonce'];
-    const kept = nonce;
+    const savedNonce = nonce;
     // Each nonce is for one request, and requests for several names run at the same time.
     nonce = undefined;
-    const used = kept ?? (await fresh());
+    const requestNonce = savedNonce ?? (await fetchNonce());
     const sender = account === undefined ? { jwk: publicJwk(key) } : { kid: account };
     const answer = await ask(
       'POST',
       url,
-      signedRequest(key, { ...sender, nonce: used, url }, payload),
+      signedRequest(key, { ...sender, nonce: requestNonce, url }, payload),
     );
     nonce = answer.headers['replay-nonce']?.toString();
     if (answer.status < 400) return answer;
@@ -128,65 +128,70 @@ export function acmeClient(options: AcmeOptions) {
 
   const get = async <T>(url: string): Promise<T> => parsed<T>(await post(url, null));
 
-  /** Asks until the resource has another status than these. */
-  const settled = async <T extends Resource>(
+  /** Polls until the resource has none of the `pending` statuses. */
+  const awaitSettled = async <T extends Resource>(
     url: string,
     pending: readonly string[],
   ): Promise<T> => {
     const endMs = Date.now() + pollMs.timeout;
     for (;;) {
       const answer = await post(url, null);
-      const found = parsed<T>(answer);
-      if (!pending.includes(found.status)) return found;
+      const resource = parsed<T>(answer);
+      if (!pending.includes(resource.status)) return resource;
       const now = Date.now();
       if (now > endMs) throw new Error(`${hostOf(url)} did not decide within 5 minutes`);
-      const restMs = (retryAfter(answer, now) ?? now + pollMs.usual) - now;
-      await pause(Math.min(Math.max(restMs, pollMs.usual), pollMs.longest));
+      const delayMs = (retryAfter(answer, now) ?? now + pollMs.usual) - now;
+      await pause(Math.min(Math.max(delayMs, pollMs.usual), pollMs.longest));
     }
   };
 
-  const place = async ({ names, earlier, replaces, placed }: AcmeOrder): Promise<string> => {
-    if (earlier !== null) {
-      const found = await get<Order>(earlier).catch(() => null);
-      if (found !== null && found.status !== 'invalid') return earlier;
+  const placeOrder = async ({
+    names,
+    earlierOrderUrl,
+    replaces,
+    onPlaced,
+  }: AcmeOrder): Promise<string> => {
+    if (earlierOrderUrl !== null) {
+      const resource = await get<Order>(earlierOrderUrl).catch(() => null);
+      if (resource !== null && resource.status !== 'invalid') return earlierOrderUrl;
     }
     const { newOrder, renewalInfo } = await directory();
     const identifiers = names.map((value) => ({ type: 'dns', value }));
-    const asked = { identifiers, ...(renewalInfo && replaces && { replaces }) };
-    const answer = await post(newOrder, asked).catch((error: unknown) => {
-      // The authority may not know that certificate any more, or have replaced it already.
-      const refused = 'replaces' in asked && error instanceof AcmeProblem;
-      if (refused && error.kind !== 'rateLimited') return post(newOrder, { identifiers });
+    const orderRequest = { identifiers, ...(renewalInfo && replaces && { replaces }) };
+    const answer = await post(newOrder, orderRequest).catch((error: unknown) => {
+      // The ACME server may not know that certificate any more, or have replaced it already.
+      const isReplacesRefused = 'replaces' in orderRequest && error instanceof AcmeProblem;
+      if (isReplacesRefused && error.kind !== 'rateLimited') return post(newOrder, { identifiers });
       throw error;
     });
     const url = locationOf(answer);
-    await placed(url);
+    await onPlaced(url);
     return url;
   };
 
   const validate = async (url: string, log: AcmeOrder['log']): Promise<void> => {
     const { status, identifier, challenges } = await get<Authorization>(url);
     if (status === 'valid') return;
-    const wanted = dnsHook === null ? 'http-01' : 'dns-01';
-    const challenge = challenges.find(({ type }) => type === wanted);
+    const challengeType = dnsHook === null ? 'http-01' : 'dns-01';
+    const challenge = challenges.find(({ type }) => type === challengeType);
     if (challenge === undefined) {
-      throw new Error(`${hostOf(url)} does not validate ${identifier.value} by ${wanted}`);
+      throw new Error(`${hostOf(url)} does not validate ${identifier.value} by ${challengeType}`);
     }
     const answer = async (): Promise<Authorization> => {
       if (challenge.status === 'pending') await post(challenge.url, {});
-      return settled<Authorization>(url, ['pending']);
+      return awaitSettled<Authorization>(url, ['pending']);
     };
-    let end: Authorization;
+    let authorization: Authorization;
     if (dnsHook === null) {
       log(`${hostOf(url)} asks ${identifier.value} on port 80`);
-      end = await answer();
+      authorization = await answer();
     } else {
       const record = dnsAnswer(identifier.value, challenge.token, key);
       log(`${dnsHook.program} sets ${record.name}`);
-      end = await withDnsRecord(dnsHook, record, answer);
+      authorization = await withDnsRecord(dnsHook, record, answer);
     }
-    if (end.status === 'valid') return;
-    const error = end.challenges.find((each) => each.error)?.error ?? {};
+    if (authorization.status === 'valid') return;
+    const error = authorization.challenges.find((each) => each.error)?.error ?? {};
     throw new AcmeProblem(error, 0, identifier.value);
   };
 
@@ -199,25 +204,25 @@ export function acmeClient(options: AcmeOptions) {
     await allEnded(urls.map((each) => validate(each, log)));
   };
 
-  const obtain = async (wanted: AcmeOrder): Promise<string> => {
+  const obtain = async (order: AcmeOrder): Promise<string> => {
     await open();
-    const url = await place(wanted);
+    const url = await placeOrder(order);
     const { authorizations } = await get<Order>(url);
-    await validateAll(authorizations, wanted.log);
-    const ready = await settled<Order>(url, ['pending']);
-    if (ready.status === 'ready') {
-      const csr = await serverRequest(wanted.key, wanted.names, scratch);
-      await post(ready.finalize, { csr: csr.toString('base64url') });
+    await validateAll(authorizations, order.log);
+    const readyOrder = await awaitSettled<Order>(url, ['pending']);
+    if (readyOrder.status === 'ready') {
+      const csr = await serverRequest(order.key, order.names, scratch);
+      await post(readyOrder.finalize, { csr: csr.toString('base64url') });
     }
-    const { error, certificate } = await settled<Order>(url, ['ready', 'processing']);
+    const { error, certificate } = await awaitSettled<Order>(url, ['ready', 'processing']);
     if (certificate === undefined) throw new AcmeProblem(error ?? {});
     return (await post(certificate, null)).text;
   };
 
   return {
-    /** The new certificate with its chain, in PEM. @throws AcmeProblem if the authority refuses */
+    /** The new certificate with its chain, in PEM. @throws AcmeProblem if the ACME server refuses */
     obtain,
-    /** When the authority wants a certificate to be renewed; null if it does not say (RFC 9773). */
+    /** When the ACME server wants a certificate to be renewed; null if it does not say (RFC 9773). */
     renewal: async (certificate: string): Promise<SuggestedRenewal | null> => {
       const { renewalInfo } = await directory();
       if (renewalInfo === undefined) return null;
@@ -230,7 +235,7 @@ export function acmeClient(options: AcmeOptions) {
 }
 
 export interface SuggestedRenewal extends RenewalWindow {
-  /** Milliseconds since the epoch; null if the authority does not say. */
+  /** Milliseconds since the epoch; null if the ACME server does not say. */
   readonly askAgainMs: number | null;
 }
 

@@ -1,4 +1,4 @@
-/** A problem document (RFC 7807), as certificate authorities send it. */
+/** A problem document (RFC 7807), as ACME servers send it. */
 export interface ProblemDocument {
   readonly type?: string;
   readonly detail?: string;
@@ -7,25 +7,25 @@ export interface ProblemDocument {
   })[];
 }
 
-/** The certificate authority refused a request, or could not validate a name. */
+/** The ACME server refused a request, or could not validate a name. */
 export class AcmeProblem extends Error {
-  /** e.g. "rateLimited"; empty if the authority gave none. */
+  /** e.g. "rateLimited"; empty if the server gave none. */
   readonly kind: string;
-  /** The authority wants no request before this time, milliseconds since the epoch; 0: any time. */
+  /** The server wants no request before this time, milliseconds since the epoch; 0: any time. */
   readonly notBeforeMs: number;
 
   constructor(document: ProblemDocument, notBeforeMs = 0, name = '') {
-    super(`${name && `${name}: `}${wordsOf(document)}`);
+    super(`${name && `${name}: `}${describeProblem(document)}`);
     this.name = 'AcmeProblem';
     this.kind = document.type?.replace('urn:ietf:params:acme:error:', '') ?? '';
     this.notBeforeMs = notBeforeMs;
   }
 }
 
-const wordsOf = ({ detail, type, subproblems = [] }: ProblemDocument): string =>
+const describeProblem = ({ detail, type, subproblems = [] }: ProblemDocument): string =>
   [
     detail ?? type ?? 'no reason given',
-    ...subproblems.map((each) => `${each.identifier?.value ?? ''}: ${wordsOf(each)}`),
+    ...subproblems.map((each) => `${each.identifier?.value ?? ''}: ${describeProblem(each)}`),
   ]
     .join('; ')
     .replaceAll(/\s+/g, ' ');

@@ -65,7 +65,7 @@ export async function readAcmeContext({
   };
 }
 
-/** Null if another certificate than the wanted one is served, e.g. the cluster's own at first. */
+/** The record of the served certificate. Null unless that is from this ACME directory, and has all names. */
 export function ownRenewal({ state: { issued }, served, tls, names }: AcmeContext): Issued | null {
   if (issued === undefined || served === null || issued.id !== served.id) return null;
   const fits = names.every((name) => covers(served.names, name));

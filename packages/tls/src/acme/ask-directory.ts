@@ -15,7 +15,7 @@ export type Ask = (method: 'GET' | 'HEAD' | 'POST', url: string, body?: object) 
 
 const timeoutMs = 30_000;
 
-/** Requests to an ACME directory. @param authority PEM of the only one to trust; null: the usual */
+/** Requests to an ACME directory. @param tlsCa PEM of the only TLS CA to trust; null: the public ones */
 export function askDirectory(tlsCa: string | null, proxy: ProxySettings): Ask {
   const agent = proxy.url !== undefined && new Agent({ proxyEnv: proxyEnvironment(proxy) });
   let trust: Promise<SecureContext> | undefined;
@@ -28,7 +28,7 @@ export function askDirectory(tlsCa: string | null, proxy: ProxySettings): Ask {
 async function send(
   method: string,
   url: string,
-  way: { readonly secureContext: SecureContext; readonly agent: Agent | false },
+  connection: { readonly secureContext: SecureContext; readonly agent: Agent | false },
   body?: object,
 ): Promise<Answer> {
   const headers = {
@@ -36,8 +36,8 @@ async function send(
     ...(body && { 'content-type': 'application/jose+json' }),
   };
   try {
-    const question = { method, headers, ...way, timeoutMs };
-    const answer = await askHttp(url, { ...question, ...(body && { body: JSON.stringify(body) }) });
+    const request = { method, headers, ...connection, timeoutMs };
+    const answer = await askHttp(url, { ...request, ...(body && { body: JSON.stringify(body) }) });
     return { status: answer.status, headers: answer.headers, text: answer.body.toString() };
   } catch (cause) {
     throw new Error(`${new URL(url).host} does not answer: ${messageOf(cause)}`, { cause });

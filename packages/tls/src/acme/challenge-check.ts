@@ -5,46 +5,46 @@ import { askHttp } from '@krillmanager/host';
 const timeoutMs = 3000;
 
 interface ChallengeCheck {
-  /** Nodes whose NGINX answers, but not as the certificate authority expects. */
+  /** Nodes whose NGINX answers, but not as the ACME server expects. */
   readonly wrong: readonly string[];
   /** Nodes whose port 80 does not answer. */
   readonly silent: readonly string[];
 }
 
-interface Asked {
+interface ChallengeTargets {
   readonly nodes: readonly Ip[];
   readonly port: number;
   readonly names: readonly string[];
   readonly thumbprint: string;
 }
 
-/** Asks each node by each name, as a certificate authority would do. */
+/** Asks each node by each name, as an ACME server would. */
 export async function checkChallenges({
   nodes,
   port,
   names,
   thumbprint,
-}: Asked): Promise<ChallengeCheck> {
+}: ChallengeTargets): Promise<ChallengeCheck> {
   const token = randomBytes(16).toString('base64url');
-  const faults = await Promise.all(
+  const results = await Promise.all(
     nodes.map(async (ip) => {
       const answers = await Promise.all(
         names.map((name) => askChallenge(ip, port, name, token).catch(messageOf)),
       );
       const at = answers.findIndex((answer) => typeof answer === 'string');
       if (at >= 0) return { silent: `${ip} does not answer on port ${port} (${answers[at]})` };
-      const other = names.find((_, index) => {
+      const failingName = names.find((_, index) => {
         const answer = answers[index] as Awaited<ReturnType<typeof askChallenge>>;
         return answer.status !== 200 || answer.text.trim() !== `${token}.${thumbprint}`;
       });
-      return other === undefined
+      return failingName === undefined
         ? {}
-        : { wrong: `${ip} does not answer challenges for ${other} yet` };
+        : { wrong: `${ip} does not answer challenges for ${failingName} yet` };
     }),
   );
   return {
-    wrong: faults.flatMap(({ wrong = [] }) => wrong),
-    silent: faults.flatMap(({ silent = [] }) => silent),
+    wrong: results.flatMap(({ wrong = [] }) => wrong),
+    silent: results.flatMap(({ silent = [] }) => silent),
   };
 }
 

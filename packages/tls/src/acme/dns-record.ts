@@ -2,8 +2,8 @@ import dns, { Resolver } from 'node:dns/promises';
 import { agentUnit, UserError, waitAWhile } from '@krillmanager/core';
 import { errorCode, runCommand, systemClock, unitEnvironment } from '@krillmanager/host';
 
-const hookMs = 120_000;
-const visibleMs = 120_000;
+const hookTimeoutMs = 120_000;
+const dnsWaitMs = 120_000;
 const askEveryMs = 2000;
 
 export interface DnsHook {
@@ -20,14 +20,14 @@ export interface DnsHook {
  * "exec" provider of lego: `present` or `cleanup`, the name, the value.
  */
 export async function withDnsRecord<T>(
-  { program, waitSeconds, followsCname, environment: more }: DnsHook,
-  { name: asked, value }: { readonly name: string; readonly value: string },
+  { program, waitSeconds, followsCname, environment: hookEnvironment }: DnsHook,
+  { name: challengeName, value }: { readonly name: string; readonly value: string },
   work: () => Promise<T>,
 ): Promise<T> {
-  const name = followsCname ? await followCnames(asked) : asked;
+  const name = followsCname ? await followCnames(challengeName) : challengeName;
   // The agent renews. A hook that works in `init` must not depend on the operator's shell.
-  const environment = { ...(await unitEnvironment(agentUnit)), ...more };
-  const options = { timeoutMs: hookMs, environment, isolated: true };
+  const environment = { ...(await unitEnvironment(agentUnit)), ...hookEnvironment };
+  const options = { timeoutMs: hookTimeoutMs, environment, isolated: true };
   const call = (action: string) => runCommand([program, action, `${name}.`, value], options);
   await call('present');
   try {
@@ -57,8 +57,8 @@ async function followCnames(first: string): Promise<string> {
 }
 
 /**
- * Waits until the zone's own servers have the record. Other servers would remember that it is
- * missing. If this cannot be seen here, the certificate authority decides.
+ * Waits until the zone's own servers have the record. Other servers would remember that it is missing.
+ * If this cannot be seen here, the ACME server decides.
  */
 async function untilVisible(name: string, value: string): Promise<void> {
   const servers = await serversOf(name);
@@ -69,7 +69,11 @@ async function untilVisible(name: string, value: string): Promise<void> {
     return records.some((record) => record.join('') === value);
   };
   const isEverywhere = async () => (await Promise.all(servers.map(isVisible))).every(Boolean);
-  await waitAWhile(isEverywhere, { clock: systemClock, timeoutMs: visibleMs, everyMs: askEveryMs });
+  await waitAWhile(isEverywhere, {
+    clock: systemClock,
+    timeoutMs: dnsWaitMs,
+    everyMs: askEveryMs,
+  });
 }
 
 /** The addresses of the name servers of the closest zone; empty if there is no answer. */
@@ -78,8 +82,8 @@ async function serversOf(name: string): Promise<readonly string[]> {
   const labels = name.split('.').slice(Number(name.startsWith('_acme-challenge.')));
   for (; labels.length > 1; labels.shift()) {
     const names = await dns.resolveNs(labels.join('.')).catch(() => []);
-    const found = await Promise.all(names.map((each) => dns.resolve4(each).catch(() => [])));
-    if (found.length > 0) return found.flat();
+    const addresses = await Promise.all(names.map((each) => dns.resolve4(each).catch(() => [])));
+    if (addresses.length > 0) return addresses.flat();
   }
   return [];
 }

@@ -182,9 +182,9 @@ async function fetchPair(acme: AcmeContext, ports: AcmePorts, log: OrderOptions[
   const certificate = await clientOf(acme, ports).obtain({
     names: acme.names,
     key,
-    earlier: canResumeOrder ? openOrder.url : null,
+    earlierOrderUrl: canResumeOrder ? openOrder.url : null,
     replaces: ownRenewal(acme) ? (served?.id ?? null) : null,
-    placed: (url) =>
+    onPlaced: (url) =>
       writeAcmeState(ports, { ...state, order: { url, directory: tls.directory, names } }),
     log,
   });

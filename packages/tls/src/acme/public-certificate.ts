@@ -21,22 +21,22 @@ export interface ObtainOptions extends OrderOptions {
 export type Obtained = 'issued' | 'valid' | 'later' | 'busy';
 
 /**
- * Gets a certificate from the public authority if that is due. Any process may do it, one at a time.
- * If it dies, the next one resumes its order.
+ * Gets a certificate from the ACME server if that is due. Any process may order, one at a time. If that
+ * process dies, the next one resumes its order.
  * @throws UserError that says why there is none. The volume has the reason and the next try
  */
 export async function obtainCertificate(
   ports: AcmePorts,
   options: ObtainOptions,
 ): Promise<Obtained> {
-  const early = verdict(await readAcmeContext(ports), ports, options);
-  if (early !== null) return early;
+  const earlyOutcome = outcomeIfIdle(await readAcmeContext(ports), ports, options);
+  if (earlyOutcome !== null) return earlyOutcome;
   const lock = await ports.acmeLock('order of a certificate').tryLock();
   if (!lock.held) return 'busy';
   try {
     // Read again, because the previous holder of the lock may have finished the order.
     const acme = await askWhenToRenew(await readAcmeContext(ports), ports);
-    const outcome = verdict(acme, ports, options);
+    const outcome = outcomeIfIdle(acme, ports, options);
     if (outcome !== null || acme === null) return outcome ?? 'valid';
     await orderCertificate(acme, ports, options);
     return 'issued';
@@ -45,7 +45,7 @@ export async function obtainCertificate(
   }
 }
 
-/** A failure has announced the next try, also if it was that of a forced renewal. */
+/** After a failed order, also a forced one, a retry is always due: `status` has announced it. */
 const isDue = (acme: AcmeContext, nowMs: number): boolean =>
   acme.state.failure !== undefined || (ownRenewal(acme)?.renewAtMs ?? 0) <= nowMs;
 
@@ -54,8 +54,8 @@ export async function isAcmeDue(ports: AcmePorts): Promise<boolean> {
   return acme !== null && isDue(acme, ports.clock.now());
 }
 
-/** Null if there is something to do now. */
-function verdict(
+/** The outcome if nothing is to be done now; otherwise null. */
+function outcomeIfIdle(
   acme: AcmeContext | null,
   { clock }: AcmePorts,
   { force, atOnce }: ObtainOptions,
@@ -67,7 +67,7 @@ function verdict(
   return atOnce !== true && (acme.state.failure?.againMs ?? 0) > nowMs ? 'later' : null;
 }
 
-/** Asks the authority from time to time, because it may want an earlier renewal. */
+/** Asks the ACME server from time to time, because it may want an earlier renewal. */
 async function askWhenToRenew(
   acme: AcmeContext | null,
   ports: AcmePorts,

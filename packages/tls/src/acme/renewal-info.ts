@@ -4,8 +4,8 @@ import { X509Certificate } from 'node:crypto';
 const authorityKeyIdentifier = Buffer.from([0x06, 0x03, 0x55, 0x1d, 0x23, 0x04]);
 
 /**
- * The name of a certificate towards its authority (RFC 9773, 4.1).
- * @returns null if the certificate does not name the key of its authority
+ * A certificate's identifier for ACME renewal information (RFC 9773, 4.1).
+ * @returns null if the certificate does not name the key of its issuer
  */
 export function certificateId(pem: string): string | null {
   const { raw, serialNumber } = new X509Certificate(pem);
@@ -21,7 +21,7 @@ export function certificateId(pem: string): string | null {
   return `${key.toString('base64url')}.${serial.toString('base64url')}`;
 }
 
-/** When an authority wants a certificate to be renewed; milliseconds since the epoch. */
+/** When an ACME server wants a certificate to be renewed; milliseconds since the epoch. */
 export interface RenewalWindow {
   readonly startMs: number;
   readonly endMs: number;

@@ -4,29 +4,29 @@ import type { RenewalWindow } from './renewal-info.ts';
 type Lifetime = Omit<CertificateFacts, 'names'>;
 
 /**
- * When a certificate is renewed if its authority suggests no time: when a third of its lifetime is
- * left, or a little earlier. So not all clients of an authority come at once.
- * @param chance from 0 to 1
+ * When a certificate is renewed if the ACME server suggests no time: when a third of its lifetime is
+ * left, or a little earlier. So not all clients of a server come at once.
+ * @param random from 0 to 1
  */
-export function usualRenewal({ notBeforeMs, notAfterMs }: Lifetime, chance: number): number {
+export function usualRenewal({ notBeforeMs, notAfterMs }: Lifetime, random: number): number {
   const lifetimeMs = notAfterMs - notBeforeMs;
-  return Math.round(notAfterMs - lifetimeMs / 3 - (chance * lifetimeMs) / 30);
+  return Math.round(notAfterMs - lifetimeMs / 3 - (random * lifetimeMs) / 30);
 }
 
-/** A time in the window that the authority suggests, but well before the certificate expires. */
+/** A time in the window that the ACME server suggests, but well before the certificate expires. */
 export function suggestedRenewal(
   { notBeforeMs, notAfterMs }: Lifetime,
   { startMs, endMs }: RenewalWindow,
-  chance: number,
+  random: number,
 ): number {
   const latestMs = notAfterMs - (notAfterMs - notBeforeMs) / 10;
-  return Math.round(Math.min(startMs + chance * (endMs - startMs), latestMs));
+  return Math.round(Math.min(startMs + random * (endMs - startMs), latestMs));
 }
 
 interface AcmeFailure {
   /** Failures in a row, from 1. */
   readonly times: number;
-  /** The authority wants no request before this time; 0: any time. */
+  /** The ACME server wants no request before this time; 0: any time. */
   readonly notBeforeMs: number;
 }
 
@@ -34,15 +34,15 @@ interface AcmeFailure {
  * When to try again after a failure: after 5 minutes, then after twice as long each time, up to 6
  * hours. So a name fails at most 4 times in an hour, and Let's Encrypt allows 5. If the certificate
  * expires soon, the pause is shorter.
- * @param leftMs how long the present certificate is valid
+ * @param leftMs how long the current certificate is valid
  */
 export function nextTry(
   { times, notBeforeMs }: AcmeFailure,
   nowMs: number,
   leftMs: number,
-  chance: number,
+  random: number,
 ): number {
   const doubledMs = 5 * minuteMs * 2 ** Math.min(times - 1, 10);
   const pauseMs = Math.min(doubledMs, 6 * hourMs, Math.max(leftMs / 8, 15 * minuteMs));
-  return Math.round(Math.max(nowMs + pauseMs * (1 + chance / 10), notBeforeMs));
+  return Math.round(Math.max(nowMs + pauseMs * (1 + random / 10), notBeforeMs));
 }

@@ -8,8 +8,8 @@ import { isSelfSigned, issuerName, issuersOf, subjectName } from './describe-cha
 export type CertificateChain = readonly [X509Certificate, ...X509Certificate[]];
 
 /**
- * It is the server's own one, unless an issuer expires earlier. Other certificates of the file do not
- * count. Neither does a cross-signature of a public root, because clients have that root.
+ * The certificate that expires first: the server's own, unless an issuer expires earlier. Other certificates
+ * of the file do not count. Neither does a cross-signature of a public root, because clients have that root.
  */
 export function firstToExpire(
   [leaf, ...others]: CertificateChain,

@@ -21,44 +21,44 @@ export function isPair(cert: string, key: string): boolean {
 type Comparison = 'better' | 'same' | 'older' | 'unreadable' | { readonly worse: string };
 
 /**
- * Compares two certificates with their chains. Nodes may have different files. If each file could
- * be better than the other, the nodes would replace each other's certificate for ever. So the rank
+ * Compares two certificates with their chains. Nodes may have different files. If each file could be
+ * better than the other, the nodes would replace each other's certificate for ever. So the rank
  * decides, which is the same on all nodes and at all times.
- * @param authority the cluster's own; its certificates rank below the operator's
+ * @param tlsCa the cluster's own TLS CA, whose certificates rank below the operator's
  */
 export function compareCertificates(
   given: string,
   served: string,
   tlsCa: string | null,
 ): Comparison {
-  const [ours, theirs] = [chainIn(given), chainIn(served)];
-  const [own] = certificatesIn(tlsCa ?? '');
-  if (ours === null) return 'unreadable';
-  if (theirs === null) return 'better';
-  const [[leaf], [other]] = [ours, theirs];
-  const [rank, current] = [rankOf(ours, own), rankOf(theirs, own)];
-  const at = rank.findIndex((value, index) => value !== current[index]);
+  const [candidate, inUse] = [chainIn(given), chainIn(served)];
+  const [ownCa] = certificatesIn(tlsCa ?? '');
+  if (candidate === null) return 'unreadable';
+  if (inUse === null) return 'better';
+  const [[leaf], [leafInUse]] = [candidate, inUse];
+  const [rank, rankInUse] = [rankOf(candidate, ownCa), rankOf(inUse, ownCa)];
+  const at = rank.findIndex((value, index) => value !== rankInUse[index]);
   if (at === -1) return 'same';
-  const isHigher = (rank[at] ?? 0) > (current[at] ?? 0);
-  const isSameLeaf = leaf.fingerprint256 === other.fingerprint256;
+  const isHigher = (rank[at] ?? 0) > (rankInUse[at] ?? 0);
+  const isSameLeaf = leaf.fingerprint256 === leafInUse.fingerprint256;
   // A certificate without its chain seems to last longer. It never replaces one that has a chain.
-  if (hasIntermediate(theirs) && !hasIntermediate(ours) && (isHigher || isSameLeaf))
+  if (hasIntermediate(inUse) && !hasIntermediate(candidate) && (isHigher || isSameLeaf))
     return { worse: 'has no chain, but the certificate in use has one' };
-  if (isHigher || (isSameLeaf && hasIntermediate(ours) && !hasIntermediate(theirs)))
+  if (isHigher || (isSameLeaf && hasIntermediate(candidate) && !hasIntermediate(inUse)))
     return 'better';
-  if (leaf.validFromDate <= other.validFromDate) return 'older';
-  return { worse: at === 0 ? lowerOrigin : endsEarlier(ours, theirs) };
+  if (leaf.validFromDate <= leafInUse.validFromDate) return 'older';
+  return { worse: at === 0 ? lowerOrigin : endsEarlier(candidate, inUse) };
 }
 
 /** The first difference decides. The start counts less, because TLS CAs backdate it. */
-function rankOf(chain: CertificateChain, own: X509Certificate | undefined): readonly number[] {
+function rankOf(chain: CertificateChain, ownCa: X509Certificate | undefined): readonly number[] {
   const [leaf] = chain;
   const dates = [firstToExpire(chain).validToDate, leaf.validToDate, leaf.validFromDate];
-  return [originOf(leaf, own), ...dates.map(Number), chain.length];
+  return [originOf(leaf, ownCa), ...dates.map(Number), chain.length];
 }
 
-function originOf(leaf: X509Certificate, own: X509Certificate | undefined): number {
-  if (isSelfSigned(leaf) || (own !== undefined && hasIssued(own, leaf))) return 0;
+function originOf(leaf: X509Certificate, ownCa: X509Certificate | undefined): number {
+  if (isSelfSigned(leaf) || (ownCa !== undefined && hasIssued(ownCa, leaf))) return 0;
   return isPublic(leaf) ? 2 : 1;
 }
 
@@ -71,7 +71,7 @@ const lowerOrigin =
   'is from a TLS CA that fewer clients know than the one of the certificate in use';
 
 function endsEarlier(given: CertificateChain, served: CertificateChain): string {
-  const [ours, theirs] = [firstToExpire(given), firstToExpire(served)];
-  const cause = ours === given[0] ? '' : ` with its issuer "${subjectName(ours)}"`;
-  return `expires${cause} at ${ours.validToDate.toISOString()}, before the one in use (${theirs.validToDate.toISOString()})`;
+  const [candidate, inUse] = [firstToExpire(given), firstToExpire(served)];
+  const cause = candidate === given[0] ? '' : ` with its issuer "${subjectName(candidate)}"`;
+  return `expires${cause} at ${candidate.validToDate.toISOString()}, before the one in use (${inUse.validToDate.toISOString()})`;
 }

@@ -1,15 +1,15 @@
 import type { X509Certificate } from 'node:crypto';
 
 /**
- * The end of a chain that leads to no authority known to this machine:
+ * The end of a chain that leads to no TLS CA known to this machine:
  * - `self-signed`: the certificate signed itself;
- * - `private`: an authority that clients may know, after a complete chain;
- * - `missing`: the certificate of an intermediate authority is missing, and clients do not have it;
- * - `unsure`: the last authority may be an intermediate or a root.
+ * - `private`: a TLS CA that clients may know, after a complete chain;
+ * - `missing`: the certificate of an intermediate CA is missing, and clients do not have it;
+ * - `unsure`: the last CA may be an intermediate or a root.
  */
 export interface ChainEnd {
   readonly kind: 'self-signed' | 'private' | 'missing' | 'unsure';
-  /** The authority that the chain leads to. */
+  /** The TLS CA that the chain leads to. */
   readonly issuer: string;
   /** The address of the issuer's certificate, as the last certificate states it. */
   readonly source: string | null;
@@ -53,7 +53,7 @@ export function endOfChain(
   });
   if (isSelfSigned(top)) return end(top === leaf ? 'self-signed' : 'private');
   if (served.some((each) => !isSelfSigned(each) && hasIssued(each, top))) return end('missing');
-  // This machine may know the root of a public authority only under its successor's name.
+  // This machine may know the root of a public TLS CA only under its successor's name.
   if (path.length > 1) return end(isPublic(leaf) ? 'unsure' : 'private');
   // A public root signs no servers. Other certificates in the file belong to another chain.
   return end(isPublic(leaf) || others.length > 0 ? 'missing' : 'unsure');
@@ -72,7 +72,7 @@ export const isSelfSigned = (certificate: X509Certificate): boolean =>
 /** The DER of 2.23.140.1, the parent of the CA/Browser Forum's policies. */
 const publicPolicies = Buffer.from([0x67, 0x81, 0x0c, 0x01]);
 
-/** Only server certificates of public authorities contain such a policy, and all of them do. */
+/** Only server certificates of public TLS CAs contain such a policy, and all of them do. */
 export const isPublic = ({ raw }: X509Certificate): boolean => raw.includes(publicPolicies);
 
 /** The name for messages: the common name, or else the whole name in one line. */

@@ -17,7 +17,7 @@ import { type ChainEnd, endOfChain, issuersOf, subjectName } from './describe-ch
 import { keptContext } from './kept-context.ts';
 
 /** Node refuses a wildcard below a top-level domain, so this module compares the names itself. */
-const ofNames = 'ERR_TLS_CERT_ALTNAME_INVALID';
+const nameMismatchCode = 'ERR_TLS_CERT_ALTNAME_INVALID';
 
 /** The texts continue the words "the certificate". */
 export interface ClientVerdict {
@@ -28,7 +28,7 @@ export interface ClientVerdict {
 interface ClientSituation extends ClientView {
   /** Certificates that clients get today. */
   readonly served?: readonly X509Certificate[];
-  /** Judges a chain that leads to no authority known to the client. */
+  /** Judges a chain that leads to no TLS CA known to the client. */
   readonly judgeEnd?: (end: ChainEnd) => ClientVerdict;
 }
 
@@ -39,7 +39,7 @@ interface ClientSituation extends ClientView {
  * @throws Error if there is no handshake
  */
 export async function judgeAsClient(
-  show: (view: ClientView) => Promise<Shown>,
+  show: (view: ClientView) => Promise<HandshakeResult>,
   { name, trust, served, judgeEnd = describeEnd }: ClientSituation,
 ): Promise<ClientVerdict> {
   const refused = (because: string) => ({ fault: `would be refused by clients: ${because}` });
@@ -48,14 +48,14 @@ export async function judgeAsClient(
   if (leaf === undefined) return refused('the server shows none');
   const names = certificateNames(leaf);
   if (!covers(names, name)) return refused(`it is not for ${name}, but for ${names.join(', ')}`);
-  if (!isCurrent(leaf) || fault === null || fault === ofNames) return {};
+  if (!isCurrent(leaf) || fault === null || fault === nameMismatchCode) return {};
   // A client that trusts the last certificate finds all faults before it.
   const top = issuersOf(leaf, others).at(-1) ?? leaf;
   const lastTrusted = createSecureContext({ ca: top.toString(), allowPartialTrustChain: true });
-  const other = await show({ name, trust: lastTrusted });
-  return other.fault === null || other.fault === ofNames
+  const secondResult = await show({ name, trust: lastTrusted });
+  return secondResult.fault === null || secondResult.fault === nameMismatchCode
     ? judgeEnd(endOfChain(certificates, served))
-    : refused(explain(other.fault, certificates));
+    : refused(explain(secondResult.fault, certificates));
 }
 
 const isCurrent = ({ validFromDate, validToDate }: X509Certificate): boolean =>
@@ -76,20 +76,20 @@ function describeEnd({ kind, issuer, source }: ChainEnd): ClientVerdict {
   if (kind === 'self-signed') {
     return { warning: 'is self-signed: only clients that were given it can verify it' };
   }
-  const where = source === null ? '' : ` (it is at ${source})`;
+  const sourceText = source === null ? '' : ` (it is at ${source})`;
   if (kind === 'missing') {
     return {
-      fault: `comes without the certificate of "${issuer}", the intermediate TLS CA that signed it: clients cannot verify it. Add that${where}; certbot has both in fullchain.pem`,
+      fault: `comes without the certificate of "${issuer}", the intermediate TLS CA that signed it: clients cannot verify it. Add that${sourceText}; certbot has both in fullchain.pem`,
     };
   }
-  const add = `add its certificate${where}`;
+  const add = `add its certificate${sourceText}`;
   return {
     warning: `ends at "${issuer}", which this server does not know. If that is an intermediate TLS CA, clients cannot verify the certificate: ${add}. If it is a root that clients trust, add it too, to silence this warning`,
   };
 }
 
 /** What a server presented to a client that asked for a name. */
-interface Shown {
+interface HandshakeResult {
   /** OpenSSL's code for the reason why the client cannot verify it; null if it can. */
   readonly fault: string | null;
   /** In the server's order, its own certificate first. */
@@ -98,18 +98,21 @@ interface Shown {
 
 interface ClientView {
   readonly name: string;
-  /** The authorities that the client trusts. */
+  /** The TLS CAs that the client trusts. */
   readonly trust: SecureContext;
 }
 
 const timeoutMs = 3000;
 
 /** @throws Error if there is no handshake */
-export const verifyServerAt = (host: string, port: number, view: ClientView): Promise<Shown> =>
-  handshake({ host, port }, view);
+export const verifyServerAt = (
+  host: string,
+  port: number,
+  view: ClientView,
+): Promise<HandshakeResult> => handshake({ host, port }, view);
 
 /** Connects to a server on this machine. @throws Error if there is no handshake */
-export const verifyServer = (port: number, view: ClientView): Promise<Shown> =>
+export const verifyServer = (port: number, view: ClientView): Promise<HandshakeResult> =>
   verifyServerAt('127.0.0.1', port, view);
 
 /**
@@ -119,7 +122,7 @@ export const verifyServer = (port: number, view: ClientView): Promise<Shown> =>
 export async function verifyPair(
   pair: Required<Pick<SecureContextOptions, 'cert' | 'key'>>,
   view: ClientView,
-): Promise<Shown> {
+): Promise<HandshakeResult> {
   const [serverEnd, clientEnd] = duplexPair();
   const server = new TLSSocket(serverEnd, {
     isServer: true,
@@ -137,7 +140,7 @@ export async function verifyPair(
 async function handshake(
   to: { readonly host: string; readonly port: number } | { readonly socket: Duplex },
   { name, trust }: ClientView,
-): Promise<Shown> {
+): Promise<HandshakeResult> {
   const options = { servername: sniName(name), secureContext: trust, rejectUnauthorized: false };
   const client = connect({ ...to, ...options });
   client.setTimeout(timeoutMs, () =>
@@ -153,16 +156,18 @@ async function handshake(
   }
 }
 
-const ofDebian = '/etc/ssl/certs/ca-certificates.crt';
+const debianCaBundle = '/etc/ssl/certs/ca-certificates.crt';
 
 const contextOf = keptContext();
 
 /**
- * The authorities that clients usually trust: those of this system, and Mozilla's. The file is read
- * each time, because the operator may add one.
- * @param given further ones, in PEM
+ * The TLS CAs that clients usually trust: those of this system, and Mozilla's. The file is read each
+ * time, because the operator may add one.
+ * @param extraPem further ones, in PEM
  */
-export async function trustedCas(given = ''): Promise<SecureContext> {
-  const ofSystem = await readFile(process.env.SSL_CERT_FILE ?? ofDebian, 'utf8').catch(() => '');
-  return contextOf({ ca: [given, ofSystem, ...rootCertificates].join('\n') });
+export async function trustedCas(extraPem = ''): Promise<SecureContext> {
+  const systemPem = await readFile(process.env.SSL_CERT_FILE ?? debianCaBundle, 'utf8').catch(
+    () => '',
+  );
+  return contextOf({ ca: [extraPem, systemPem, ...rootCertificates].join('\n') });
 }

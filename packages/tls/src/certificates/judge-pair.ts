@@ -26,7 +26,7 @@ interface PairVerdict {
   readonly warnings: readonly string[];
 }
 
-/** Whether a key belongs to a server's certificate, or to an authority's that is first. */
+/** Whether a key belongs to a server's certificate, or to a TLS CA's certificate that comes first. */
 export const isServersKey = ({ certificates, key }: StagedPair): boolean =>
   certificates.some((each) => isOfServer(each, { certificates, key }));
 
@@ -44,8 +44,8 @@ export async function judgePair(
 ): Promise<PairVerdict> {
   const { certificates, key } = staged;
   const leaf = certificates.find((each) => isOfServer(each, staged)) ?? certificates[0];
-  const misplaced = orderFault(certificates, leaf);
-  const faults = [...misplaced, ...timeFaults(leaf), ...nameFaults(leaf, domains)];
+  const orderFaults = orderFault(certificates, leaf);
+  const faults = [...orderFaults, ...timeFaults(leaf), ...nameFaults(leaf, domains)];
   const warnings = wildcardWarnings(leaf, domains);
   if (faults.length > 0 || !leaf.checkPrivateKey(key)) return { faults, warnings };
   const pair = { cert: certificates.join(''), key: key.export({ type: 'pkcs8', format: 'pem' }) };
@@ -91,16 +91,18 @@ function nameFaults(leaf: X509Certificate, domains: readonly string[]): string[]
 
 function wildcardWarnings(leaf: X509Certificate, domains: readonly string[]): string[] {
   const names = certificateNames(leaf);
-  const wild = domains.filter((domain) => !names.includes(domain) && covers(names, domain));
-  if (wild.length === 0) return [];
-  return [`has only a wildcard for ${wild.join(', ')}: RFC 8182 advises a repository against that`];
+  const matches = domains.filter((domain) => !names.includes(domain) && covers(names, domain));
+  if (matches.length === 0) return [];
+  return [
+    `has only a wildcard for ${matches.join(', ')}: RFC 8182 advises a repository against that`,
+  ];
 }
 
 interface ServerToJudge {
   readonly port: number;
   /** The names that clients use. */
   readonly names: readonly string[];
-  /** PEM of the only authority that clients trust; null: those that clients usually know. */
+  /** PEM of the only TLS CA that clients trust; null: those that clients usually know. */
   readonly tlsCa: string | null;
 }
 
@@ -111,18 +113,18 @@ interface ServerToJudge {
 export async function judgeServer(server: ServerToJudge): Promise<ClientVerdict> {
   const { port, names, tlsCa } = server;
   const trust = tlsCa === null ? await trustedCas() : createSecureContext({ ca: tlsCa });
-  const foreign = {
+  const foreignCaVerdict = {
     fault: "is not from the cluster's own TLS CA, the only one that clients trust",
   };
-  const judgeEnd = tlsCa === null ? {} : { judgeEnd: () => foreign };
-  const found = await Promise.all(
+  const judgeEnd = tlsCa === null ? {} : { judgeEnd: () => foreignCaVerdict };
+  const verdicts = await Promise.all(
     names.map((name) =>
       judgeAsClient((view) => verifyServer(port, view), { name, trust, ...judgeEnd }),
     ),
   );
   // Usually, one certificate covers all names.
-  const faults = new Set(found.flatMap(({ fault = [] }) => fault));
+  const faults = new Set(verdicts.flatMap(({ fault = [] }) => fault));
   if (faults.size > 0) return { fault: [...faults].join('; it ') };
-  const [warning] = found.flatMap(({ warning: told = [] }) => told);
+  const [warning] = verdicts.flatMap(({ warning: text = [] }) => text);
   return warning === undefined ? {} : { warning };
 }

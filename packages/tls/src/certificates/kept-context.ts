@@ -8,10 +8,10 @@ export type ContextOf = (material: SecureContextOptions) => SecureContext;
  * uses outside its heap. Many uncollected contexts would fragment that memory (docs/adr/0017).
  */
 export function keptContext(): ContextOf {
-  let kept: { readonly of: string; readonly context: SecureContext } | null = null;
+  let cached: { readonly digest: string; readonly context: SecureContext } | null = null;
   return (material) => {
-    const of = createHash('sha256').update(JSON.stringify(material)).digest('hex');
-    if (kept?.of !== of) kept = { of, context: createSecureContext(material) };
-    return kept.context;
+    const digest = createHash('sha256').update(JSON.stringify(material)).digest('hex');
+    if (cached?.digest !== digest) cached = { digest, context: createSecureContext(material) };
+    return cached.context;
   };
 }

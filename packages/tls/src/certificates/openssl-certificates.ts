@@ -67,14 +67,14 @@ export async function inScratch<T>(
   return await work({ dir: directory.path, nowMs });
 }
 
-/** Signed by the authority, or by its own key if there is none. */
+/** Signed by the TLS CA, or by its own key if there is none. */
 export async function issue(
   at: Scratch,
   tlsCa: KeyPair | null,
-  { commonName, extensions, key: given }: CertificateRequest,
+  { commonName, extensions, key: existingKey }: CertificateRequest,
   days: number,
 ): Promise<KeyPair> {
-  const key = given?.reveal() ?? (await newKey());
+  const key = existingKey?.reveal() ?? (await newKey());
   await makeRequest(at, key, commonName);
   await signRequest(at, tlsCa, extensions, days);
   const certificate = await readFile(join(at.dir, 'certificate'), 'utf8');
@@ -130,7 +130,7 @@ async function signRequest(
   return runCommand(argv, { accept: subject.length > 0 ? [1] : [] });
 }
 
-/** A PKCS #10 request of a public authority for these names, in DER, and its new key. */
+/** A PKCS #10 request to an ACME server for these names, in DER. */
 export const serverRequest = (
   key: Secret,
   names: readonly string[],
@@ -183,9 +183,15 @@ export function nodeCertificates(scratch = writableTmpfs) {
       within(async (at) => {
         await writeFile(join(at.dir, 'request'), request);
         // Commands must still reach a node whose clock is hours off, to report that.
-        const early = { ...at, nowMs: at.nowMs - dayMs };
+        const backdated = { ...at, nowMs: at.nowMs - dayMs };
         const subject = ['-subj', `/CN=${ip}`];
-        const { stderr } = await signRequest(early, tlsCa, nodeExtensions(ip), days + 1, subject);
+        const { stderr } = await signRequest(
+          backdated,
+          tlsCa,
+          nodeExtensions(ip),
+          days + 1,
+          subject,
+        );
         // If the signature is invalid, openssl writes no certificate, but reports no failure.
         const signed = await readFile(join(at.dir, 'certificate'), 'utf8').catch(() => '');
         if (signed !== '') return signed;

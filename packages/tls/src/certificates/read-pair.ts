@@ -35,14 +35,14 @@ export async function readPair(
     domains,
     certificatesIn(served),
   );
-  const fits = isServersKey({ certificates, key });
-  const all = [
-    ...(fits ? [] : [`${files.key} is not the key of ${files.certificate}`]),
+  const isKeyMatching = isServersKey({ certificates, key });
+  const problems = [
+    ...(isKeyMatching ? [] : [`${files.key} is not the key of ${files.certificate}`]),
     ...faults.map((fault) => `${files.certificate} ${fault}`),
   ];
-  if (all.length > 0) {
+  if (problems.length > 0) {
     throw usageError(
-      all.map((fault) => `tls: ${fault}`).join('\n  '),
+      problems.map((fault) => `tls: ${fault}`).join('\n  '),
       'give a certificate for all the domains, then its chain, and its own key; or tls.mode: private',
     );
   }
@@ -90,8 +90,8 @@ export async function requireFit(
     key: createPrivateKey(key.reveal()),
   };
   const { faults } = await judgePair(staged, domains);
-  const all = isServersKey(staged) ? faults : ['is not for its key', ...faults];
-  if (all.length > 0) throw new Error(`the new certificate ${all.join('; it ')}`);
+  const problems = isServersKey(staged) ? faults : ['is not for its key', ...faults];
+  if (problems.length > 0) throw new Error(`the new certificate ${problems.join('; it ')}`);
 }
 
 /** If a file has several keys, the one that fits. */
@@ -111,7 +111,7 @@ function parseKey(file: string, text: string, certificates: readonly X509Certifi
 }
 
 /** Files that operators give by mistake instead of a PEM certificate, by their content. */
-const mistaken: readonly (readonly [RegExp, (file: string) => string])[] = [
+const commonMistakes: readonly (readonly [RegExp, (file: string) => string])[] = [
   [
     /BEGIN (NEW )?CERTIFICATE REQUEST/,
     () => 'it holds the request: give the certificate that the TLS CA made from it',
@@ -127,7 +127,7 @@ const mistaken: readonly (readonly [RegExp, (file: string) => string])[] = [
 ];
 
 const howToConvert = (file: string, text: string): string =>
-  mistaken.find(([sign]) => sign.test(text))?.[1](file) ?? 'see what is in it';
+  commonMistakes.find(([sign]) => sign.test(text))?.[1](file) ?? 'see what is in it';
 
 const certificateBlock = /-----BEGIN ([\w ]*CERTIFICATE)-----(.*?)-----END \1-----/gs;
 const certificateBegin = /-----BEGIN [\w ]*CERTIFICATE-----/g;

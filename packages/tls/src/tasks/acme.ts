@@ -8,30 +8,33 @@ import type { TlsTaskPorts } from './ports.ts';
 type OrderPorts = TlsTaskPorts & Writes<SharedState, 'renewAtMs'>;
 
 const everyMs = 30_000;
-/** Before the first certificate. Each run queries all nodes, so it must not follow each call of `status`. */
-const firstMs = 5000;
+/**
+ * The interval until the first certificate. Each run queries all nodes, so it must not follow each call
+ * of `status`.
+ */
+const beforeFirstEveryMs = 5000;
 
 const notIssued = (what: string): Fault => fault('certificate-not-issued', what, tryNow);
 
-/** An ACME server limits failed orders, and some names have other addresses at each question. */
-const maxMoves = 4;
+/** An ACME server limits failed orders, and some names have other addresses at each DNS query. */
+const maxAddressChanges = 4;
 
 /**
  * Until the DNS leads to the cluster, every order fails, and the pause grows to hours.
  * @returns whether a name has an address that it did not have at an earlier call
  */
 export function namesWatch(resolve: OrderPorts['network']['resolve']) {
-  let known: ReadonlySet<string> | null = null;
-  let moves = 0;
+  let knownAddresses: ReadonlySet<string> | null = null;
+  let addressChanges = 0;
   return async (names: readonly string[]): Promise<boolean> => {
     const answers = [...new Set(names)].map(async (name) =>
       (await resolve(name).catch(() => [])).map((address) => `${name} ${address}`),
     );
-    const found = new Set((await Promise.all(answers)).flat());
-    const isNew = known !== null && !found.isSubsetOf(known);
-    known = found.union(known ?? found);
-    moves += Number(isNew);
-    return isNew && moves <= maxMoves;
+    const addresses = new Set((await Promise.all(answers)).flat());
+    const isNew = knownAddresses !== null && !addresses.isSubsetOf(knownAddresses);
+    knownAddresses = addresses.union(knownAddresses ?? addresses);
+    addressChanges += Number(isNew);
+    return isNew && addressChanges <= maxAddressChanges;
   };
 }
 
@@ -45,12 +48,12 @@ export function acmeTasks(ports: OrderPorts): readonly Task[] {
     state,
     tls: { obtainCertificate },
   } = ports;
-  const hasMoved = namesWatch(ports.network.resolve);
+  const hasNewAddress = namesWatch(ports.network.resolve);
   let notReadySinceMs: number | null = null;
   const common = {
     roles: allRoles,
     // A new certificate may come from `init`, and operators want to see when it is renewed.
-    everyMs: () => (state.renewAtMs === null ? firstMs : everyMs),
+    everyMs: () => (state.renewAtMs === null ? beforeFirstEveryMs : everyMs),
     isNeeded: (view: NodeView) => publishedSettings(view)?.tls.mode === 'acme',
   };
 
@@ -59,11 +62,12 @@ export function acmeTasks(ports: OrderPorts): readonly Task[] {
     if (!link.sharesTime(view)) return {};
     const nowMs = monotonicMs();
     const names = Object.values(publishedSettings(view)?.domains ?? {});
-    const atOnce = (await readAcmeState(files)).failure !== undefined && (await hasMoved(names));
+    const atOnce =
+      (await readAcmeState(files)).failure !== undefined && (await hasNewAddress(names));
     try {
       const waitedMs = nowMs - (notReadySinceMs ?? nowMs);
-      const end = await obtainCertificate({ log: () => undefined, waitedMs, atOnce });
-      if (end === 'issued') log('renewed: certificate from the ACME server');
+      const outcome = await obtainCertificate({ log: () => undefined, waitedMs, atOnce });
+      if (outcome === 'issued') log('renewed: certificate from the ACME server');
       notReadySinceMs = null;
     } catch (error) {
       notReadySinceMs = error instanceof NotReady ? (notReadySinceMs ?? nowMs) : null;

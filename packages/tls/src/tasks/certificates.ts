@@ -31,7 +31,7 @@ export function renewCertificates(ports: TlsTaskPorts): Task {
       const [first] = await findDue();
       if (first === undefined) return;
       // With a wrong clock, all certificates seem due, and new ones would be invalid elsewhere.
-      if (!link.sharesTime(view)) throw new Error(notOurTime(first.what));
+      if (!link.sharesTime(view)) throw new Error(describeClockWait(first.what));
       // `init` issues certificates, too. If it has the lock, a later run tries.
       const lock = await volumeLock('renewal of certificates').tryLock();
       if (!lock.held) return;
@@ -53,7 +53,7 @@ export function renewCertificates(ports: TlsTaskPorts): Task {
   };
 }
 
-const notOurTime = (what: string): string =>
+const describeClockWait = (what: string): string =>
   `${what} is due to be renewed. The renewal waits until this server reaches a majority of the nodes, and their clocks agree with its own`;
 
 interface Renewal {
@@ -61,29 +61,29 @@ interface Renewal {
   readonly issue: () => Promise<void>;
 }
 
-/** Certificates of the cluster's own authority that expire soon or are invalid. */
+/** Certificates of the cluster's own TLS CA that expire soon or are invalid. */
 async function dueRenewals(
   { tls, domains }: ClusterSettings,
   ports: TlsTaskPorts,
 ): Promise<readonly Renewal[]> {
   const names = [...new Set(Object.values(domains))].sort();
-  const due: Renewal[] = [];
+  const renewals: Renewal[] = [];
   const { server, tlsCa } = certificateDays;
   if (await isDue(ports, tlsCaPair, tlsCa)) {
-    due.push({ what: "the cluster's TLS CA", issue: () => renewTlsCa(ports) });
+    renewals.push({ what: "the cluster's TLS CA", issue: () => renewTlsCa(ports) });
   }
   const isPrivate = tls.mode === 'private' || (tls.mode === 'acme' && (await servesOwn(ports)));
   if (isPrivate && (await isDue(ports, serverPair, server))) {
-    due.push({
+    renewals.push({
       what: `certificate for ${names.join(', ')}`,
       issue: () => issueCertificate(names, ports),
     });
   }
   // Krill reads its certificate only when it starts. About three years remain for a restart.
   if (await isDue(ports, krillPair, tlsCa)) {
-    due.push({ what: "Krill's certificate", issue: () => issueKrillCertificate(ports) });
+    renewals.push({ what: "Krill's certificate", issue: () => issueKrillCertificate(ports) });
   }
-  return due;
+  return renewals;
 }
 
 /** Until the ACME server has issued one, the certificate is from the cluster's own TLS CA. */
@@ -98,8 +98,8 @@ const serverPair = { certificate: onVolume.certificate, key: onVolume.certificat
 const krillPair = { certificate: onVolume.krillCertificate, key: onVolume.krillKey };
 
 /**
- * Also true for a pair that an interrupted process left incomplete, and for one of another
- * authority, e.g. from a backup. `init` issues missing certificates.
+ * Also true for a pair that an interrupted process left incomplete, and for one from another TLS CA,
+ * e.g. from a backup. `init` issues missing certificates.
  */
 async function isDue(
   { files, certificates, clock, tls: { isPair } }: TlsTaskPorts,
@@ -110,7 +110,7 @@ async function isDue(
   const key = await files.read(pair.key);
   if (certificate === null || key === null) return false;
   const tlsCa = await files.read(onVolume.tlsCa);
-  const foreign = tlsCa !== null && !(await certificates.isSignedBy(tlsCa, certificate));
-  if (foreign || !isPair(certificate, key)) return true;
+  const isFromOtherCa = tlsCa !== null && !(await certificates.isSignedBy(tlsCa, certificate));
+  if (isFromOtherCa || !isPair(certificate, key)) return true;
   return !isLasting(await certificates.inspect(certificate), days, clock.now());
 }

@@ -9,7 +9,7 @@ import { compareCertificates, isPair } from '../certificates/compare-certificate
 import { readPair } from '../certificates/read-pair.ts';
 import type { TlsTaskPorts } from './ports.ts';
 
-const refused = failsAs(
+const refusal = failsAs(
   'certificate-files-refused',
   '',
   'check the files with "krillmanager config check" on this server',
@@ -36,7 +36,10 @@ export const followOwnCertificate = ({ files, certificates, log }: TlsTaskPorts)
     });
   },
   // Invalid files count as present.
-  explain: (failure, view) => ({ ...refused(failure), ...sourceIs(view, { present: true }) }),
+  explain: (failure, view) => ({
+    ...refusal(failure),
+    ...sourceIs(view, { present: true }),
+  }),
 });
 
 function sourceIs(view: NodeView, source: Omit<CertificateSource, 'file'>): Findings {
@@ -53,18 +56,18 @@ type OwnFiles = 'absent' | 'kept' | 'published';
  * @throws UserError if the files are invalid, or worse than the current certificate
  */
 async function takeUpOwnFiles(
-  given: PairFiles,
+  pairFiles: PairFiles,
   { domains }: Pick<ClusterSettings, 'domains'>,
   { files }: Pick<Ports, 'files'>,
 ): Promise<OwnFiles> {
-  if (!(await isHere(given.certificate))) return 'absent';
+  if (!(await exists(pairFiles.certificate))) return 'absent';
   const served = (await files.read(onVolume.certificate)) ?? '';
   // If two nodes published at the same moment, the files may be from different pairs.
-  const isWhole = isPair(served, (await files.read(onVolume.certificateKey)) ?? '');
-  if (isWhole && !(await isBetter(given, served, await files.read(onVolume.tlsCa)))) {
+  const isServedPairValid = isPair(served, (await files.read(onVolume.certificateKey)) ?? '');
+  if (isServedPairValid && !(await isBetter(pairFiles, served, await files.read(onVolume.tlsCa)))) {
     return 'kept';
   }
-  const pair = await readPair(given, [...new Set(Object.values(domains))], served);
+  const pair = await readPair(pairFiles, [...new Set(Object.values(domains))], served);
   await publishCertificate(pair, { files });
   return 'published';
 }
@@ -75,15 +78,15 @@ async function isBetter(
   tlsCa: string | null,
 ): Promise<boolean> {
   const text = await readGivenFile('tls.certificate', file);
-  const found = compareCertificates(text, served, tlsCa);
+  const comparison = compareCertificates(text, served, tlsCa);
   // An unreadable file is reported when the pair is checked.
-  if (typeof found === 'string') return found === 'better' || found === 'unreadable';
+  if (typeof comparison === 'string') return comparison === 'better' || comparison === 'unreadable';
   throw new UserError(
-    `tls: ${file} ${found.worse}. It is not used; "krillmanager init" on this server uses it anyway`,
+    `tls: ${file} ${comparison.worse}. It is not used; "krillmanager init" on this server uses it anyway`,
   );
 }
 
-const isHere = (path: string): Promise<boolean> =>
+const exists = (path: string): Promise<boolean> =>
   access(path).then(
     () => true,
     () => false,

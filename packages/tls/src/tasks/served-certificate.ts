@@ -14,7 +14,7 @@ import type { TlsTaskPorts } from './ports.ts';
 
 /** The interval while the certificate is valid. New files in NGINX are checked at once. */
 const everyMs = 300_000;
-const againMs = 10_000;
+const retryMs = 10_000;
 
 type Verdict = Awaited<ReturnType<typeof judgeServer>>;
 
@@ -30,21 +30,21 @@ export function checkServedCertificate({ local, tls: { judgeServer: judge } }: T
   let wasFaulty = false;
 
   const ask = async ({ tls, domains, ports }: ClusterSettings): Promise<Verdict> => {
-    const asked = { port: ports.https, names: [...new Set(Object.values(domains))] };
+    const server = { port: ports.https, names: [...new Set(Object.values(domains))] };
     const read = (name: string) => local.read(`${paths.serving}/tls/${name}`);
     const tlsCa = await read('authority.pem');
     // Until the ACME server has issued one, the certificate is from the cluster's own TLS CA.
     const isOwn =
       tls.mode === 'private' ||
       (tls.mode === 'acme' && isSignedBy(tlsCa ?? '', (await read('server.pem')) ?? ''));
-    if (!isOwn) return judge({ ...asked, tlsCa: null });
-    return tlsCa === null ? {} : judge({ ...asked, tlsCa });
+    if (!isOwn) return judge({ ...server, tlsCa: null });
+    return tlsCa === null ? {} : judge({ ...server, tlsCa });
   };
 
   return {
     name: 'served-certificate',
     roles: allRoles,
-    everyMs: () => (wasFaulty ? againMs : everyMs),
+    everyMs: () => (wasFaulty ? retryMs : everyMs),
     timeoutMs: 5 * minuteMs,
     isNeeded: (view) => hasSettings(view) && isRunning(view),
     dependsOn: ({ localState }) => localState.loaded ?? '',
