@@ -37,7 +37,7 @@ afterAll(() => {
 async function read(id: string, follow: boolean): Promise<string> {
   let text = '';
   const since = '2026-11-21T20:10:00.900000001Z';
-  const request = { follow, tail: 7, since, gone: new AbortController().signal };
+  const request = { follow, tail: 7, since, signal: new AbortController().signal };
   for await (const frames of containerLogs({ socketPath })(id, request)) {
     for (const { bytes } of frames) text += bytes.toString();
   }

@@ -57,14 +57,14 @@ function wholeFrames(bytes: Buffer): { readonly frames: readonly Frame[]; readon
 }
 
 interface LogRequest {
-  /** Reads on until the container ends or the reader disconnects. */
+  /** Reads on until the container exits or the reader disconnects. */
   readonly follow: boolean;
   /** Number of lines from the end. Null: all lines that Docker keeps. */
   readonly tail: number | null;
   /** RFC 3339. Leaves out lines from before that second. Null: from the beginning. */
   readonly since: string | null;
   /** Aborted when the reader disconnects. */
-  readonly gone: AbortSignal;
+  readonly signal: AbortSignal;
 }
 
 /** Frames begin with their time (RFC 3339, nine digits, UTC). A removed container has no log. */
@@ -77,11 +77,11 @@ export function containerLogs(socket: DockerSocket): ReadContainerLog {
     try {
       const path = await logPath(engine, id);
       const stream = await engine.attend(what, (docker) => openLog(docker, id, request));
-      const frames = framesOf(addAbortSignal(request.gone, stream));
+      const frames = framesOf(addAbortSignal(request.signal, stream));
       yield* path === null ? frames : completeFromFiles(frames, path, request);
     } catch (error) {
       // 404: removed after it was found. 409: being removed. So is its log.
-      if (request.gone.aborted || statusOf(error) === 404 || statusOf(error) === 409) return;
+      if (request.signal.aborted || statusOf(error) === 404 || statusOf(error) === 409) return;
       throw dockerFailure(what, engine.socketPath, error);
     }
   };
@@ -128,7 +128,7 @@ function openLog(docker: Dockerode, id: string, request: LogRequest): Promise<Re
     ...(tail !== null && { tail }),
     ...(since !== null && { since: Math.floor(Date.parse(since) / 1000) }),
   };
-  const asked = {
+  const dialOptions = {
     path: `/containers/${id}/logs?`,
     method: 'GET',
     options,
@@ -136,14 +136,14 @@ function openLog(docker: Dockerode, id: string, request: LogRequest): Promise<Re
     statusCodes: { 200: true },
   };
   return new Promise((resolve, reject) => {
-    docker.modem.dial(asked, (error, stream) =>
+    docker.modem.dial(dialOptions, (error, stream) =>
       error ? reject(error) : resolve(stream as Readable),
     );
   });
 }
 
 /** Reads as fast as the output is taken: a program that writes faster has to wait. */
-async function passOn(stream: NodeJS.ReadableStream, { stdout, stderr }: OnceStreams) {
+async function forwardOutput(stream: NodeJS.ReadableStream, { stdout, stderr }: OnceStreams) {
   for await (const frames of framesOf(stream as AsyncIterable<Uint8Array>)) {
     for (const { error, bytes } of frames) await (error ? stderr : stdout)(bytes);
   }
@@ -152,17 +152,17 @@ async function passOn(stream: NodeJS.ReadableStream, { stdout, stderr }: OnceStr
 /** Attaches and waits before the start, so that no output of a short run is lost. */
 export async function runAttached(container: Container, streams: OnceStreams): Promise<number> {
   const { stdin } = streams;
-  const attached = {
+  const attachOptions = {
     stream: true,
     hijack: true,
     stdin: stdin !== null,
     stdout: true,
     stderr: true,
   };
-  const stream = await container.attach(attached);
-  // If a program ends without reading all of its input, the connection may break. That is no
-  // failure: its exit code counts.
-  const output = passOn(stream, streams).catch(() => undefined);
+  const stream = await container.attach(attachOptions);
+  // If a program exits without reading all of its input, the connection may break. That is no failure:
+  // its exit code counts.
+  const output = forwardOutput(stream, streams).catch(() => undefined);
   const removed = container.wait({ condition: 'removed' });
   removed.catch(() => undefined);
   await container.start();

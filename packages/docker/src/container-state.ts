@@ -13,12 +13,12 @@ const healths = ['healthy', 'unhealthy', 'starting'] as const;
 /** Docker writes 0001-01-01T00:00:00Z for a time that is not set. */
 const milliseconds = (time: string): number => Math.max(0, Date.parse(time) || 0);
 
-const illnessMaxChars = 300;
+const maxHealthOutputChars = 300;
 
-function illnessOf(health: ContainerInspectInfo['State']['Health']): string | null {
+function healthCheckOutput(health: ContainerInspectInfo['State']['Health']): string | null {
   if (health?.Status !== 'unhealthy') return null;
   const output = health.Log.at(-1)?.Output.trim().replace(/\s+/g, ' ') ?? '';
-  return output === '' ? null : output.slice(0, illnessMaxChars);
+  return output === '' ? null : output.slice(0, maxHealthOutputChars);
 }
 
 export const containerState = (inspected: ContainerInspectInfo): ContainerState => ({
@@ -28,7 +28,7 @@ export const containerState = (inspected: ContainerInspectInfo): ContainerState 
   // Docker reports a container that waits for its next restart as "running".
   running: inspected.State.Running && !inspected.State.Restarting,
   health: healths.find((health) => health === inspected.State.Health?.Status) ?? 'none',
-  illness: illnessOf(inspected.State.Health),
+  illness: healthCheckOutput(inspected.State.Health),
   startedAtMs: milliseconds(inspected.State.StartedAt),
   restarts: inspected.RestartCount,
 });
@@ -37,15 +37,16 @@ export const containerState = (inspected: ContainerInspectInfo): ContainerState 
  * The state under the container's own name: a replacement and a retired container are listed apart
  * from the current one.
  */
-export function listedState(found: ContainerInspectInfo): ContainerState {
-  const state = containerState(found);
+export function listedState(container: ContainerInspectInfo): ContainerState {
+  const state = containerState(container);
   const { name } = state;
-  if (isNamed(found, successorName(name))) return { ...state, name: successor(name) };
-  return isNamed(found, retiredName(name)) ? { ...state, name: retired(name) } : state;
+  if (isNamed(container, successorName(name))) return { ...state, name: successor(name) };
+  return isNamed(container, retiredName(name)) ? { ...state, name: retired(name) } : state;
 }
 
 /** Docker's names begin with a slash. */
-const isNamed = (found: ContainerInspectInfo, name: string): boolean => found.Name === `/${name}`;
+const isNamed = (container: ContainerInspectInfo, name: string): boolean =>
+  container.Name === `/${name}`;
 
 /** The fields that this file reads, as far as a listing has them. It lacks the time of the start. */
 export const fromListing = ({ Id, Names, Labels, State }: ContainerInfo): ContainerInspectInfo =>

@@ -18,7 +18,7 @@ export const handoverLabel = 'net.krillmanager.hands-over';
 /** The label that Docker sets on the container of a task. */
 export const swarmServiceLabel = 'com.docker.swarm.service.name';
 
-export const containerName = (part: string): string => `krillmanager-${part}`;
+export const containerName = (component: string): string => `krillmanager-${component}`;
 /** The name of a replacement until it takes over from the old container. */
 export const successorName = (name: string): string => containerName(successor(name));
 /** The name of a replaced container until it has finished its open requests. */

@@ -20,7 +20,7 @@ export async function discardImages(
   );
   const isKept = ({ State, Labels }: ContainerInfo): boolean => {
     const service = Labels[ownerLabel] ?? Labels[swarmServiceLabel]?.replace(containerName(''), '');
-    // A container without a service is a command's, and ends by itself.
+    // A container without a service is a command's, and exits by itself.
     return State === 'running' && (service === undefined || keep.includes(service));
   };
   const removeContainers = async (): Promise<void> => {

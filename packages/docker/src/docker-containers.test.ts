@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { expect, test } from '@jest/globals';
-import { engineInfo, loaded } from './docker-containers.ts';
+import { awaitImageLoad, engineInfo } from './docker-containers.ts';
 
 const version = { Version: '20.10.24', ApiVersion: '1.41' };
 
@@ -44,5 +44,5 @@ test.each([
   const lines = [{ stream: 'Loaded image: a:1\n' }, last].map(
     (each) => `${JSON.stringify(each)}\r\n`,
   );
-  await expect(loaded('loading', Readable.from(lines))).rejects.toThrow('no space left');
+  await expect(awaitImageLoad('loading', Readable.from(lines))).rejects.toThrow('no space left');
 });

@@ -29,8 +29,8 @@ export function dockerContainers(socket: DockerSocket): Containers {
       return fromListing(listed);
     });
   /** Leaves out containers that were removed meanwhile. */
-  const inspectAll = async (found: readonly ContainerInfo[]) =>
-    (await Promise.all(found.map(inspect))).filter((each) => each !== null);
+  const inspectAll = async (listing: readonly ContainerInfo[]) =>
+    (await Promise.all(listing.map(inspect))).filter((each) => each !== null);
 
   return {
     info: () =>
@@ -38,8 +38,10 @@ export function dockerContainers(socket: DockerSocket): Containers {
         engineInfo(await docker.info(), await docker.version()),
       ),
     list: async () => {
-      const found = await inspectAll(await list('listing the containers', { label: [ownerLabel] }));
-      return found.map(listedState).sort((a, b) => (a.name < b.name ? -1 : 1));
+      const listing = await inspectAll(
+        await list('listing the containers', { label: [ownerLabel] }),
+      );
+      return listing.map(listedState).sort((a, b) => (a.name < b.name ? -1 : 1));
     },
     singletons: async () => {
       const label = [swarmServiceLabel];
@@ -55,10 +57,10 @@ export function dockerContainers(socket: DockerSocket): Containers {
     history: async (name) => {
       const labels = [`${ownerLabel}=${name}`, `${swarmServiceLabel}=${containerName(name)}`];
       // Docker combines the labels of one filter with "and", so each label needs its own request.
-      const found = await Promise.all(
+      const listing = await Promise.all(
         labels.map((label) => list(`listing the containers of ${name}`, { label: [label] })),
       );
-      return (await inspectAll(found.flat()))
+      return (await inspectAll(listing.flat()))
         .map((each) => ({ ...containerState(each), name }))
         .sort((a, b) => a.startedAtMs - b.startedAtMs);
     },
@@ -73,7 +75,7 @@ export function dockerContainers(socket: DockerSocket): Containers {
       if (!current || containerState(current).specHash !== specHash(spec)) {
         return replaceContainer(spec, current, containers);
       }
-      // As a success, the agent would repeat this without a pause, and do nothing else.
+      // If this counted as a success, the agent would repeat it without a pause, and do nothing else.
       if (current.State.Restarting && current.RestartCount >= crashLoopRestarts)
         throw new UserError(`it keeps exiting, and "krillmanager logs ${spec.name}" says why`);
       if (current.State.Running) return;
@@ -84,8 +86,8 @@ export function dockerContainers(socket: DockerSocket): Containers {
       });
     },
     remove: (name) => containers.discard(containerName(name)),
-    restart: async (part) => {
-      const name = containerName(part);
+    restart: async (component) => {
+      const name = containerName(component);
       const current = await containers.inspect(name);
       if (!current) throw new UserError(`there is no container ${name} to restart`);
       await containers.stop(name, current);
@@ -103,10 +105,10 @@ export function dockerContainers(socket: DockerSocket): Containers {
     },
     /** One request for all images, because the agent asks at every observation. */
     missingImages: async (refs) => {
-      const found = await engine.ask('looking for the images', (docker) =>
+      const listing = await engine.ask('looking for the images', (docker) =>
         docker.listImages({ filters: { reference: [...refs] } }),
       );
-      const tags = new Set(found.flatMap(({ RepoTags }) => RepoTags ?? []));
+      const tags = new Set(listing.flatMap(({ RepoTags }) => RepoTags ?? []));
       return refs.filter((ref) => !tags.has(ref));
     },
     loadImages: async (archivePath) => {
@@ -116,7 +118,8 @@ export function dockerContainers(socket: DockerSocket): Containers {
       });
       await engine.ask(
         what,
-        async (docker) => loaded(what, await docker.loadImage(archivePath, { quiet: true })),
+        async (docker) =>
+          awaitImageLoad(what, await docker.loadImage(archivePath, { quiet: true })),
         loadTimeoutMs,
       );
     },
@@ -137,7 +140,7 @@ export function dockerContainers(socket: DockerSocket): Containers {
           runAttached(docker.getContainer(id), streams),
         );
       } catch (error) {
-        // AutoRemove removes a container that has ended, but not one that never started.
+        // AutoRemove removes a container that has exited, but not one that never started.
         await containers.discard(id).catch(() => undefined);
         throw error;
       }
@@ -181,7 +184,7 @@ export function engineInfo(info: Info, version: Version): EngineInfo {
  * the last line of the stream reports a failure.
  * @throws UserError with dockerd's message if it could not load the archive.
  */
-export async function loaded(what: string, report: AsyncIterable<unknown>): Promise<void> {
+export async function awaitImageLoad(what: string, report: AsyncIterable<unknown>): Promise<void> {
   let text = '';
   for await (const chunk of report) text += String(chunk);
   for (const line of text.split('\n').filter((each) => each.trim() !== '')) {

@@ -25,7 +25,7 @@ import { swarmServices } from './swarm-services.ts';
 /** The Swarm of one dockerd, before and after it joins. */
 export function dockerSwarm(socket: DockerSocket): Swarm {
   const engine = new Engine(socket);
-  const led = ledEngine(engine);
+  const leaderEngine = ledEngine(engine);
   return {
     ...ownMembership(engine),
     hasAutolock: async () => {
@@ -36,9 +36,9 @@ export function dockerSwarm(socket: DockerSocket): Swarm {
       );
       return Spec.EncryptionConfig?.AutoLockManagers === true;
     },
-    ...joinTokens(led),
-    ...swarmNodes(led),
-    ...swarmServices(led),
+    ...joinTokens(leaderEngine),
+    ...swarmNodes(leaderEngine),
+    ...swarmServices(leaderEngine),
     tryReplication: swarmReplication(socket),
   };
 }
@@ -68,36 +68,39 @@ export function ownMembership(
       },
     );
   /** The last answer, if this node was a manager of a working Swarm. */
-  let asManager: Awaited<ReturnType<typeof local>> | null = null;
+  let lastManagerState: Awaited<ReturnType<typeof local>> | null = null;
   return {
     leave,
     membership: async (timeoutMs) => {
       // For GET /info, dockerd starts several programs. Only a manager of the same Swarm, with a
       // leader, can inspect its node. So that answer confirms the last one.
-      const known = timeoutMs === undefined ? asManager : null;
-      const stillLeads = known?.nodeId ? await leads(known.nodeId).catch(() => null) : null;
-      if (known !== null && stillLeads !== null) return { ...known, leader: stillLeads };
-      asManager = null;
-      const seen = await local(timeoutMs);
-      const mayLead = seen.manager && seen.problem === null && seen.nodeId !== null;
-      const leader = mayLead ? await leads(seen.nodeId).catch(() => null) : null;
-      if (leader !== null && seen.state === 'active') asManager = seen;
-      return { ...seen, leader: leader === true };
+      const cachedState = timeoutMs === undefined ? lastManagerState : null;
+      const stillLeads = cachedState?.nodeId
+        ? await leads(cachedState.nodeId).catch(() => null)
+        : null;
+      if (cachedState !== null && stillLeads !== null)
+        return { ...cachedState, leader: stillLeads };
+      lastManagerState = null;
+      const observed = await local(timeoutMs);
+      const mayLead = observed.manager && observed.problem === null && observed.nodeId !== null;
+      const leader = mayLead ? await leads(observed.nodeId).catch(() => null) : null;
+      if (leader !== null && observed.state === 'active') lastManagerState = observed;
+      return { ...observed, leader: leader === true };
     },
     init: async (advertise, addressPool) => {
       const { state, manager } = await local();
       if (state === 'active' && manager) return;
-      const asked = initRequest(advertise, addressPool);
-      await change(`starting a Swarm on ${advertise}`, (docker) => docker.swarmInit(asked));
+      const swarmRequest = initRequest(advertise, addressPool);
+      await change(`starting a Swarm on ${advertise}`, (docker) => docker.swarmInit(swarmRequest));
     },
     join: async (managers, token, advertise) => {
       const { state } = await local();
       if (state === 'active') return;
       // Docker refuses to join while an earlier attempt is stuck.
       if (state !== 'inactive') await leave();
-      const asked = joinRequest(managers, token, advertise);
+      const swarmRequest = joinRequest(managers, token, advertise);
       await change(`joining the Swarm of ${managers.join(', ')}`, (docker) =>
-        docker.swarmJoin(asked),
+        docker.swarmJoin(swarmRequest),
       );
     },
   };

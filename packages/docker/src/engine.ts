@@ -37,9 +37,9 @@ export class Engine {
     request: (docker: Dockerode) => Promise<T>,
     timeoutMs = requestTimeoutMs,
   ): Promise<T> {
-    const late = Promise.withResolvers<never>();
+    const timeoutRejection = Promise.withResolvers<never>();
     const giveUp = () =>
-      late.reject(
+      timeoutRejection.reject(
         new UserError(`${what}: Docker gave no answer within ${timeoutMs / 1000} s`, {
           hint: 'look at "journalctl -u docker"',
         }),
@@ -47,7 +47,7 @@ export class Engine {
     const timer = setTimeout(giveUp, timeoutMs);
     try {
       const answer = this.#inAgreedVersion(request, timeoutMs + closeAfterMs);
-      return await Promise.race([answer, late.promise]);
+      return await Promise.race([answer, timeoutRejection.promise]);
     } catch (error) {
       const status = statusOf(error);
       // dockerd may have been upgraded or downgraded since the last request.
@@ -58,7 +58,7 @@ export class Engine {
     }
   }
 
-  /** Like {@link ask}, but in the daemon's own API version. It hides newer fields in ours. */
+  /** Like {@link ask}, but in the daemon's own API version. In our version, dockerd would hide newer fields. */
   askUnversioned<T>(what: string, request: (docker: Dockerode) => Promise<T>): Promise<T> {
     return this.ask(what, () => request(this.#client(requestTimeoutMs + closeAfterMs)));
   }
@@ -119,8 +119,8 @@ export function dockerFailure(what: string, socketPath: string, error: unknown):
     });
   }
   const output: unknown = Object(Object(error).json).message;
-  const words = typeof output === 'string' ? output.trim() : messageOf(error);
-  return new UserError(`${what}: Docker answers ${status}: ${words}`, { cause: error });
+  const message = typeof output === 'string' ? output.trim() : messageOf(error);
+  return new UserError(`${what}: Docker answers ${status}: ${message}`, { cause: error });
 }
 
 /** Repeats the check until it holds. Returns false if it did not hold before the deadline. */

@@ -11,25 +11,25 @@ export type LedEngine = Pick<Engine, 'ask' | 'find'>;
  */
 export function ledEngine(engine: Engine, timeoutMs = electionTimeoutMs): LedEngine {
   /** Waiting does not help if this node is no manager. */
-  const isLed = async (): Promise<boolean> => {
+  const hasLeader = async (): Promise<boolean> => {
     const { manager, problem } = await askMembership(engine);
     return !manager || problem === null;
   };
-  const whenLed = async <T>(attempt: () => Promise<T>): Promise<T> => {
+  const withLeader = async <T>(attempt: () => Promise<T>): Promise<T> => {
     try {
       return await attempt();
     } catch (error) {
-      const refused = (statusOf(error) ?? 0) >= 500;
+      const isServerError = (statusOf(error) ?? 0) >= 500;
       // A request from during an election times out after 20 s, even if there is a leader by then.
       const hasTimedOut = messageOf(error).includes('code = DeadlineExceeded');
-      const isElection = refused && (hasTimedOut || !(await isLed()));
-      if (!isElection || !(await until(timeoutMs, isLed))) throw error;
+      const isElection = isServerError && (hasTimedOut || !(await hasLeader()));
+      if (!isElection || !(await until(timeoutMs, hasLeader))) throw error;
       return await attempt();
     }
   };
   return {
-    ask: (what, request) => whenLed(() => engine.ask(what, request)),
-    find: (what, request) => whenLed(() => engine.find(what, request)),
+    ask: (what, request) => withLeader(() => engine.ask(what, request)),
+    find: (what, request) => withLeader(() => engine.find(what, request)),
   };
 }
 

@@ -26,7 +26,12 @@ async function read(files: readonly string[], ending = '', Type = 'json-file'): 
       .end(url.includes('/logs') ? log : JSON.stringify(facts));
   });
   await once(dockerd.listen(socketPath), 'listening');
-  const request = { follow: false, tail: null, since: null, gone: new AbortController().signal };
+  const request = {
+    follow: false,
+    tail: null,
+    since: null,
+    signal: new AbortController().signal,
+  };
   const frames: Frame[] = [];
   for await (const some of containerLogs({ socketPath })('krill', request)) frames.push(...some);
   return frames.map(({ bytes }) => /damaged|\d(?=\n)/.exec(bytes.toString())?.[0]).join(' ');

@@ -46,8 +46,8 @@ export function namedContainers(engine: Engine) {
       );
     } catch (error) {
       // Another removal may be in progress (409) or already done (404).
-      const gone = async () => (await inspect(current.Id)) === null;
-      if (statusOf(error) === null || !(await until(settleTimeoutMs, gone))) throw error;
+      const isRemoved = async () => (await inspect(current.Id)) === null;
+      if (statusOf(error) === null || !(await until(settleTimeoutMs, isRemoved))) throw error;
     }
   };
 
@@ -61,7 +61,7 @@ const canHandOver = (current: ContainerInspectInfo | null, spec: ContainerSpec):
   current?.State.Running === true &&
   current.Config.Labels[handoverLabel] !== undefined;
 
-/** @throws UserError if it does not become healthy; the old container goes on serving */
+/** @throws UserError if the new container does not become healthy; the old container goes on serving */
 async function takeOver(engine: Engine, next: Container, spec: ContainerSpec) {
   const { name } = spec;
   const poll = () => engine.ask(`looking at the new ${name}`, () => next.inspect());
@@ -88,8 +88,8 @@ async function passes(engine: Engine, container: Container, { name, health }: Co
 export async function succeedsIn(container: Container, argv: readonly string[], timeoutMs: number) {
   const command = await container.exec({ Cmd: [...argv] });
   await command.start({ Detach: true });
-  const ended = async (): Promise<boolean> => !(await command.inspect()).Running;
-  return (await until(timeoutMs, ended)) && (await command.inspect()).ExitCode === 0;
+  const hasExited = async (): Promise<boolean> => !(await command.inspect()).Running;
+  return (await until(timeoutMs, hasExited)) && (await command.inspect()).ExitCode === 0;
 }
 
 /**
@@ -115,9 +115,9 @@ export async function replaceContainer(
 async function successorOf(spec: ContainerSpec, containers: NamedContainers): Promise<Container> {
   const { engine } = containers;
   const name = successorName(spec.name);
-  const found = await containers.inspect(name);
-  if (found && containerState(found).specHash === specHash(spec)) {
-    return engine.ask(`finding ${spec.name}`, async (docker) => docker.getContainer(found.Id));
+  const existing = await containers.inspect(name);
+  if (existing && containerState(existing).specHash === specHash(spec)) {
+    return engine.ask(`finding ${spec.name}`, async (docker) => docker.getContainer(existing.Id));
   }
   await containers.discard(name);
   return engine.ask(`creating ${spec.name}`, (docker) =>
@@ -140,12 +140,12 @@ async function handOver(
     throw error;
   }
   await containers.discard(retiredName(name));
-  // It ends after its open requests, and this does not wait for it.
+  // The old container exits after its open requests, and this does not wait for it.
   await engine.ask(`retiring the old ${name}`, async (docker) => {
     const old = docker.getContainer(Id);
     await old.update({ RestartPolicy: { Name: 'no' } });
     await old.kill({ signal: stopSignal }).catch((error: unknown) => {
-      // 409: the container has already ended.
+      // 409: the container has already exited.
       if (statusOf(error) !== 409) throw error;
     });
     await old.rename({ name: retiredName(name) });

@@ -38,18 +38,18 @@ export function swarmNodes(
         await engine.ask(what, (docker) => docker.getNode(id).update(options));
         return true;
       } catch (error) {
-        const now = await inspect(id);
-        if (now.Version.Index === Version.Index || performance.now() > deadline) throw error;
+        const latest = await inspect(id);
+        if (latest.Version.Index === Version.Index || performance.now() > deadline) throw error;
       }
     }
   };
 
   return {
     nodes: async () => {
-      const found = await engine.ask<readonly NodeObject[]>('listing the nodes', (docker) =>
+      const nodeObjects = await engine.ask<readonly NodeObject[]>('listing the nodes', (docker) =>
         docker.listNodes(),
       );
-      return found.map(swarmNode);
+      return nodeObjects.map(swarmNode);
     },
     setRole: async (id, role) => {
       const what = `making node ${id} a ${role}`;

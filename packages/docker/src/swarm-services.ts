@@ -34,22 +34,22 @@ export function swarmServices(
    * again.
    */
   const apply = async (spec: SingletonSpec): Promise<void> => {
-    const seen = await find(spec.name);
-    if (seen?.Spec?.Labels?.[specHashLabel] === specHash(spec)) return;
-    const wanted = serviceSpec(spec);
-    if (!seen) {
+    const existing = await find(spec.name);
+    if (existing?.Spec?.Labels?.[specHashLabel] === specHash(spec)) return;
+    const desiredSpec = serviceSpec(spec);
+    if (!existing) {
       const what = `creating the service ${spec.name}`;
-      await engine.ask(what, (docker) => docker.createService(wanted));
+      await engine.ask(what, (docker) => docker.createService(desiredSpec));
       return;
     }
-    const options = { _query: { version: seen.Version?.Index }, _body: wanted };
+    const options = { _query: { version: existing.Version?.Index }, _body: desiredSpec };
     try {
       await engine.ask(`updating the service ${spec.name}`, (docker) =>
-        docker.getService(seen.ID).update(options),
+        docker.getService(existing.ID).update(options),
       );
     } catch (error) {
-      const now = await find(spec.name);
-      if (!now || now.Version?.Index === seen.Version?.Index) throw error;
+      const latest = await find(spec.name);
+      if (!latest || latest.Version?.Index === existing.Version?.Index) throw error;
       await apply(spec);
     }
   };
@@ -159,9 +159,9 @@ const runs =
 
 export function serviceState(service: ServiceObject, tasks: readonly TaskObject[]): ServiceState {
   const { Labels = {}, Mode } = service.Spec ?? {};
-  const own = tasks.filter(({ ServiceID }) => ServiceID === service.ID).sort(newestFirst);
-  const running = own.filter(runs(Labels[specHashLabel]));
-  const failed = own.find(({ Status }) => Status.Err);
+  const serviceTasks = tasks.filter(({ ServiceID }) => ServiceID === service.ID).sort(newestFirst);
+  const running = serviceTasks.filter(runs(Labels[specHashLabel]));
+  const failed = serviceTasks.find(({ Status }) => Status.Err);
   return {
     name: Labels[ownerLabel] ?? '',
     specHash: Labels[specHashLabel] ?? null,

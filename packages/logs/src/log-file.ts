@@ -10,7 +10,7 @@ const blockBytes = 32 * 1024;
 const searchBytes = 256 * 1024;
 const newline = 0x0a;
 
-/** The complete lines of a part of a file, one block at a time. `next` is where the next begins. */
+/** The complete lines of a part of a file, one block at a time. `next` is the offset of the next block. */
 export async function* linesBetween(
   file: FileHandle,
   from: number,
@@ -88,7 +88,7 @@ export async function openLogFiles(
   name: string,
 ): Promise<readonly OpenLogFile[]> {
   for (;;) {
-    // Node ends the process if it collects an open file, so each way out but one closes them.
+    // Node exits if it garbage-collects an open file, so every path but the `return` closes the files.
     await using handles = new AsyncDisposableStack();
     const names = await namesOf(directory, name);
     const files: OpenLogFile[] = [];
@@ -127,7 +127,7 @@ interface FileLogOptions {
   readonly name: string;
   readonly clock: Pick<Clock, 'sleep'>;
   /** Aborted when the reader has disconnected. */
-  readonly gone: AbortSignal;
+  readonly signal: AbortSignal;
 }
 
 interface Part {
@@ -138,11 +138,11 @@ interface Part {
 
 const pollIntervalMs = 500;
 /** Lines of several worker processes are slightly out of order. */
-const slackMs = 2000;
-const earlier = (time: string): string => new Date(Date.parse(time) - slackMs).toISOString();
+const skewMs = 2000;
+const earlier = (time: string): string => new Date(Date.parse(time) - skewMs).toISOString();
 
 /** A log in files on this node, across rotations. */
-export function fileLog({ directory, name, clock, gone }: FileLogOptions) {
+export function fileLog({ directory, name, clock, signal }: FileLogOptions) {
   /** For each inode, the position up to which the file was read. */
   const readTo = new Map<number, number>();
 
@@ -165,8 +165,8 @@ export function fileLog({ directory, name, clock, gone }: FileLogOptions) {
     }
   }
 
-  /** What was written since the last read, of any kind. */
-  async function* fresh<T>(read: (part: Part) => AsyncIterable<T>): AsyncGenerator<T> {
+  /** Applies `read` to what was written since the last read. */
+  async function* readNew<T>(read: (part: Part) => AsyncIterable<T>): AsyncGenerator<T> {
     const files = await openLogFiles(directory, name);
     try {
       // The inode of a removed file may belong to a new one.
@@ -184,14 +184,14 @@ export function fileLog({ directory, name, clock, gone }: FileLogOptions) {
 
   return {
     /** The existing lines, with some more than requested. */
-    past: async function* (wanted: Pick<LogQuery, 'tail' | 'since' | 'until'>): LogStream {
-      const { tail, since, until } = wanted;
+    past: async function* (query: Pick<LogQuery, 'tail' | 'since' | 'until'>): LogStream {
+      const { tail, since, until } = query;
       const files = await openLogFiles(directory, name);
       try {
         for (const { inode, size } of files) readTo.set(inode, size);
         const parts = await Promise.all(
           files
-            .filter((file) => since === null || file.changedAtMs >= Date.parse(since) - slackMs)
+            .filter((file) => since === null || file.changedAtMs >= Date.parse(since) - skewMs)
             .map((opened) => partBetween(opened, since, until)),
         );
         for (const part of tail === null ? parts : await lastParts(parts, tail)) {
@@ -201,12 +201,12 @@ export function fileLog({ directory, name, clock, gone }: FileLogOptions) {
         await closeAll(files);
       }
     },
-    /** The lines since the last read, of any kind. */
-    newLines: () => fresh(linesOf),
+    /** The raw lines since the last call of any of these three functions. */
+    newLines: () => readNew(linesOf),
     /** New lines. Ends when the reader has disconnected. */
     follow: async function* (): LogStream {
-      while (!gone.aborted) {
-        yield* fresh(entries);
+      while (!signal.aborted) {
+        yield* readNew(entries);
         await clock.sleep(pollIntervalMs);
       }
     },
@@ -221,13 +221,13 @@ async function partBetween(opened: OpenLogFile, since: string | null, until: str
 }
 
 async function lastParts(parts: readonly Part[], count: number): Promise<readonly Part[]> {
-  const kept: Part[] = [];
-  let left = count;
+  const tailParts: Part[] = [];
+  let linesNeeded = count;
   for (const part of [...parts].reverse()) {
-    if (left === 0) break;
-    const { start, missing } = await startOfLast(part.opened.file, part.to, left);
-    kept.unshift({ ...part, from: Math.max(part.from, start) });
-    left = missing;
+    if (linesNeeded === 0) break;
+    const { start, missing } = await startOfLast(part.opened.file, part.to, linesNeeded);
+    tailParts.unshift({ ...part, from: Math.max(part.from, start) });
+    linesNeeded = missing;
   }
-  return kept;
+  return tailParts;
 }

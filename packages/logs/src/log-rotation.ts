@@ -17,8 +17,8 @@ import {
 import { orWhenMissing } from '@krillmanager/host';
 import { lineTime } from './log-entry.ts';
 
-/** The signal ends a program that has just started. It has opened the new files anyway. */
-const startedMs = 5000;
+/** SIGUSR1 would kill an NGINX that has just started. Such an NGINX has opened the new files anyway. */
+const minUptimeMs = 5000;
 
 interface RotationPorts {
   readonly containers: Pick<Containers, 'signal'>;
@@ -39,12 +39,12 @@ export function logRotation(
     if (name === null) return;
     const path = join(directory, name);
     const now = new Date(clock.now()).toISOString();
-    const found = await beginningOf(path);
-    if (found !== null) {
-      const isLarge = found.size > largestBytes(keepMiB);
-      const isOld = found.at !== null && found.at.slice(0, 10) < now.slice(0, 10);
+    const logHead = await beginningOf(path);
+    if (logHead !== null) {
+      const isLarge = logHead.size > rotateAtBytes(keepMiB);
+      const isOld = logHead.at !== null && logHead.at.slice(0, 10) < now.slice(0, 10);
       // Up to 1.6.0, the file belonged to NGINX's workers.
-      if (!isLarge && !isOld && found.uid === accessOfLog(name).uid) return;
+      if (!isLarge && !isOld && logHead.uid === accessOfLog(name).uid) return;
       await rename(path, `${path}-${now.replace(/[-:.]/g, '')}`);
     }
     mustReopen = true;
@@ -60,11 +60,11 @@ export function logRotation(
       }),
     );
     files.sort((a, b) => b.stats.mtimeMs - a.stats.mtimeMs);
-    let room = keepMiB * mebibyte - largestBytes(keepMiB);
+    let freeBytes = keepMiB * mebibyte - rotateAtBytes(keepMiB);
     for (const { path, stats } of files) {
-      room -= stats.size;
+      freeBytes -= stats.size;
       const isOld = clock.now() - stats.mtimeMs > keepDays * dayMs;
-      if (path.includes('.log-') && (isOld || room < 0)) await rm(path);
+      if (path.includes('.log-') && (isOld || freeBytes < 0)) await rm(path);
     }
   };
 
@@ -72,7 +72,7 @@ export function logRotation(
   const reopen = async (containers: readonly ContainerState[]): Promise<void> => {
     const running = containers.filter((each) => each.running && /^nginx(\.|$)/.test(each.name));
     const now = clock.now();
-    if (running.some(({ startedAtMs }) => isFresh(now - startedAtMs, startedMs))) return;
+    if (running.some(({ startedAtMs }) => isFresh(now - startedAtMs, minUptimeMs))) return;
     for (const { name } of running) await programs.signal(name, 'SIGUSR1');
     mustReopen = false;
   };
@@ -111,4 +111,4 @@ async function beginningOf(path: string) {
 }
 
 /** Larger files are rotated. */
-const largestBytes = (keepMiB: number): number => (keepMiB * mebibyte) / 32;
+const rotateAtBytes = (keepMiB: number): number => (keepMiB * mebibyte) / 32;

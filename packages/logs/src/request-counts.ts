@@ -69,7 +69,7 @@ function newLines(
   parse: (lines: readonly string[]) => readonly Request[],
 ): () => AsyncGenerator<readonly Request[]> {
   const name = accessLogOf(service) ?? '';
-  const log = fileLog({ directory, name, clock, gone: new AbortController().signal });
+  const log = fileLog({ directory, name, clock, signal: new AbortController().signal });
   let isKnown = false;
   return async function* read() {
     // Older requests may have been counted by an earlier agent.
@@ -108,29 +108,30 @@ const clients = new Map([
   ['krill-sync', 'krillsync'],
   ['krill', 'Krill'],
 ]);
-const known = new RegExp(`^(${[...clients.keys()].join('|')})\\b`, 'i');
+const knownClientPattern = new RegExp(`^(${[...clients.keys()].join('|')})\\b`, 'i');
 
 const clientOf = (agent: string): string =>
-  clients.get(known.exec(agent)?.[1]?.toLowerCase() ?? '') ?? 'other';
+  clients.get(knownClientPattern.exec(agent)?.[1]?.toLowerCase() ?? '') ?? 'other';
 
-const refused = /^(max connections|unknown module|rsync denied)/;
+const refusalPattern = /^(max connections|unknown module|rsync denied)/;
 
 /** rsync does not name its program. It logs the bytes of a transfer first, and then a failure. */
 function rsyncRequests() {
   return (lines: readonly string[]): readonly Request[] => {
-    const ended = new Map<string, Request>();
+    const transferByPid = new Map<string, Request>();
     const others: Request[] = [];
     const common = { transport: 'rsync', file: 'tree', client: 'other' } as const;
     for (const line of lines) {
       const [, process = '', text = ''] = /^\S+ \S+ \[(\d+)\] (.*)/.exec(line) ?? [];
       const sent = /^sent (\d+) bytes/.exec(text)?.[1];
-      const bytes = ended.get(process)?.bytes ?? 0;
-      if (sent !== undefined) ended.set(process, { ...common, status: 'ok', bytes: Number(sent) });
-      else if (refused.test(text)) others.push({ ...common, status: 'refused', bytes });
+      const bytes = transferByPid.get(process)?.bytes ?? 0;
+      if (sent !== undefined)
+        transferByPid.set(process, { ...common, status: 'ok', bytes: Number(sent) });
+      else if (refusalPattern.test(text)) others.push({ ...common, status: 'refused', bytes });
       else if (text.startsWith('rsync error:')) {
-        ended.set(process, { ...common, status: 'failed', bytes });
+        transferByPid.set(process, { ...common, status: 'failed', bytes });
       }
     }
-    return [...ended.values(), ...others];
+    return [...transferByPid.values(), ...others];
   };
 }

@@ -29,14 +29,14 @@ export const rotateLogs = (ports: LogTaskPorts): Task => ({
   ),
 });
 
-/** The agent looks every 10 s, and no line waits longer than 10 minutes. */
+/** The agent's tick comes every 10 s, and no line waits longer than 10 minutes. */
 const copyEveryMs = 9 * minuteMs;
-/** A store may be away for a while. Nothing is lost meanwhile. */
+/** A store may be unreachable for a while. Nothing is lost meanwhile. */
 const graceMs = hourMs;
 
 /** Copies logs to `log.remote`. A new remote is tried at once, so the operator sees whether it works. */
 export function copyLogs({ jobs, clock, local }: LogTaskPorts): Task {
-  let done: LastUpload['uploaded'];
+  let lastUpload: LastUpload['uploaded'];
   const remoteOf = ({ localState }: NodeView): string => localState.settings?.log.remote ?? '';
   return {
     name: 'log-upload',
@@ -48,14 +48,15 @@ export function copyLogs({ jobs, clock, local }: LogTaskPorts): Task {
     retryMs: copyEveryMs,
     run: async (view) => {
       const remote = remoteOf(view);
-      done ??= await loadLastUpload(local);
+      lastUpload ??= await loadLastUpload(local);
       const whyHere = (await jobs.run(uploadLogsJob, undefined))?.whyHere;
-      done = { remote, atMs: clock.now() };
+      lastUpload = { remote, atMs: clock.now() };
       return { notes: whyHere ? [`logs in ${remote} are not off site: ${whyHere}`] : [] };
     },
     explain: (failure, view) => {
       const remote = remoteOf(view);
-      if (remote === done?.remote && isFresh(clock.now() - done.atMs, graceMs)) return {};
+      if (remote === lastUpload?.remote && isFresh(clock.now() - lastUpload.atMs, graceMs))
+        return {};
       const remedy = remoteAdvice(failure.error, remote);
       return failsAs('logs-not-copied', `logs are not copied to ${remote}: `, remedy)(failure);
     },

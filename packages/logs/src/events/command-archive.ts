@@ -61,16 +61,16 @@ export async function archiveCommands(
   }
 }
 
-/** Those of all servers, also of former ones. */
+/** The archived commands of all servers, also of former ones. */
 export async function readArchivedCommands(
   files: Pick<VolumeFiles, 'list' | 'read'>,
   sinceMs: number,
 ) {
-  const found: (NodeEvent & { readonly node: Ip })[] = [];
+  const archived: (NodeEvent & { readonly node: Ip })[] = [];
   for (const { day, node } of await listFiles(files)) {
     if (Date.parse(day) + dayMs <= sinceMs) continue;
     for (const event of eventsIn(await files.read(pathOf(day, node))))
-      if (event.atMs >= sinceMs) found.push({ ...event, node });
+      if (event.atMs >= sinceMs) archived.push({ ...event, node });
   }
-  return found;
+  return archived;
 }

@@ -21,28 +21,28 @@ export interface NodeLog {
 export async function clusterLogs(
   machine: LogPorts & AskingMachine,
   query: LogQuery,
-  gone: AbortSignal,
+  signal: AbortSignal,
 ): Promise<readonly NodeLog[]> {
   const { settings } = await localStore(machine.local).load();
   const nodes = settings?.nodes ?? [];
   const self = ownAddress(nodes, machine.addresses());
-  const own = await ownLog(machine, self, query, gone);
-  if (self === null) return [own];
+  const localNodeLog = await ownLog(machine, self, query, signal);
+  if (self === null) return [localNodeLog];
   const identity = await readIdentity(machine.local);
   const others = nodes.filter((ip) => ip !== self);
-  const asked = others.map(async (peer): Promise<NodeLog> => {
-    const missing = { ip: peer, entries: null };
+  const remoteLogs = others.map(async (peer): Promise<NodeLog> => {
+    const missingLog = { ip: peer, entries: null };
     if (identity === null) {
-      return { ...missing, problem: 'the agent of this server has no certificate yet' };
+      return { ...missingLog, problem: 'the agent of this server has no certificate yet' };
     }
     try {
       const entries = await remoteLog({ self, peer, port: clusterPort, identity }, query);
       return { ip: peer, entries, problem: null };
     } catch (error) {
-      return { ...missing, problem: messageOf(error) };
+      return { ...missingLog, problem: messageOf(error) };
     }
   });
-  return [own, ...(await Promise.all(asked))];
+  return [localNodeLog, ...(await Promise.all(remoteLogs))];
 }
 
 /** If a daemon is down here, the logs of the other nodes are still shown. */
@@ -50,12 +50,17 @@ async function ownLog(
   machine: LogPorts,
   ip: Ip | null,
   query: LogQuery,
-  gone: AbortSignal,
+  signal: AbortSignal,
 ): Promise<NodeLog> {
   try {
     // A service that has never run here can start here later only in a cluster.
-    const mayCome = ip !== null || (await localLog(machine, { ...query, follow: false }, gone));
-    return { ip, entries: mayCome ? await localLog(machine, query, gone) : null, problem: null };
+    const mayHaveLog =
+      ip !== null || (await localLog(machine, { ...query, follow: false }, signal));
+    return {
+      ip,
+      entries: mayHaveLog ? await localLog(machine, query, signal) : null,
+      problem: null,
+    };
   } catch (error) {
     return { ip, entries: null, problem: messageOf(error) };
   }

@@ -29,8 +29,8 @@ async function secondsOf(log: LogStream, enough = (_seconds: readonly number[]) 
 const open = (happens: readonly (() => void)[] = []) => {
   const left = [...happens];
   const sleep = async (): Promise<void> => left.shift()?.();
-  const gone = new AbortController().signal;
-  return fileLog({ directory, name, clock: { sleep }, gone });
+  const signal = new AbortController().signal;
+  return fileLog({ directory, name, clock: { sleep }, signal });
 };
 const everything = { tail: null, since: null, until: null };
 

@@ -6,7 +6,7 @@ export type JournalEntry = Omit<LogEntry, 'error'>;
 /** The journal rounds `since` down to the second, and `until` up. */
 interface JournalRequest extends Omit<LogQuery, 'source'> {
   /** Aborted when the reader has disconnected. */
-  readonly gone: AbortSignal;
+  readonly signal: AbortSignal;
 }
 
 /** The journal of a unit on this machine, read only as fast as the caller reads. */
@@ -14,7 +14,7 @@ export async function* journalOf(
   unit: string,
   request: JournalRequest,
 ): AsyncGenerator<readonly JournalEntry[]> {
-  const running = streamProgram(journalArgv(unit, request), { cancelSignal: request.gone });
+  const running = streamProgram(journalArgv(unit, request), { cancelSignal: request.signal });
   try {
     for await (const lines of linesOf(running.stdout)) {
       yield lines.map(parseEntry).filter((entry) => entry !== null);
@@ -26,7 +26,7 @@ export async function* journalOf(
 
 export const journalArgv = (
   unit: string,
-  { follow, tail, since, until }: Omit<JournalRequest, 'gone'>,
+  { follow, tail, since, until }: Omit<JournalRequest, 'signal'>,
 ): Argv => [
   'journalctl',
   '--no-pager',

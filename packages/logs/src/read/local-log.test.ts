@@ -29,7 +29,7 @@ const timed = (id: string, second: number): string =>
  * the reader stops.
  */
 function node(containers: Container[], happens: readonly (() => void)[] = []) {
-  const gone = new AbortController();
+  const signal = new AbortController();
   const left = [...happens];
   const closed: (() => void)[] = [];
   const ports: LogPorts = {
@@ -51,16 +51,16 @@ function node(containers: Container[], happens: readonly (() => void)[] = []) {
       sleep: async () => {
         const next = left.shift();
         if (next) next();
-        else gone.abort();
+        else signal.abort();
         for (const close of closed.splice(0)) close();
         await new Promise((resolve) => setImmediate(resolve));
       },
     },
   };
-  return { ports, gone: gone.signal };
+  return { ports, signal: signal.signal };
 }
 
-async function read({ ports, gone }: ReturnType<typeof node>, query: Partial<LogQuery> = {}) {
+async function read({ ports, signal }: ReturnType<typeof node>, query: Partial<LogQuery> = {}) {
   const wanted = {
     source: 'krill',
     follow: false,
@@ -69,7 +69,7 @@ async function read({ ports, gone }: ReturnType<typeof node>, query: Partial<Log
     until: null,
     ...query,
   } as const;
-  const entries = await localLog(ports, wanted, gone);
+  const entries = await localLog(ports, wanted, signal);
   if (entries === null) return null;
   const lines: string[] = [];
   for await (const some of entries) lines.push(...some.map(({ line }) => line));
@@ -123,11 +123,11 @@ test('requests come from the access log, errors from the container', async () =>
     '3 [2026-11-21T20:10:03.000+00:00] three',
   ];
   writeFileSync(join(logDirectory, 'nginx.log'), `${access.join('\n')}\n`);
-  const { ports, gone } = node([container('a', false, 2)]);
+  const { ports, signal } = node([container('a', false, 2)]);
   const query = { source: 'nginx', tail: 2 } as const;
-  expect(await read({ ports: { ...ports, logDirectory }, gone }, query)).toBe(`a2 ${access[1]}`);
+  expect(await read({ ports: { ...ports, logDirectory }, signal }, query)).toBe(`a2 ${access[1]}`);
   const silent = { history: () => Promise.reject(new Error('Docker is down')) };
-  expect(await read({ ports: { ...ports, logDirectory, containers: silent }, gone }, query)).toBe(
+  expect(await read({ ports: { ...ports, logDirectory, containers: silent }, signal }, query)).toBe(
     access.join(' '),
   );
 });
@@ -136,8 +136,8 @@ test("NGINX's lines lose their query strings, and those of Krill do not", async 
   const logDirectory = temporaryDirectory();
   const access = (query: string) => `1 [2026-11-21T20:10:01.000+00:00] "GET /ui?${query} HTTP/2.0"`;
   writeFileSync(join(logDirectory, 'nginx.log'), `${access('token=a')}\n`);
-  const { ports, gone } = node([container('referrer: /ui?token=', false, 2)]);
-  const here = { ports: { ...ports, logDirectory }, gone };
+  const { ports, signal } = node([container('referrer: /ui?token=', false, 2)]);
+  const here = { ports: { ...ports, logDirectory }, signal };
   expect(await read(here, { source: 'nginx' })).toBe(
     `${access('[removed]')} referrer: /ui?[removed]`,
   );

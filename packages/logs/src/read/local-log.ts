@@ -22,15 +22,15 @@ const timeoutMs = 200;
 
 /**
  * The log on this node; null if the service has not run here and the log is not followed.
- * @param gone aborted when the reader has disconnected
+ * @param signal aborted when the reader has disconnected
  */
 export async function localLog(
   ports: LogPorts,
   query: LogQuery,
-  gone: AbortSignal,
+  signal: AbortSignal,
 ): Promise<LogStream | null> {
   const { source, follow, tail } = query;
-  if (source === 'agent') return withinTime(agentLog(query, gone), query);
+  if (source === 'agent') return withinTime(agentLog(query, signal), query);
   const accessLog = await accessLogHere(ports, query);
   const containers = await ports.containers.history(source).catch((error: unknown) => {
     // The access log can be read without Docker.
@@ -39,11 +39,11 @@ export async function localLog(
   });
   if (containers.length === 0 && accessLog === null && !follow) return null;
   const containerLog = (): Log => {
-    const log = serviceLog(ports, gone);
-    return { past: (wanted) => log.past(containers, wanted), follow: () => log.follow(source) };
+    const log = serviceLog(ports, signal);
+    return { past: (range) => log.past(containers, range), follow: () => log.follow(source) };
   };
   const open = (): readonly Log[] => [
-    ...(accessLog === null ? [] : [fileLog({ ...accessLog, clock: ports.clock, gone })]),
+    ...(accessLog === null ? [] : [fileLog({ ...accessLog, clock: ports.clock, signal })]),
     containerLog(),
   ];
   let logs = open();
@@ -52,9 +52,12 @@ export async function localLog(
     const streams = logs.map((log) => log.past(query));
     return withinTime(merged(streams, Number.POSITIVE_INFINITY), query);
   };
-  const wanted = tail === null ? past() : lastOf(past, tail);
-  const news = (): readonly LogStream[] => logs.map((log) => log.follow());
-  return redactedLog(source, follow ? both(wanted, () => merged(news(), timeoutMs)) : wanted);
+  const pastLines = tail === null ? past() : lastOf(past, tail);
+  const followAll = (): readonly LogStream[] => logs.map((log) => log.follow());
+  return redactedLog(
+    source,
+    follow ? concat(pastLines, () => merged(followAll(), timeoutMs)) : pastLines,
+  );
 }
 
 /** The access log of the service; null if it has none on this node. */
@@ -76,13 +79,13 @@ async function* merged(sources: readonly LogStream[], timeoutMs: number): LogStr
   if (failures.length > 0) throw failures[0];
 }
 
-async function* both(first: LogStream, then: () => LogStream): LogStream {
+async function* concat(first: LogStream, then: () => LogStream): LogStream {
   yield* first;
   yield* then();
 }
 
-async function* agentLog(query: LogQuery, gone: AbortSignal): LogStream {
-  for await (const entries of journalOf(agentUnit, { ...query, gone })) {
+async function* agentLog(query: LogQuery, signal: AbortSignal): LogStream {
+  for await (const entries of journalOf(agentUnit, { ...query, signal })) {
     yield entries.map(({ at, line }) => ({ at, error: false, line }));
   }
 }

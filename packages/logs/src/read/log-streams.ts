@@ -18,16 +18,16 @@ export async function* keepLast<T>(
   log: AsyncIterable<readonly T[]>,
   count: number,
 ): AsyncGenerator<readonly T[]> {
-  const kept: (readonly T[])[] = [];
+  const batches: (readonly T[])[] = [];
   let length = 0;
   for await (const lines of log) {
-    kept.push(lines);
+    batches.push(lines);
     length += lines.length;
-    while (length - (kept[0]?.length ?? 0) >= count && kept.length > 0) {
-      length -= kept.shift()?.length ?? 0;
+    while (length - (batches[0]?.length ?? 0) >= count && batches.length > 0) {
+      length -= batches.shift()?.length ?? 0;
     }
   }
-  for (const lines of kept) {
+  for (const lines of batches) {
     yield lines.slice(Math.max(0, length - count));
     length -= lines.length;
   }
@@ -68,13 +68,13 @@ export async function* gather<T>(
   written.catch(() => undefined);
   try {
     while (state === 'open' || waiting.length > 0) {
-      const given = waiting.shift();
-      if (given === undefined) {
+      const next = waiting.shift();
+      if (next === undefined) {
         await wake.promise;
         wake = Promise.withResolvers();
       } else {
-        yield given.item;
-        given.taken();
+        yield next.item;
+        next.taken();
       }
     }
     await written;

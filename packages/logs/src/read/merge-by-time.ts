@@ -4,10 +4,10 @@ import { within } from '@krillmanager/host';
 interface Lane<T> {
   entries: readonly T[];
   next: number;
-  cameAt: number;
+  arrivedAt: number;
   open: boolean;
   /** Lets the source continue. */
-  go: () => void;
+  resume: () => void;
 }
 
 interface Merge<T> {
@@ -18,32 +18,32 @@ interface Merge<T> {
 }
 
 /** The maximum of entries returned together, because the reader may want to write between them. */
-const atOnce = 1000;
+const maxBatchSize = 1000;
 
 /** Merges all entries by time, as far as they arrive in time. */
 export async function* mergeByTime<T extends { readonly at: string }>(merge: Merge<T>) {
   const { sources, timeoutMs, failed } = merge;
   let wake = Promise.withResolvers<void>();
-  const left = new AbortController();
+  const readerGone = new AbortController();
   const lanes = sources.map((source): Lane<T> => {
-    const lane = { entries: [], next: 0, cameAt: 0, open: true, go: () => undefined };
-    fill(lane, source, () => wake.resolve(), left.signal).catch(
-      (error: unknown) => left.signal.aborted || failed(source, error),
+    const lane = { entries: [], next: 0, arrivedAt: 0, open: true, resume: () => undefined };
+    fill(lane, source, () => wake.resolve(), readerGone.signal).catch(
+      (error: unknown) => readerGone.signal.aborted || failed(source, error),
     );
     return lane;
   });
   try {
     while (lanes.some(({ open }) => open)) {
-      const ready = takeOldest(lanes, performance.now() - timeoutMs);
-      if (ready.length > 0) yield ready;
+      const batch = takeOldest(lanes, performance.now() - timeoutMs);
+      if (batch.length > 0) yield batch;
       else {
-        await woken(wake.promise, remainingMs(lanes, timeoutMs));
+        await awaitWake(wake.promise, remainingMs(lanes, timeoutMs));
         wake = Promise.withResolvers<void>();
       }
     }
   } finally {
-    left.abort();
-    for (const { go } of lanes) go();
+    readerGone.abort();
+    for (const { resume } of lanes) resume();
   }
 }
 
@@ -52,14 +52,14 @@ async function fill<T>(
   lane: Lane<T>,
   source: AsyncIterable<readonly T[]>,
   wake: () => void,
-  left: AbortSignal,
+  readerGone: AbortSignal,
 ): Promise<void> {
   try {
     for await (const entries of source) {
-      if (left.aborted) return;
+      if (readerGone.aborted) return;
       if (entries.length === 0) continue;
       const { promise, resolve } = Promise.withResolvers<void>();
-      Object.assign(lane, { entries, next: 0, cameAt: performance.now(), go: resolve });
+      Object.assign(lane, { entries, next: 0, arrivedAt: performance.now(), resume: resolve });
       wake();
       await promise;
     }
@@ -78,15 +78,15 @@ function takeOldest<T extends { readonly at: string }>(
   lateAt: number,
 ): readonly T[] {
   const taken: T[] = [];
-  while (taken.length < atOnce) {
+  while (taken.length < maxBatchSize) {
     const oldest = oldestOf(lanes);
     const entry = oldest?.entries[oldest.next];
     if (oldest === null || entry === undefined) break;
     const isWaitedFor = lanes.some(({ open, entries, next }) => open && next >= entries.length);
-    if (isWaitedFor && oldest.cameAt > lateAt) break;
+    if (isWaitedFor && oldest.arrivedAt > lateAt) break;
     taken.push(entry);
     oldest.next += 1;
-    if (oldest.next === oldest.entries.length) oldest.go();
+    if (oldest.next === oldest.entries.length) oldest.resume();
   }
   return taken;
 }
@@ -107,9 +107,9 @@ function oldestOf<T extends { readonly at: string }>(lanes: readonly Lane<T>[]):
 /** The time until the first waiting entry has waited long enough. */
 function remainingMs<T>(lanes: readonly Lane<T>[], timeoutMs: number): number {
   const waiting = lanes.filter(({ entries, next }) => next < entries.length);
-  const cameAt = Math.min(...waiting.map((lane) => lane.cameAt));
-  return Math.max(0, cameAt + timeoutMs - performance.now());
+  const arrivedAt = Math.min(...waiting.map((lane) => lane.arrivedAt));
+  return Math.max(0, arrivedAt + timeoutMs - performance.now());
 }
 
-const woken = (wake: Promise<void>, timeoutMs: number): Promise<unknown> =>
+const awaitWake = (wake: Promise<void>, timeoutMs: number): Promise<unknown> =>
   timeoutMs === Infinity ? wake : within(timeoutMs, wake);

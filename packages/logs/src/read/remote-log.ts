@@ -14,11 +14,11 @@ import { type LogPorts, localLog } from './local-log.ts';
  * @throws Error if its agent does not answer, or stops answering.
  */
 export async function remoteLog(
-  way: Dial,
+  connection: Dial,
   query: LogQuery,
   answerMs?: number,
 ): Promise<LogStream | null> {
-  const answer = await askAgent(way, `/logs?${queryText(query)}`, answerMs);
+  const answer = await askAgent(connection, `/logs?${queryText(query)}`, answerMs);
   if (answer.statusCode === 404) {
     answer.resume();
     return null;
@@ -39,25 +39,25 @@ const minGrowthBytes = 16 * mebibyte;
 /** GET /logs on the cluster port: one JSON object a line; 404 if the service has not run here. */
 export const logsRoute =
   (ports: LogPorts): Route =>
-  async (query, to, gone) => {
-    const log = await localLog(ports, parseQuery(query), gone);
-    if (log === null) return void to.writeHead(404).end();
-    to.writeHead(200, { 'content-type': 'application/jsonl' }).flushHeaders();
+  async (query, response, signal) => {
+    const log = await localLog(ports, parseQuery(query), signal);
+    if (log === null) return void response.writeHead(404).end();
+    response.writeHead(200, { 'content-type': 'application/jsonl' }).flushHeaders();
     // Otherwise V8 lets the agent grow by 200 MB before it frees the sent data.
-    const endKeeping = keepMemorySmall(collectEveryMs, minGrowthBytes);
+    const stopCollecting = keepMemorySmall(collectEveryMs, minGrowthBytes);
     try {
-      await send(log, to, gone);
+      await send(log, response, signal);
     } finally {
-      endKeeping();
+      stopCollecting();
     }
   };
 
-async function send(log: LogStream, to: ServerResponse, gone: AbortSignal): Promise<void> {
+async function send(log: LogStream, response: ServerResponse, signal: AbortSignal): Promise<void> {
   for await (const entries of log) {
-    const taken = to.write(entries.map((entry) => `${JSON.stringify(entry)}\n`).join(''));
+    const hasRoom = response.write(entries.map((entry) => `${JSON.stringify(entry)}\n`).join(''));
     // A command that sorts by time may let one node wait until it has read the others.
-    if (!taken) await once(to, 'drain', { signal: gone }).catch(() => undefined);
-    if (gone.aborted) return;
+    if (!hasRoom) await once(response, 'drain', { signal }).catch(() => undefined);
+    if (signal.aborted) return;
   }
-  to.end();
+  response.end();
 }

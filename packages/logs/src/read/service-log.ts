@@ -18,9 +18,9 @@ const runOf = ({ id, startedAtMs }: ContainerState): string => `${id} ${startedA
 
 /**
  * The log of a service's containers on this node, one after the other, each line once.
- * @param gone aborted when the reader has disconnected
+ * @param signal aborted when the reader has disconnected
  */
-export function serviceLog({ containers, readLog, clock }: ServiceLogPorts, gone: AbortSignal) {
+export function serviceLog({ containers, readLog, clock }: ServiceLogPorts, signal: AbortSignal) {
   /** For each container, the time of the last line that was read. */
   const readUntil = new Map<string, string>();
   /** Containers whose log is being read. */
@@ -30,19 +30,20 @@ export function serviceLog({ containers, readLog, clock }: ServiceLogPorts, gone
 
   async function* read(
     container: ContainerState,
-    wanted: Pick<LogQuery, 'follow' | 'tail' | 'since'>,
+    query: Pick<LogQuery, 'follow' | 'tail' | 'since'>,
   ): LogStream {
     const { id, running } = container;
-    const before = readUntil.get(id) ?? null;
-    const request = { ...wanted, since: before ?? wanted.since, gone };
-    let last = before ?? '';
+    const lastReadAt = readUntil.get(id) ?? null;
+    const request = { ...query, since: lastReadAt ?? query.since, signal };
+    let last = lastReadAt ?? '';
     for await (const entries of containerLines(readLog(id, request))) {
       // Docker's time limits have a resolution of one second.
-      const fresh = before === null ? entries : entries.filter(({ at }) => at > before);
+      const newEntries =
+        lastReadAt === null ? entries : entries.filter(({ at }) => at > lastReadAt);
       // Standard output and standard error are slightly out of order.
-      for (const { at } of fresh) if (at > last) last = at;
+      for (const { at } of newEntries) if (at > last) last = at;
       readUntil.set(id, last);
-      if (fresh.length > 0) yield fresh;
+      if (newEntries.length > 0) yield newEntries;
     }
     // A stream may end before the log does, because the connection may be lost.
     if (!running) endedRuns.add(runOf(container));
@@ -65,18 +66,18 @@ export function serviceLog({ containers, readLog, clock }: ServiceLogPorts, gone
   return {
     /** The existing lines, with a few more than requested. */
     past: async function* (
-      found: readonly ContainerState[],
+      history: readonly ContainerState[],
       { tail, since, until }: Pick<LogQuery, 'tail' | 'since' | 'until'>,
     ): LogStream {
       // With a line count, Docker would count lines after `until` too, so all lines are read. To
       // follow the log, its last line must be known, so at least one is read.
       const lines = tail === null || until !== null ? null : Math.max(1, tail);
-      for (const each of found) yield* read(each, { follow: false, tail: lines, since });
+      for (const each of history) yield* read(each, { follow: false, tail: lines, since });
     },
     /** New lines, also of containers that do not exist yet. */
     follow: (service: string): LogStream =>
       gather(async (give) => {
-        while (!gone.aborted) {
+        while (!signal.aborted) {
           // While dockerd restarts, the list is empty. The containers are back later.
           for (const container of await containers.history(service).catch(() => [])) {
             const reading = followOne(container, give);
@@ -90,7 +91,7 @@ export function serviceLog({ containers, readLog, clock }: ServiceLogPorts, gone
 }
 
 /** Bytes. A longer line is split, so that no line uses up the memory. */
-const longestLine = 1024 * 1024;
+const maxLineBytes = 1024 * 1024;
 
 /**
  * Converts a container's output to lines. Each frame begins with its time. Docker splits a line of
@@ -111,25 +112,25 @@ export async function* containerLines(log: AsyncIterable<readonly Frame[]>): Log
 
 function lineWriter(error: boolean) {
   let at = '';
-  let begun: Buffer[] = [];
+  let pendingPieces: Buffer[] = [];
   const entry = (line: Buffer): LogEntry => ({ at, error, line: line.toString() });
   /** The incomplete line, if there is one. */
   const end = (): LogEntry | null => {
-    if (begun.length === 0) return null;
-    const line = Buffer.concat(begun);
-    begun = [];
+    if (pendingPieces.length === 0) return null;
+    const line = Buffer.concat(pendingPieces);
+    pendingPieces = [];
     return entry(line);
   };
   /** Null until the line is complete. */
   const take = (frame: Buffer): LogEntry | null => {
     const space = frame.indexOf(0x20);
-    if (begun.length === 0) at = frame.toString('latin1', 0, space);
+    if (pendingPieces.length === 0) at = frame.toString('latin1', 0, space);
     const isWhole = frame.at(-1) === 0x0a;
     const piece = frame.subarray(space + 1, isWhole ? -1 : undefined);
-    if (isWhole && begun.length === 0) return entry(piece);
-    begun.push(piece);
-    const length = begun.reduce((sum, each) => sum + each.length, 0);
-    return isWhole || length > longestLine ? end() : null;
+    if (isWhole && pendingPieces.length === 0) return entry(piece);
+    pendingPieces.push(piece);
+    const length = pendingPieces.reduce((sum, each) => sum + each.length, 0);
+    return isWhole || length > maxLineBytes ? end() : null;
   };
   return { take, end };
 }

@@ -42,10 +42,10 @@ export interface Packing {
 /**
  * Compresses new lines of the access logs, one file for each hour. If it is killed before a file is
  * recorded, the next run packs its lines again: see {@link removeUnrecorded}.
- * @param most it ends after so many bytes
+ * @param maxBytes it stops after so many bytes
  * @returns how many bytes it has read
  */
-export async function packLogs(packing: Packing, most: number): Promise<number> {
+export async function packLogs(packing: Packing, maxBytes: number): Promise<number> {
   let { state } = packing;
   let bytes = 0;
   const current: Record<string, number> = {};
@@ -57,7 +57,7 @@ export async function packLogs(packing: Packing, most: number): Promise<number> 
         // Lines that are not complete yet wait.
         const { start: end } = await startOfLast(file.file, file.size, 0);
         let at = state.packed[firstLine] ?? 0;
-        while (at < end && bytes < most) {
+        while (at < end && bytes < maxBytes) {
           const to = await packHour({ ...packing, state }, name, { ...file, size: end }, at);
           bytes += to - at;
           at = to;

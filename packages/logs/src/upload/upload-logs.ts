@@ -29,7 +29,7 @@ const stateSchema = recordOf(() => ({
   messagesAtMs: field.extra<number>(),
 }));
 
-const usual = {
+const defaultSetup = {
   accessLogs: paths.accessLogs as string,
   messages: paths.messages as string,
   upload: paths.upload as string,
@@ -43,35 +43,35 @@ type Settings = Pick<LogSettings, 'format' | 'keepDays'> & {
 };
 
 /** Uploads what is new in the access logs, and Krill's messages once an hour. */
-export async function uploadLogs(settings: Settings, setup = usual): Promise<void> {
+export async function uploadLogs(settings: Settings, setup = defaultSetup): Promise<void> {
   const { accessLogs: from, upload, host, now } = setup;
-  const [ready, record] = [join(upload, 'ready'), uploadRecord(upload)];
+  const [outbox, recordFile] = [join(upload, 'ready'), uploadRecord(upload)];
   const files = hostFiles();
-  const recalled = await loadRecord(files, record, stateSchema);
-  let state = recalled ?? { next: now(), packed: {} };
+  const storedState = await loadRecord(files, recordFile, stateSchema);
+  let state = storedState ?? { next: now(), packed: {} };
   const save = async (change: Partial<State>): Promise<void> => {
     state = { ...state, ...change };
-    await files.write(record, JSON.stringify(state), rootOnly);
+    await files.write(recordFile, JSON.stringify(state), rootOnly);
   };
   const move = async (): Promise<void> => {
-    if ((await orWhenMissing([], readdir(ready))).length === 0) return;
-    // It lists the remote first. So if the remote is away, it does not try each file.
-    await rclone(['move', ready, settings.remote], settings);
+    if ((await orWhenMissing([], readdir(outbox))).length === 0) return;
+    // It lists the remote first. So if the remote is unreachable, it does not try each file.
+    await rclone(['move', outbox, settings.remote], settings);
     // Only empty directories are left.
-    await rm(ready, { recursive: true });
+    await rm(outbox, { recursive: true });
     await save({ uploaded: { remote: settings.remote, atMs: now() } });
   };
 
   await mkdir(upload, { recursive: true, mode: 0o700 });
   try {
     // The next run has to know the number of the first file, too.
-    if (state !== recalled) await save({});
-    await removeUnrecorded(ready, state);
+    if (state !== storedState) await save({});
+    await removeUnrecorded(outbox, state);
     // What an earlier run could not upload.
     await move();
     for (let bytes = batchBytes; bytes >= batchBytes;) {
       const { format } = settings;
-      bytes = await packLogs({ from, to: ready, host, format, now, state, save }, batchBytes);
+      bytes = await packLogs({ from, to: outbox, host, format, now, state, save }, batchBytes);
       await move();
     }
     const startedAtMs = now();
@@ -98,8 +98,8 @@ async function copyMessages(
   sinceMs: number,
 ): Promise<void> {
   if ((await orWhenMissing([], readdir(messages))).length === 0) return;
-  const oldest = Math.ceil(sinceMs / 1000) + 2 * unfinishedSeconds;
-  const ages = [`--min-age=${unfinishedSeconds}s`, `--max-age=${oldest}s`];
+  const maxAgeSeconds = Math.ceil(sinceMs / 1000) + 2 * unfinishedSeconds;
+  const ages = [`--min-age=${unfinishedSeconds}s`, `--max-age=${maxAgeSeconds}s`];
   await withoutLinks(messages, (view) =>
     rclone(['copy', '--no-traverse', ...ages, view, below(remote, 'rfc_trail')], { proxy }),
   );
