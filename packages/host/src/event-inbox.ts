@@ -1,4 +1,5 @@
-// For processes beside the agent. Both places are in memory, so no call waits for a disk or for the agent.
+// For processes beside the agent. The inbox and the pause file are on a tmpfs, so no call waits for a
+// disk or for the agent.
 import { randomUUID } from 'node:crypto';
 import {
   type HostFiles,

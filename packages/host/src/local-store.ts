@@ -1,3 +1,13 @@
+// A node's state on its own disk. Its membership has four states:
+//
+// - none: `cluster` and `left` are null.
+// - member: `cluster` is set. `save` leads here.
+// - leaving: `left` is set. The cluster has evicted the node, and the pool still lists it. `leave`
+//   leads here, and `forget` on to "none".
+// - suspended: `left`, `outlived` and `former` are set. Peers report that the cluster removed the node
+//   while it was away. `suspend` leads here, and `resume` back to "member".
+//
+// Invariant: while `left.json` exists, `load` hides all other files.
 import {
   addressesSchema,
   type ClusterRecord,
@@ -24,22 +34,25 @@ export interface LocalState {
   readonly cluster: ClusterRecord | null;
   readonly settings: ClusterSettings | null;
   readonly serving: WantedServing | null;
-  /** The cluster that removed this node, while the pool still lists it. */
+  /** The id of the cluster that removed this node. Set while it is leaving or suspended. */
   readonly left: string | null;
-  /** Set if that cluster went on without this node while it was away. */
+  /** Set while this node is suspended. */
   readonly outlived?: true;
-  /** Whom it can ask then whether it is a member after all. An agent before 1.3.0 has not kept that. */
+  /**
+   * The cluster and nodes that a suspended node asks whether it is still a member. Absent in a record
+   * from before 1.3.0.
+   */
   readonly former?: FormerCluster;
   /** The hash of the configuration that NGINX last loaded. */
   readonly loaded: string | null;
 }
 
-const at = (name: string): string => `${paths.local}/${name}`;
+const pathOf = (name: string): string => `${paths.local}/${name}`;
 
-const nothing = { cluster: null, settings: null, serving: null, loaded: null } as const;
+const noCluster = { cluster: null, settings: null, serving: null, loaded: null } as const;
 
 export interface FormerCluster {
-  /** With the epoch that did not list this node. Nodes of an older one cannot take it back. */
+  /** With the epoch that did not list this node. Nodes of an older epoch cannot end the suspension. */
   readonly cluster: ClusterRecord;
   readonly nodes: readonly Ip[];
 }
@@ -53,18 +66,19 @@ const departureSchema = recordOf(() => ({
 
 const loadedSchema = recordOf(() => ({ hash: field.text }));
 
-/** The agent's memory: a few JSON files, each replaced as a whole. */
+/** The local state is a few JSON files. Each is replaced atomically. */
 export function localStore(files: HostFiles) {
-  const read = <T>(name: string, schema: RecordSchema<T>) => loadRecord(files, at(name), schema);
+  const read = <T>(name: string, schema: RecordSchema<T>) =>
+    loadRecord(files, pathOf(name), schema);
   const write = (name: string, value: unknown): Promise<void> =>
-    files.write(at(name), JSON.stringify(value), rootOnly);
+    files.write(pathOf(name), JSON.stringify(value), rootOnly);
   const forgetCluster = async (): Promise<void> => {
-    const ofTasks = ['history', 'compared', 'kept-backup', 'known-nodes', 'actions'];
-    for (const name of ['serving', 'settings', 'cluster', 'loaded', 'enrolled', ...ofTasks]) {
-      await files.remove(at(`${name}.json`));
+    const taskFiles = ['history', 'compared', 'kept-backup', 'known-nodes', 'actions'];
+    for (const name of ['serving', 'settings', 'cluster', 'loaded', 'enrolled', ...taskFiles]) {
+      await files.remove(pathOf(`${name}.json`));
     }
     for (const name of ['audit-cache', 'backup-history', 'docker-root'])
-      await files.remove(at(name));
+      await files.remove(pathOf(name));
     for (const path of [paths.restartDue, paths.identity]) await files.remove(path);
   };
   return {
@@ -73,7 +87,7 @@ export function localStore(files: HostFiles) {
       // The other files wait for their removal, or for the node's return.
       if (departure !== null) {
         const { cluster: left, outlived, former } = departure;
-        return { ...nothing, left, ...(outlived && { outlived }), ...(former && { former }) };
+        return { ...noCluster, left, ...(outlived && { outlived }), ...(former && { former }) };
       }
       const settings = await read('settings.json', settingsSchema);
       return {
@@ -104,10 +118,10 @@ export function localStore(files: HostFiles) {
         outlived: true,
         former,
       } satisfies Departure),
-    resume: (): Promise<void> => files.remove(at('left.json')),
+    resume: (): Promise<void> => files.remove(pathOf('left.json')),
     forget: async (): Promise<void> => {
       await forgetCluster();
-      await files.remove(at('left.json'));
+      await files.remove(pathOf('left.json'));
     },
     adopt: (wanted: WantedServing): Promise<void> => write('serving.json', wanted),
     loaded: (hash: string): Promise<void> => write('loaded.json', { hash }),
@@ -123,7 +137,7 @@ export async function loadMembership(files: HostFiles) {
   return { cluster, settings };
 }
 
-/** The same on a mirror, too. */
+/** The settings of a member or a mirror. */
 export async function loadSettings(files: HostFiles): Promise<ClusterSettings> {
   const { settings } = await localStore(files).load();
   if (settings === null) throw notAMember();

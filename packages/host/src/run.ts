@@ -22,9 +22,9 @@ interface RunOptions {
   readonly encoding?: 'utf8' | 'latin1';
 }
 
-/** The program did not end in time. It may continue to exist until the kernel can end it. */
+/** The program did not exit in time. It may continue to exist until the kernel can kill it. */
 export class CommandTimeoutError extends UserError {
-  /** Resolves when the program has ended; never rejects. */
+  /** Resolves when the program has exited; never rejects. */
   readonly ended: Promise<void>;
 
   constructor(program: string, timeoutMs: number, ended: Promise<void>) {
@@ -80,7 +80,7 @@ function start(argv: Argv, options: RunOptions) {
 type Running = ReturnType<typeof start>;
 type Finished = Awaited<Running>;
 
-/** SIGKILL does not end a program that hangs in the kernel, so its end is not awaited. */
+/** SIGKILL does not stop a program that hangs in the kernel, so its exit is not awaited. */
 export function abandon(
   [program]: Argv,
   timeoutMs: number,
@@ -89,7 +89,7 @@ export function abandon(
   const child = running.nodeChildProcess;
   const ended = new Promise<void>((resolve) => {
     child.once('exit', () => resolve());
-    // It may have ended already, while its output was still open or this process was busy.
+    // It may have exited already, while its output was still open or this process was busy.
     if (child.exitCode !== null || child.signalCode !== null) resolve();
   });
   child.kill('SIGKILL');
@@ -123,11 +123,11 @@ export async function within<T>(
   promise: PromiseLike<T>,
   signal?: AbortSignal,
 ): Promise<T | null> {
-  const { promise: late, resolve } = Promise.withResolvers<null>();
+  const { promise: timeout, resolve } = Promise.withResolvers<null>();
   const timer = setTimeout(() => resolve(null), ms);
   const listener = signal && addAbortListener(signal, () => resolve(null));
   try {
-    return await Promise.race([promise, late]);
+    return await Promise.race([promise, timeout]);
   } finally {
     clearTimeout(timer);
     listener?.[Symbol.dispose]();

@@ -18,8 +18,8 @@ export interface StaleSuspension {
   readonly certificates: readonly { readonly resources: ResourceSet; readonly expiresMs: number }[];
 }
 
-const named = z.object({ name: z.string() });
-const certificate = named.extend({
+const namedObject = z.object({ name: z.string() });
+const certificate = namedObject.extend({
   resources: z.object({ asn: z.string(), ipv4: z.string(), ipv6: z.string() }),
   validity: z.object({ not_after: z.string() }),
 });
@@ -32,7 +32,10 @@ const snapshotFile = z.object({
   resources: byName(
     z.object({
       certificates: z
-        .object({ issued: byName(named).optional(), suspended: byName(certificate).optional() })
+        .object({
+          issued: byName(namedObject).optional(),
+          suspended: byName(certificate).optional(),
+        })
         .optional(),
     }),
   ),
@@ -48,8 +51,8 @@ const event = z.object({
 const commandFile = z.object({ effect: z.object({ events: z.array(event).optional() }) });
 
 const certificateUpdates = z.object({
-  issued: z.array(named).default([]),
-  unsuspended: z.array(named).default([]),
+  issued: z.array(namedObject).default([]),
+  unsuspended: z.array(namedObject).default([]),
   removed: z.array(z.string()).default([]),
   suspended: z.array(certificate).default([]),
 });
@@ -57,9 +60,9 @@ const certificateUpdates = z.object({
 const eventsOfInterest = ['"child_', '"resource_class_added"', '"resource_class_removed"'];
 
 /** About 12,000 children. A longer parse would delay the supervisor's locks, and so kill Krill. */
-const largestMiB = 64;
+const maxMiB = 64;
 
-const keyOf = ({ name }: z.infer<typeof named>): string => name.replace(/\.cer$/, '');
+const keyOf = ({ name }: z.infer<typeof namedObject>): string => name.replace(/\.cer$/, '');
 
 /**
  * Follows the certificates that one CA has issued, as Krill keeps them. Its API does not show the
@@ -117,8 +120,8 @@ export class ChildCertificates {
   }
 
   #requireSmall(file: string, bytes: number): void {
-    if (bytes <= largestMiB * mebibyte) return;
-    this.#tooLarge = new Error(`${file} is larger than ${largestMiB} MiB`);
+    if (bytes <= maxMiB * mebibyte) return;
+    this.#tooLarge = new Error(`${file} is larger than ${maxMiB} MiB`);
     throw this.#tooLarge;
   }
 
@@ -126,24 +129,24 @@ export class ChildCertificates {
     const file = join(this.#directory, 'snapshot.json');
     this.#requireSmall(file, (await orWhenMissing(null, stat(join(this.#data, file))))?.size ?? 0);
     const bytes = await orWhenMissing(null, readFile(join(this.#data, file)));
-    const stored = bytes && readStored(String(bytes), snapshotFile, file);
+    const snapshot = bytes && readStored(String(bytes), snapshotFile, file);
     for (const each of [this.#issued, this.#suspended, this.#childByKey, this.#suspendedChildren])
       each.clear();
-    this.#version = stored?.version ?? 0;
-    this.#classes = new Set(Object.keys(stored?.resources ?? {}));
-    for (const [child, { state, used_keys }] of Object.entries(stored?.children ?? {})) {
+    this.#version = snapshot?.version ?? 0;
+    this.#classes = new Set(Object.keys(snapshot?.resources ?? {}));
+    for (const [child, { state, used_keys }] of Object.entries(snapshot?.children ?? {})) {
       if (state === 'suspended') this.#suspendedChildren.add(child);
       for (const [key, use] of Object.entries(used_keys))
         if (use !== 'revoked') this.#childByKey.set(key, child);
     }
-    for (const [inClass, { certificates }] of Object.entries(stored?.resources ?? {})) {
+    for (const [inClass, { certificates }] of Object.entries(snapshot?.resources ?? {})) {
       for (const key of Object.keys(certificates?.issued ?? {})) this.#issued.add(key);
       for (const [key, each] of Object.entries(certificates?.suspended ?? {}))
         this.#suspended.set(key, { ...each, inClass });
     }
   }
 
-  /** @returns false if there is no further one */
+  /** @returns false if there is no further command */
   async #readCommand(): Promise<boolean> {
     const file = this.#command(this.#version);
     const bytes = await orWhenMissing(null, readFile(join(this.#data, file)));
@@ -156,13 +159,13 @@ export class ChildCertificates {
     return true;
   }
 
-  #apply(given: z.infer<typeof event>): void {
-    const { type, child = '', ki = '', resource_class_name: inClass = '' } = given;
+  #apply(caEvent: z.infer<typeof event>): void {
+    const { type, child = '', ki = '', resource_class_name: inClass = '' } = caEvent;
     if (type === 'child_certificate_issued') this.#childByKey.set(ki, child);
     if (type === 'child_key_revoked') this.#revoke(ki);
     if (type === 'child_suspended') this.#suspendedChildren.add(child);
     if (type === 'child_unsuspended') this.#suspendedChildren.delete(child);
-    if (type === 'child_certificates_updated') this.#update(given.updates, inClass);
+    if (type === 'child_certificates_updated') this.#update(caEvent.updates, inClass);
     if (type === 'child_removed') this.#removeChild(child);
     if (type === 'resource_class_added') this.#classes.add(inClass);
     if (type !== 'resource_class_removed') return;
@@ -170,7 +173,7 @@ export class ChildCertificates {
     for (const [key, each] of this.#suspended) if (each.inClass === inClass) this.#revoke(key);
   }
 
-  /** In Krill's order. Its fault is in the first line: the suspended certificate stays. */
+  /** In Krill's order. Krill's bug is mirrored in the first loop: the suspended certificate stays. */
   #update(updates: unknown, inClass: string): void {
     const { issued, unsuspended, removed, suspended } = certificateUpdates.parse(updates);
     for (const each of [...issued, ...unsuspended]) this.#issued.add(keyOf(each));

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { readPreferringCopy } from './data-copy.ts';
+import { readPreferringBrick } from './data-copy.ts';
 import { put, root } from './testing/test-directory.ts';
 
 const commands = (times: readonly (string | null)[]) =>
@@ -12,7 +12,7 @@ async function readFrom(copyTimes: readonly (string | null)[], isCopyDamaged = f
   const [data, copy] = [join(root, 'volume'), join(root, 'brick')];
   await put('volume', commands(['a', 'b', 'c']));
   await put('brick', commands(copyTimes));
-  return readPreferringCopy({ data, copy }, 'ca', async (directory) => {
+  return readPreferringBrick({ data, copy }, 'ca', async (directory) => {
     if (directory === data) return 'volume';
     if (isCopyDamaged) throw new Error('it is no JSON');
     return 'brick';

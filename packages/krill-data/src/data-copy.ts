@@ -10,15 +10,15 @@ import { orWhenMissing } from '@krillmanager/host';
 import { layout } from './layout.ts';
 import { commandPath, listCommands, readCommandHead } from './stored-json.ts';
 
-export interface DataWithCopy {
+export interface DataWithBrick {
   /** Krill's data directory. */
   readonly data: string;
   /** The same in a brick, which may lack changes. */
   readonly copy?: string;
 }
 
-export async function readPreferringCopy<T>(
-  { data, copy = data }: DataWithCopy,
+export async function readPreferringBrick<T>(
+  { data, copy = data }: DataWithBrick,
   ca: string,
   read: (directory: string) => Promise<T>,
 ): Promise<T> {
@@ -32,7 +32,7 @@ export async function readPreferringCopy<T>(
 
 /**
  * Krill numbers its commands without gaps. So the volume need not be listed: it is enough that it ends
- * with the same command. After a restore, or for a new CA of that name, that one has another time.
+ * with the same command. After a restore, or for a new CA of that name, that command has another time.
  */
 async function hasSameCommands(data: string, copy: string, ca: string): Promise<boolean> {
   const directory = join(layout.cas, ca);

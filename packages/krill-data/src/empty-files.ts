@@ -2,17 +2,17 @@ import { dirname } from 'node:path';
 import { finished } from 'node:stream/promises';
 import { describeEmptyFiles } from '@krillmanager/core';
 import { streamProgram } from '@krillmanager/host';
-import { madeAgain, replacedAtUpgrade } from './layout.ts';
+import { recreatedDirectories, replacedAtUpgrade } from './layout.ts';
 
-const notState = [...madeAgain, replacedAtUpgrade, 'tasks'];
+const notState = [...recreatedDirectories, replacedAtUpgrade, 'tasks'];
 
 /** Krill reads only the commands after its last snapshot, and does not get past an empty one. */
 const newestCommands = 100;
 
 /**
- * Finds the files of Krill's state that are empty. Krill as its makers release it leaves such files
- * after a power cut or on a full disk (docs/adr/0031). It skips the older history, because on the
- * volume each file costs a round trip.
+ * Finds the files of Krill's state that are empty. Unpatched Krill leaves such files after a power cut
+ * or on a full disk (docs/adr/0031). This skips the older history, because on the volume each file
+ * costs a round trip.
  * @returns paths below `data`, sorted; only those found so far if `signal` is aborted
  */
 export async function findEmptyFiles(

@@ -9,7 +9,7 @@ export {
 } from './cas.ts';
 export { checkData, isIntactJson } from './check-data.ts';
 export { ChildCertificates, type StaleSuspension } from './child-certificates.ts';
-export { type DataWithCopy, readPreferringCopy } from './data-copy.ts';
+export { type DataWithBrick, readPreferringBrick } from './data-copy.ts';
 export { findDamage, findEmptyFiles } from './empty-files.ts';
 export { type Exchange, postponeTasks, readExchange, readRunningTasks } from './exchanges.ts';
 export { changedFiles } from './export/changed-files.ts';

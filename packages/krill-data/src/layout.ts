@@ -26,8 +26,8 @@ export const layout = {
   rrdp: 'repo/rrdp',
 } as const;
 
-/** Krill or `init` makes these directories again. They are no part of a backup. */
-export const madeAgain: readonly string[] = ['.locks', '.tmp', 'repo', 'ssl', 'status'];
+/** Krill or `init` recreates these directories. They are no part of a backup. */
+export const recreatedDirectories: readonly string[] = ['.locks', '.tmp', 'repo', 'ssl', 'status'];
 
 /** Krill keeps here what it has replaced at an upgrade. It is a pattern for find(1). */
 export const replacedAtUpgrade = 'archive_*';
@@ -39,7 +39,7 @@ export const isState = (path: string): boolean =>
 /** Whether a restore needs this file. A plain Krill may have its configuration and log at the top. */
 export function isRestored(file: string): boolean {
   const [top = '', ...below] = file.split('/');
-  return below.length > 0 && !madeAgain.includes(top) && !top.startsWith('archive_');
+  return below.length > 0 && !recreatedDirectories.includes(top) && !top.startsWith('archive_');
 }
 
 /** Krill never changes these files: commands, changes of its repository, and tasks. */

@@ -5,13 +5,13 @@ import { readStored } from './stored-json.ts';
 const revision = z.object({ number: z.int(), this_update: z.string(), next_update: z.string() });
 export type Revision = z.infer<typeof revision>;
 
-const ofKey = z.object({ revision });
+const keySet = z.object({ revision });
 
 /** A CA has two keys in a class while it rolls its key. */
 const keys = z.discriminatedUnion('type', [
-  z.object({ type: z.literal('current'), current_set: ofKey }),
-  z.object({ type: z.literal('staging'), current_set: ofKey, staging_set: ofKey }),
-  z.object({ type: z.literal('old'), current_set: ofKey, old_set: ofKey }),
+  z.object({ type: z.literal('current'), current_set: keySet }),
+  z.object({ type: z.literal('staging'), current_set: keySet, staging_set: keySet }),
+  z.object({ type: z.literal('old'), current_set: keySet, old_set: keySet }),
 ]);
 
 const caObjects = z.object({ classes: z.record(z.string(), z.object({ keys })) });
@@ -40,30 +40,30 @@ export function parseAnchorManifests(text: string, file: string): Manifests {
  * megabytes, and the supervisor has to renew its locks each second.
  */
 export function findManifests(bytes: Buffer): Manifests {
-  const found: { readonly start: number; readonly end: number; readonly value: Revision }[] = [];
+  const matches: { readonly start: number; readonly end: number; readonly value: Revision }[] = [];
   for (let at = bytes.indexOf(key); at >= 0; at = bytes.indexOf(key, at + 1)) {
     const start = at + key.length;
     const [text] = /^\s*\{[^{}]*\}/.exec(bytes.toString('latin1', start, start + 1000)) ?? [];
     const value: unknown = text && JSON.parse(text);
     if (text && revision.safeParse(value).success)
-      found.push({ start, end: start + text.length, value: value as Revision });
+      matches.push({ start, end: start + text.length, value: value as Revision });
   }
   const content = (): Buffer =>
     Buffer.concat([
-      ...found.flatMap(({ start, value }, at) => [
-        bytes.subarray(found[at - 1]?.end ?? 0, start),
+      ...matches.flatMap(({ start, value }, at) => [
+        bytes.subarray(matches[at - 1]?.end ?? 0, start),
         Buffer.from(` ${JSON.stringify(value, null, 2)}`),
       ]),
-      bytes.subarray(found.at(-1)?.end ?? 0),
+      bytes.subarray(matches.at(-1)?.end ?? 0),
     ]);
-  return { revisions: found.map(({ value }) => value), content };
+  return { revisions: matches.map(({ value }) => value), content };
 }
 
 const key = '"revision":';
 
 /** No CA issues a manifest each millisecond. So the clock is above all numbers that were ever used. */
-export function raiseTo(revisions: readonly Revision[], least: number): void {
-  for (const each of revisions) each.number = Math.max(each.number, Math.ceil(least));
+export function raiseTo(revisions: readonly Revision[], minNumber: number): void {
+  for (const each of revisions) each.number = Math.max(each.number, Math.ceil(minNumber));
 }
 
 /** Sets when the manifests seem to expire. Krill reissues each some hours before that. */

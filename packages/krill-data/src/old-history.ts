@@ -6,7 +6,7 @@ import { listCas } from './cas.ts';
 import { layout } from './layout.ts';
 import { parseStored } from './stored-json.ts';
 
-const recent = 20;
+const recentCommands = 20;
 const snapshotFile = z.object({ version: z.int() });
 
 /**
@@ -15,20 +15,20 @@ const snapshotFile = z.object({ version: z.int() });
  * @returns paths below `data`
  */
 export async function listOldHistory(data: string): Promise<readonly string[]> {
-  const found: string[][] = [];
+  const pathsByCa: string[][] = [];
   for (const ca of await listCas(data)) {
     const directory = join(layout.cas, ca);
     const numbers = (await readdir(join(data, directory))).map((name) =>
       Number(/^command-(\d+)\.json$/.exec(name)?.[1]),
     );
-    if (numbers.length <= recent) continue;
+    if (numbers.length <= recentCommands) continue;
     const file = join(directory, 'snapshot.json');
     const text = await orWhenMissing(null, readText(join(data, file)));
     const version = text === null ? 0 : parseStored(text, snapshotFile, file).version;
-    const old = numbers.filter((number) => number > 0 && number < version - recent);
-    found.push(
+    const old = numbers.filter((number) => number > 0 && number < version - recentCommands);
+    pathsByCa.push(
       old.toSorted((a, b) => a - b).map((number) => `${directory}/command-${number}.json`),
     );
   }
-  return found.flat();
+  return pathsByCa.flat();
 }

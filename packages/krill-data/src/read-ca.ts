@@ -136,8 +136,8 @@ export async function readCertifiedKeys(
 const changesKeys = /^(?:key_|certificate_received|resource_class_|repo_updated)/;
 
 /**
- * Reads a CA's last stored state, and its commands since. Krill's API is no way to this: unpatched,
- * it repeats the whole object for each of its ROAs, so its answer grows with the square of their number.
+ * Reads a CA's last stored state, and its commands since. Krill's API cannot be used for this: unpatched, it
+ * repeats the whole object for each of its ROAs, so its answer grows with the square of their number.
  * @param sinceMs the times of later changes are wanted
  * @throws UnknownData
  */
@@ -147,36 +147,36 @@ export async function readCaConfiguration(
   sinceMs = Number.POSITIVE_INFINITY,
 ): Promise<CaConfiguration> {
   const directory = join(layout.cas, ca);
-  const stored = await orWhenMissing(
+  const snapshot = await orWhenMissing(
     null,
     viewStoredFile(data, join(directory, 'snapshot.json'), snapshotFile),
   );
-  const found = storedState(stored);
-  // A command that the stored state has already changes nothing if it is applied again, in its order.
-  const commands = await readCommands(data, directory, stored?.version ?? 0, sinceMs);
+  const caState = storedState(snapshot);
+  // Replaying, in order, commands that the snapshot already includes changes nothing.
+  const commands = await readCommands(data, directory, snapshot?.version ?? 0, sinceMs);
   for (const { atMs, events } of commands) {
     for (const each of events) {
-      applyToIdentities(found, each);
-      applyToPendingKeys(found, each);
-      applyToComments(found, each);
-      const changed = applyToPayloads(found, each);
+      applyToIdentities(caState, each);
+      applyToPendingKeys(caState, each);
+      applyToComments(caState, each);
+      const changed = applyToPayloads(caState, each);
       if (atMs < sinceMs) continue;
-      if (changed !== null) found.changedAtMs.set(changed, atMs);
-      if (changesKeys.test(each.type)) found.keysChangedAtMs = atMs;
+      if (changed !== null) caState.changedAtMs.set(changed, atMs);
+      if (changesKeys.test(each.type)) caState.keysChangedAtMs = atMs;
     }
   }
-  return found;
+  return caState;
 }
 
 type State = ReturnType<typeof storedState>;
 
-function storedState(stored: z.infer<typeof snapshotFile> | null) {
-  const children = Object.entries(stored?.children ?? {});
-  const aspas = Object.values(stored?.aspas?.attestations ?? {});
+function storedState(snapshot: z.infer<typeof snapshotFile> | null) {
+  const children = Object.entries(snapshot?.children ?? {});
+  const aspas = Object.values(snapshot?.aspas?.attestations ?? {});
   return {
-    identityKey: stored === null ? '' : keyId(stored.id.cert.public_key),
+    identityKey: snapshot === null ? '' : keyId(snapshot.id.cert.public_key),
     pendingKeys: new Map(
-      Object.entries(stored?.resources ?? {}).flatMap(([name, { key_state }]) => {
+      Object.entries(snapshot?.resources ?? {}).flatMap(([name, { key_state }]) => {
         const key = key_state.pending ?? key_state.roll_pending?.[0];
         return key ? [[name, key.key_id]] : [];
       }),
@@ -190,31 +190,31 @@ function storedState(stored: z.infer<typeof snapshotFile> | null) {
         Object.keys(used_keys).map((id) => [id, name]),
       ),
     ),
-    roas: new Set(Object.keys(stored?.routes.map ?? {})),
+    roas: new Set(Object.keys(snapshot?.routes.map ?? {})),
     comments: new Map(
-      Object.entries(stored?.routes.map ?? {}).flatMap(([roa, { comment }]) =>
+      Object.entries(snapshot?.routes.map ?? {}).flatMap(([roa, { comment }]) =>
         comment ? [[roa, comment]] : [],
       ),
     ),
     aspas: new Map(aspas.map(({ customer, providers }) => [customer, new Set(providers)])),
-    routerKeys: new Set(Object.keys(stored?.bgpsec_defs ?? {})),
+    routerKeys: new Set(Object.keys(snapshot?.bgpsec_defs ?? {})),
     changedAtMs: new Map<string, number>(),
     keysChangedAtMs: 0,
   };
 }
 
-function applyToIdentities(found: State, { type, id, child = '', ki = '' }: Event): void {
-  if (type === 'id_updated' && id) found.identityKey = keyId(id.cert.public_key);
-  if (type === 'child_added') found.children.add(child);
-  if (type === 'child_removed') found.children.delete(child);
-  if (type === 'child_certificate_issued') found.childByKey.set(ki, child);
-  if (type === 'child_suspended') found.suspended.add(child);
-  if (type === 'child_unsuspended' || type === 'child_removed') found.suspended.delete(child);
+function applyToIdentities(caState: State, { type, id, child = '', ki = '' }: Event): void {
+  if (type === 'id_updated' && id) caState.identityKey = keyId(id.cert.public_key);
+  if (type === 'child_added') caState.children.add(child);
+  if (type === 'child_removed') caState.children.delete(child);
+  if (type === 'child_certificate_issued') caState.childByKey.set(ki, child);
+  if (type === 'child_suspended') caState.suspended.add(child);
+  if (type === 'child_unsuspended' || type === 'child_removed') caState.suspended.delete(child);
 }
 
-function applyToPendingKeys({ pendingKeys }: State, given: Event): void {
-  const { type, resource_class_name: name = '' } = given;
-  const id = given.pending_key ?? given.pending_key_id;
+function applyToPendingKeys({ pendingKeys }: State, caEvent: Event): void {
+  const { type, resource_class_name: name = '' } = caEvent;
+  const id = caEvent.pending_key ?? caEvent.pending_key_id;
   if (id !== undefined) pendingKeys.set(name, id);
   if (type.startsWith('key_pending_to_') || type === 'resource_class_removed')
     pendingKeys.delete(name);
@@ -227,9 +227,9 @@ function applyToComments({ comments }: State, { type, auth = '', comment }: Even
 }
 
 /** @returns what it has changed. A new comment changes nothing that is published. */
-function applyToPayloads({ roas, aspas, routerKeys }: State, given: Event): string | null {
-  const { type, auth = '', key = '', aspa_config: added, update } = given;
-  const customer = added?.customer ?? given.customer ?? 0;
+function applyToPayloads({ roas, aspas, routerKeys }: State, caEvent: Event): string | null {
+  const { type, auth = '', key = '', aspa_config: added, update } = caEvent;
+  const customer = added?.customer ?? caEvent.customer ?? 0;
   if (type === 'route_authorization_added') roas.add(auth);
   else if (type === 'route_authorization_removed') roas.delete(auth);
   else if (type === 'bgp_sec_definition_added') routerKeys.add(key);

@@ -20,7 +20,7 @@ export async function withStoreLock<T>(
   const directory = join(process.env['KRILL_LOCK_DIR'] ?? join(data, layout.locks), store);
   await mkdir(directory, { recursive: true });
   await using file = await open(join(directory, 'lockfile.lock'), 'a');
-  // The lock belongs to the open file, so it stays after the program has ended.
+  // The lock belongs to the open file, so it stays after flock has exited.
   const lock = () =>
     runCommand(['flock', '--timeout=1', '0'], { stdin: file.fd, accept: [stillHeld] });
   do signal.throwIfAborted();
@@ -29,7 +29,7 @@ export async function withStoreLock<T>(
 }
 
 /** Deleted CAs leave some, and so do typing errors. */
-const harmless = 1000;
+const maxStrayLocks = 1000;
 
 /**
  * An unpatched Krill makes a lock for each CA that anybody asks for, and never removes it.
@@ -38,10 +38,10 @@ const harmless = 1000;
 export async function dropStrayLocks(data: string): Promise<number> {
   const directory = join(data, layout.locks, layout.cas);
   const entries = await orWhenMissing([], readdir(directory, { withFileTypes: true }));
-  if (entries.length <= harmless) return 0;
+  if (entries.length <= maxStrayLocks) return 0;
   const cas = new Set(await listCas(data));
   const stray = entries.filter((each) => each.isDirectory() && !cas.has(each.name));
-  if (stray.length <= harmless) return 0;
+  if (stray.length <= maxStrayLocks) return 0;
   for (const { name } of stray) await rm(join(directory, name), { recursive: true, force: true });
   return stray.length;
 }

@@ -21,15 +21,15 @@ export const secretsFile = '/etc/krillmanager/krill-secrets.toml';
 
 /**
  * Reads the krill.conf of a Krill that moves in. Its token joins the secrets that the data brings.
- * @param given the file that the operator has named
+ * @param namedFile the file that the operator has named
  */
 export async function openKrillConf(
   backup: OpenedBackup,
-  given?: string,
+  namedFile?: string,
 ): Promise<KrillConf | null> {
-  const file = given ?? backup.krillConf;
+  const file = namedFile ?? backup.krillConf;
   if (file === null) return null;
-  const conf = readKrillConf(await readGivenFile('--krill-conf', file), given ?? 'krill.conf');
+  const conf = readKrillConf(await readGivenFile('--krill-conf', file), namedFile ?? 'krill.conf');
   if (conf.token === null) return conf;
   await mkdir(join(backup.secrets, onVolume.krillGuard), { recursive: true });
   await writeFile(join(backup.secrets, onVolume.krillToken), conf.token, { mode: 0o600 });
@@ -55,9 +55,9 @@ export function withKrillConf<T extends ClusterSettings['krill']>(
 
 export function describeKrillConf(conf: KrillConf | null): readonly string[] {
   if (conf === null) return [];
-  const taken = [...(conf.token === null ? [] : ['admin_token']), ...Object.keys(conf.settings)];
+  const names = [...(conf.token === null ? [] : ['admin_token']), ...Object.keys(conf.settings)];
   return [
-    ...(taken.length > 0 ? [`of krill.conf, these come along: ${taken.join(', ')}`] : []),
+    ...(names.length > 0 ? [`of krill.conf, these come along: ${names.join(', ')}`] : []),
     ...(conf.secrets === null ? [] : [`its secrets go to ${secretsFile}, as krill.secretsFile`]),
     ...(conf.isBgpOff ? ['the comparison with BGP stays off, as krill.bgp: false'] : []),
     ...[...conf.translated].map(
@@ -110,7 +110,7 @@ async function refuseOtherSecrets(conf: KrillConf, { krill }: ClusterSettings, f
 /**
  * Checks the users of a krill.conf, and lets a real Krill read its keys. It changes nothing.
  * @param settings with those of `conf`
- * @param present null before there is a cluster
+ * @param current null before there is a cluster
  * @throws UserError
  */
 export async function checkKrillConf(

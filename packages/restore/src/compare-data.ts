@@ -27,12 +27,12 @@ export interface DataChange {
   /** The URIs of these objects, sorted. */
   readonly addedObjects: readonly string[];
   readonly removedObjects: readonly string[];
-  /** Why the present data cannot be read. Then it counts as empty. */
+  /** Why the current data cannot be read. Then it counts as empty. */
   readonly unreadable?: string;
 }
 
 /**
- * Compares restored data with the present data of the cluster.
+ * Compares restored data with the current data of the cluster.
  * @throws UserError if this cluster cannot take the data
  */
 export async function compareData(
@@ -44,9 +44,9 @@ export async function compareData(
   refuseOtherNames(restored, settings);
   // A running Krill may replace its files at any moment, so a failed reading is repeated. Damaged data
   // is a reason for a restore, so it must not prevent one.
-  const found = await publishedObjects().catch(publishedObjects).catch(messageOf);
-  const isUnreadable = typeof found === 'string';
-  const current = isUnreadable ? new Set<string>() : found;
+  const objectsOrError = await publishedObjects().catch(publishedObjects).catch(messageOf);
+  const isUnreadable = typeof objectsOrError === 'string';
+  const current = isUnreadable ? new Set<string>() : objectsOrError;
   const objects = restored?.objects ?? new Set<string>();
   const [addedObjects, removedObjects] = [missing(objects, current), missing(current, objects)];
   return {
@@ -56,7 +56,7 @@ export async function compareData(
     removed: removedObjects.length,
     addedObjects,
     removedObjects,
-    ...(isUnreadable && { unreadable: found }),
+    ...(isUnreadable && { unreadable: objectsOrError }),
   };
 }
 

@@ -14,7 +14,7 @@ export async function readManifests(data: string): Promise<Manifests> {
   return manifests;
 }
 
-/** The trust anchor of a test bed takes one place. */
+/** The trust anchor of a test bed takes one slot. */
 const firstBatch = reissuePace.cas - 1;
 
 /**
@@ -29,16 +29,18 @@ export async function countReissued(
   // This node's mount may show Krill's new files a moment later.
   const endMs = clock.now() + 10_000;
   for (;;) {
-    const now = await manifests();
-    const signing = [...now].filter(([, hashes]) => hashes.length > 0);
-    const left = signing.filter(([ca, hashes]) => String(hashes) === String(before.get(ca)));
-    const reissued = signing.length - left.length;
-    const mayWait = reissued > 0 ? Math.max(0, now.size - firstBatch) : 0;
-    if (left.length <= mayWait) return { reissued, left: left.length };
+    const current = await manifests();
+    const signingCas = [...current].filter(([, hashes]) => hashes.length > 0);
+    const waitingCas = signingCas.filter(
+      ([ca, hashes]) => String(hashes) === String(before.get(ca)),
+    );
+    const reissued = signingCas.length - waitingCas.length;
+    const mayWait = reissued > 0 ? Math.max(0, current.size - firstBatch) : 0;
+    if (waitingCas.length <= mayWait) return { reissued, left: waitingCas.length };
     if (clock.now() >= endMs) {
-      const example = mayWait > 0 ? '' : `, such as ${printable(left[0]?.[0] ?? '')}`;
+      const example = mayWait > 0 ? '' : `, such as ${printable(waitingCas[0]?.[0] ?? '')}`;
       throw new UserError(
-        `Krill has not reissued ${left.length} of ${signing.length} CAs${example}`,
+        `Krill has not reissued ${waitingCas.length} of ${signingCas.length} CAs${example}`,
         {
           hint: 'the supervisor keeps trying. Within two minutes, "krillmanager status" has the reason',
         },

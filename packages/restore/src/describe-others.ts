@@ -8,7 +8,7 @@ export const originalMustBeOff =
 
 /**
  * What older data means for those outside the cluster.
- * @param gone the publishers and children that only the present data has
+ * @param gone the publishers and children that only the current data has
  * @param maxGone how many of these are named
  */
 export function describeOthers(

@@ -54,7 +54,7 @@ export const tryKrillHere = (ports: Ports) => async (settings: ClusterSettings, 
 
 /**
  * Converts the unpacked data in place, so that it fits this cluster: that data is what is restored.
- * Then rehearses a copy of it with a real Krill that has no network.
+ * Then tries a copy of it with a real Krill that has no network.
  * @param work gets a copy for a while
  * @throws UserError that names the file, the key or the CA
  */
@@ -97,13 +97,13 @@ export const localDryRun =
     };
   };
 
-/** @param how `exercise` also changes the data, and keeps Krill's rsync tree */
+/** @param mode `exercise` also changes the data, and keeps Krill's rsync tree */
 export async function tryDataInContainer(
   { data, trustAnchor }: OpenedBackup,
   settings: ClusterSettings,
   release: InstalledRelease,
   containers: Containers,
-  how: 'start' | 'exercise',
+  mode: 'start' | 'exercise',
 ): Promise<DryRun> {
   await mkdir(trustAnchor, { recursive: true });
   // An unpatched Krill writes its rsync tree in any case, and at every serial.
@@ -114,10 +114,10 @@ export async function tryDataInContainer(
     ...krill,
     env: {
       ...krill.env,
-      ...(how === 'start' && { KRILL_SKIP_RSYNC: localScratch.KRILL_SKIP_RSYNC }),
+      ...(mode === 'start' && { KRILL_SKIP_RSYNC: localScratch.KRILL_SKIP_RSYNC }),
     },
     name: `krill-rehearsal-${process.pid}`,
-    argv: [executable(release), 'krill-rehearsal', how],
+    argv: [executable(release), 'krill-rehearsal', mode],
     // The unpacked files belong to root.
     user: '0:0',
     mounts: [
@@ -125,7 +125,7 @@ export async function tryDataInContainer(
       writable(trustAnchor, dryRunPaths.trustAnchor),
       readable(release.directory, releaseDir(release)),
       tmpfs(dryRunPaths.work),
-      ...(how === 'start' ? [rsyncTree] : []),
+      ...(mode === 'start' ? [rsyncTree] : []),
     ],
     isOffline: true,
     health: null,
@@ -133,7 +133,7 @@ export async function tryDataInContainer(
   const {
     code,
     stdout,
-    said: stderr,
+    outputTail: stderr,
   } = await runContainer(containers, spec, JSON.stringify(settings));
   if (code === 0) return JSON.parse(stdout.toString());
   const refusal = stderr.trim().slice(-500) || `exit code ${code}; limits.krillMiB may be too low`;

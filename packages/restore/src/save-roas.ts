@@ -19,23 +19,23 @@ export async function saveRoas(
 ): Promise<void> {
   try {
     const data = await machine.currentData();
-    const returning = new Set(await listCas(restored));
-    const found = new Map<string, readonly Roa[]>();
+    const restoredCas = new Set(await listCas(restored));
+    const roasByCa = new Map<string, readonly Roa[]>();
     for (const ca of await listCas(data)) {
       const roas = await readRoas({ data }, ca).catch((error: unknown) =>
         log(`! ${messageOf(error)}; they are not saved`),
       );
-      if (roas?.length) found.set(ca, roas);
+      if (roas?.length) roasByCa.set(ca, roas);
     }
-    if (found.size === 0) return;
+    if (roasByCa.size === 0) return;
     // A repeated restore must not replace the file of the first one.
     const file = join(paths.backups, `roas-${timeInName(new Date(machine.clock.now()))}.csv`);
-    await machine.local.write(file, formatCsv([...found.values()].flat()), rootOnly);
+    await machine.local.write(file, formatCsv([...roasByCa.values()].flat()), rootOnly);
     log(`The present ROAs are saved. To bring them back: krillmanager roas apply ${file}`);
-    const gone = [...found.keys()].filter((ca) => !returning.has(ca));
-    if (gone.length > 0)
+    const lostCas = [...roasByCa.keys()].filter((ca) => !restoredCas.has(ca));
+    if (lostCas.length > 0)
       log(
-        `! Before that, create the CAs that the backup lacks, or delete their rows: ${gone.join(', ')}`,
+        `! Before that, create the CAs that the backup lacks, or delete their rows: ${lostCas.join(', ')}`,
       );
   } catch (error) {
     log(`! the present ROAs are not saved: ${messageOf(error)}`);

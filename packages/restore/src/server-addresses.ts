@@ -1,6 +1,6 @@
 import { type Configuration, count, type Ip } from '@krillmanager/core';
 
-/** The servers that take the place of those of a backup. */
+/** The servers that replace those of a backup. */
 export interface NewServers {
   readonly count: number;
   /** All their addresses. */
@@ -10,11 +10,11 @@ export interface NewServers {
 
 /** The keys of a backup that describe its nodes are replaced. All other addresses stay. */
 export function withNewServers(
-  { nodes: _, managers, storage: { arbiter: __, ...storage }, ...kept }: Configuration,
+  { nodes: _, managers, storage: { arbiter: __, ...storage }, ...otherKeys }: Configuration,
   { count: nodeCount, arbiter }: Omit<NewServers, 'addresses'>,
 ): Configuration {
   return {
-    ...kept,
+    ...otherKeys,
     storage: { ...storage, ...(arbiter !== null && { arbiter }) },
     ...(managers !== undefined && managers <= nodeCount && { managers }),
   };
@@ -26,17 +26,17 @@ export function describeNewServers(
   formerNodes: readonly Ip[],
   servers: Omit<NewServers, 'arbiter'>,
 ): readonly string[] {
-  const fitted = withNewServers(former, { ...servers, arbiter: null });
+  const adapted = withNewServers(former, { ...servers, arbiter: null });
   const { arbiter } = former.storage;
   const lost = formerNodes.filter((ip) => !servers.addresses.includes(ip));
-  const values = Object.entries(fitted).flatMap(([section, keys]) =>
+  const values = Object.entries(adapted).flatMap(([section, keys]) =>
     Object.entries(Object(keys)).map(([key, value]) => [`${section}.${key}`, value] as const),
   );
   return [
     ...(arbiter !== undefined && servers.count < 3
       ? [`storage.arbiter: ${arbiter} is dropped: an arbiter needs three servers`]
       : []),
-    ...(former.managers === fitted.managers
+    ...(former.managers === adapted.managers
       ? []
       : [
           `managers: ${former.managers} is dropped: too many for ${count(servers.count, 'server')}`,

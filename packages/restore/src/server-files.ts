@@ -15,7 +15,7 @@ export interface NamedPath {
 }
 
 export interface ServerFiles {
-  /** It names the places of `files`. */
+  /** It names the paths of `files`. */
   readonly configuration: Configuration;
   /** The archive's copies of files that this server lacks, by the path that each one gets. */
   readonly files: ReadonlyMap<string, Secret>;
@@ -31,7 +31,7 @@ type ReadArchive = (path: string) => Promise<string | null>;
 
 const ownDirectory = dirname(paths.configuration);
 
-/** Not the former place: certbot, for one, refuses a directory that it has not made itself. */
+/** Not the former path: certbot, for one, refuses a directory that it has not made itself. */
 const restoredDirectory = join(ownDirectory, 'restored');
 
 const fromAcmeAccount = (field: 'authority' | 'eabKey') => async (read: ReadArchive) =>
@@ -70,12 +70,14 @@ export async function findServerFiles(
         missing.push({ key, path });
         continue;
       }
-      // The manual appends new users to this file, so it keeps its usual place.
-      const keepsPlace = name === 'secretsFile' && dirname(path) === ownDirectory;
-      const place = keepsPlace ? path : join(restoredDirectory, fileName);
-      Reflect.set(sections[section], name, place);
-      files.set(place, new Secret(copy));
-      notes.push(`${key}: ${path} comes from the backup${place === path ? '' : `, as ${place}`}`);
+      // The manual appends new users to this file, so it keeps its usual path.
+      const keepsPath = name === 'secretsFile' && dirname(path) === ownDirectory;
+      const newPath = keepsPath ? path : join(restoredDirectory, fileName);
+      Reflect.set(sections[section], name, newPath);
+      files.set(newPath, new Secret(copy));
+      notes.push(
+        `${key}: ${path} comes from the backup${newPath === path ? '' : `, as ${newPath}`}`,
+      );
     }
   }
   const hook = former.tls.mode === 'acme' ? former.tls.dnsHook : undefined;
@@ -97,11 +99,11 @@ export async function findMissingKrillFiles({
   krill: { files = [], settings = {}, environment = {} },
 }: Configuration): Promise<readonly NamedPath[]> {
   const signers = Array.isArray(settings['signers']) ? settings['signers'] : [];
-  const ofSigners = signers
+  const signerFiles = signers
     .flatMap((signer) => Object.entries(Object(signer)))
     .filter(([name]) => name.endsWith('_path'))
     .map(([, path]) => ({ key: 'krill.settings.signers', path: String(path) }));
-  const ofLogins = (environment['KRILL_HTTPS_ROOT_CERTS']?.split(':') ?? []).map((path) => ({
+  const loginFiles = (environment['KRILL_HTTPS_ROOT_CERTS']?.split(':') ?? []).map((path) => ({
     key: 'krill.environment',
     path,
   }));
@@ -109,7 +111,7 @@ export async function findMissingKrillFiles({
     files.some((entry) => path.startsWith(join(entry, '/')));
   const needed = [
     ...files.map((path) => ({ key: 'krill.files', path })),
-    ...[...ofSigners, ...ofLogins].filter(isBelowFiles),
+    ...[...signerFiles, ...loginFiles].filter(isBelowFiles),
   ];
   const absent = await missingFiles(needed.map(({ path }) => path));
   return needed.filter(({ path }) => absent.includes(path));

@@ -77,12 +77,15 @@ export function parseAspaFile(bytes: Uint8Array, onlyCa?: string): AspaFile {
 function parseRow(cells: Cells, givenCa?: string) {
   const ca = cells.ca === undefined ? givenCa : typedWord(cells.ca).replace(/^'/, '');
   if (!ca) return 'it names no CA: add the column "ca", or give --ca';
-  const { customer: given = '', provider = '' } = cells;
+  const { customer: customerText = '', provider = '' } = cells;
   const words = provider.split(/(?<!AS)[\s,]+/i).filter(Boolean);
-  if (/^none$/i.test(given) && words.length === 0) return { ca, customer: null, providers: [] };
-  const notAsn = [given, ...words].find((word) => parseAsn(word) === null);
+  if (/^none$/i.test(customerText) && words.length === 0)
+    return { ca, customer: null, providers: [] };
+  const notAsn = [customerText, ...words].find((word) => parseAsn(word) === null);
   if (notAsn !== undefined) return `${quoted(notAsn)} is not an ASN, such as 64496 or AS64496`;
-  const [customer = 0, ...providers] = [given, ...words].map((word) => Number(parseAsn(word)));
+  const [customer = 0, ...providers] = [customerText, ...words].map((word) =>
+    Number(parseAsn(word)),
+  );
   if (customer === 0) return 'AS0 cannot be a customer';
   if (providers.length === 0) return `it names no provider: write 0 if AS${customer} has none`;
   if (providers.includes(customer)) return `AS${customer} cannot be its own provider`;

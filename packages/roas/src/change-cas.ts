@@ -53,16 +53,16 @@ export async function observeCas<Payload>(
   { api, remedies }: ApplyTarget,
   { cas: named, read }: Pick<FileChange<Payload, never>, 'cas' | 'read'>,
 ) {
-  const silent = rethrowAs('cannot ask Krill for its CAs', remedies.silentKrill);
-  const cas = named.intersection(new Set(await api.cas().catch(silent)));
-  const found = await mapCas(cas, async (ca) => {
-    const [info, current] = await Promise.all([api.ca(ca).catch(silent), read(ca)]);
+  const explainSilence = rethrowAs('cannot ask Krill for its CAs', remedies.silentKrill);
+  const cas = named.intersection(new Set(await api.cas().catch(explainSilence)));
+  const observations = await mapCas(cas, async (ca) => {
+    const [info, current] = await Promise.all([api.ca(ca).catch(explainSilence), read(ca)]);
     return { ca, info, current };
   });
   return {
-    infos: new Map(found.map(({ ca, info }) => [ca, info])),
+    infos: new Map(observations.map(({ ca, info }) => [ca, info])),
     observed: new Map(
-      found.map(({ ca, info, current }) => [ca, { current, holds: holdsOf(info) }]),
+      observations.map(({ ca, info, current }) => [ca, { current, holds: holdsOf(info) }]),
     ),
   };
 }

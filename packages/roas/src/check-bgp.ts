@@ -21,7 +21,7 @@ const tooLarge = notChecked("too many ROAs for Krill's comparison");
 
 type Api = Pick<KrillApi, 'analyseRoas'>;
 
-/** The routes that are not invalid with the present ROAs, and would be with the planned ones. */
+/** The routes that are not invalid with the current ROAs, and would be with the planned ones. */
 export async function checkBgp(
   { ca, added, removed }: Pick<RoaStep, 'ca' | 'added' | 'removed'>,
   { current, holds }: ObservedCa,
@@ -30,16 +30,19 @@ export async function checkBgp(
   if (current.length + added.length > maxRoas) return tooLarge;
   const before = overlapping(current, [...added, ...removed]).filter(({ prefix }) => holds(prefix));
   if (copiedPrefixes(current, before) > maxCopiedPrefixes) return tooLarge;
-  const gone = new Set(removed.map(roaText));
-  const after = [...before.filter((roa) => !gone.has(roaText(roa))), ...added];
-  const now = await analyse(ca, current, before, api);
-  if (now.notChecked !== null) return now;
-  const then = await analyse(ca, current, after, api);
-  const known = new Set(now.invalid.map(routeText));
-  return { ...then, invalid: then.invalid.filter((route) => !known.has(routeText(route))) };
+  const removedTexts = new Set(removed.map(roaText));
+  const after = [...before.filter((roa) => !removedTexts.has(roaText(roa))), ...added];
+  const currentCheck = await analyse(ca, current, before, api);
+  if (currentCheck.notChecked !== null) return currentCheck;
+  const plannedCheck = await analyse(ca, current, after, api);
+  const alreadyInvalid = new Set(currentCheck.invalid.map(routeText));
+  return {
+    ...plannedCheck,
+    invalid: plannedCheck.invalid.filter((route) => !alreadyInvalid.has(routeText(route))),
+  };
 }
 
-/** The routes that are invalid with the present ROAs, whatever their origin. */
+/** The routes that are invalid with the current ROAs, whatever their origin. */
 export async function checkCurrentRoutes(
   ca: string,
   { current, holds }: ObservedCa,
@@ -60,7 +63,7 @@ export function copiedPrefixes(
   return asked.reduce((sum, { asn }) => sum + (byAsn.get(asn)?.length ?? 0), 0);
 }
 
-/** The routes that are invalid if `roas` replace the present ones. */
+/** The routes that are invalid if `roas` replace the current ones. */
 async function analyse(
   ca: string,
   current: readonly Roa[],

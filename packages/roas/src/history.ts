@@ -39,8 +39,10 @@ export function parseSubject(word: string | undefined): Subject {
         [customer, ...missingFrom(before, after), ...missingFrom(after, before)].includes(asn),
     };
   }
-  const given = typedWord(word);
-  const prefix = given.includes('/') ? given : `${given}/${given.includes(':') ? 128 : 32}`;
+  const typedText = typedWord(word);
+  const prefix = typedText.includes('/')
+    ? typedText
+    : `${typedText}/${typedText.includes(':') ? 128 : 32}`;
   const row = parseRow({ asn: '0', prefix }, 'any');
   if (typeof row === 'string') {
     throw usageError(

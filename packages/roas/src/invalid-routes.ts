@@ -24,24 +24,24 @@ export async function findInvalidRoutes(api: KrillApi, data: string): Promise<Ro
   });
   const observed = new Map<string, ObservedCa>();
   for (const ca of (await api.cas()).toSorted()) {
-    const found = await observe(ca).catch(skip(ca));
-    if (found !== undefined) observed.set(ca, found);
+    const observedCa = await observe(ca).catch(skip(ca));
+    if (observedCa !== undefined) observed.set(ca, observedCa);
   }
   const isAuthorised = authorisedBy([...observed.values()]);
-  for (const [ca, own] of observed) {
-    const routes = await invalidRoutesOf(ca, own, api).catch(skip(ca));
+  for (const [ca, caState] of observed) {
+    const routes = await invalidRoutesOf(ca, caState, api).catch(skip(ca));
     for (const route of routes ?? []) if (!isAuthorised(route)) invalid.push({ ca, ...route });
   }
   return { invalid, notChecked };
 }
 
 /** @throws Error with the reason if they cannot be checked */
-export async function invalidRoutesOf(ca: string, own: ObservedCa, api: KrillApi) {
-  const { invalid, notChecked } = await checkCurrentRoutes(ca, own, api);
+export async function invalidRoutesOf(ca: string, caState: ObservedCa, api: KrillApi) {
+  const { invalid, notChecked } = await checkCurrentRoutes(ca, caState, api);
   if (notChecked !== null) throw new Error(notChecked);
   if (invalid.length === 0) return invalid;
   const { children, resources: certified } = await api.ca(ca);
-  const origins = new Set(own.current.map(({ asn }) => asn));
+  const origins = new Set(caState.current.map(({ asn }) => asn));
   // After a typo in the CA's only origin, no ROA has the right one. A test bed has all AS numbers.
   const isCertified = withinResources(certified.asn === 'AS0-AS4294967295' ? '' : certified.asn);
   let routes = invalid.filter(

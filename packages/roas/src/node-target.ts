@@ -71,7 +71,15 @@ export async function openNodeTarget(
       const { noun } = wanted;
       const hint = `Krill has the ${noun}s: see "krillmanager status" and "krillmanager audit"`;
       const readLost = async () => lostPayloads(served, join(await data(), 'repo/rrdp'));
-      const wait = { nodes: settings.nodes, self: self(), noun, agreed, hint, progress, readLost };
+      const wait = {
+        nodes: settings.nodes,
+        self: self(),
+        noun,
+        agreed,
+        hint,
+        progress,
+        readLost,
+      };
       const otherLoss = await awaitNodes(machine, wait);
       // A serial proves nothing if the repository has refused the CA's objects.
       const { differing } = compareServed(wanted, await readServed(wanted.cas), hold);
@@ -102,25 +110,25 @@ interface Wait extends Pick<ClusterSettings, 'nodes'> {
 async function awaitNodes(machine: RoaPorts, wait: Wait): Promise<OtherLoss | null> {
   const { nodes, hint, progress } = wait;
   const version = await awaitPublished(machine, progress);
-  let judged: { serial: number; others: readonly string[] } | undefined;
+  let verdict: { serial: number; others: readonly string[] } | undefined;
   const onPoll = async (answers: Answers): Promise<void> => {
     // Only this node's hold can be compared with its snapshot. The acceptance counts for all nodes.
     const held = answers.get(wait.self)?.held;
     if (held?.session !== version.session || held.serial < version.serial) return;
-    if (judged?.serial !== held.serial) {
+    if (verdict?.serial !== held.serial) {
       const lost = await wait
         .readLost()
         .catch((error: unknown) =>
           progress(`cannot read the held update yet: ${messageOf(error)}`),
         );
       if (!lost) return;
-      judged = { serial: held.serial, others: lost.filter((text) => !wait.agreed.has(text)) };
-      if (judged.others.length === 0) await acceptUpdate(machine.files, held);
+      verdict = { serial: held.serial, others: lost.filter((text) => !wait.agreed.has(text)) };
+      if (verdict.others.length === 0) await acceptUpdate(machine.files, held);
     }
     // Before its review, an agent may still find the update harmless.
-    if (judged.others.length === 0 || !held.review) return;
+    if (verdict.others.length === 0 || !held.review) return;
     throw new OtherLoss(
-      `Krill has the ${wait.noun}s, but the update is held: it removes ${count(judged.others.length, 'other payload')}, such as ${judged.others[0]}`,
+      `Krill has the ${wait.noun}s, but the update is held: it removes ${count(verdict.others.length, 'other payload')}, such as ${verdict.others[0]}`,
       {
         hint: 'if that is right, run "krillmanager accept". If not, correct Krill, and run this command again',
         exitCode: exitCodes.notConverged,

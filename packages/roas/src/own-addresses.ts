@@ -47,20 +47,22 @@ async function findCovering(
   { domains, nodes }: Repository,
   resolve: Resolve,
 ) {
-  const own = new Map<string, string>(nodes.map((ip) => [prefixBits(ip), ip]));
+  const ownAddresses = new Map<string, string>(nodes.map((ip) => [prefixBits(ip), ip]));
   const unchecked: string[] = [];
   for (const name of roas.length === 0 ? [] : new Set([domains.rrdp, domains.rsync])) {
-    const found = (await resolve(name).catch(() => [])).filter(
+    const publicIps = (await resolve(name).catch(() => [])).filter(
       (ip) => isIp(ip) && !isLoopback(parseIp(ip)),
     );
-    if (found.length === 0)
+    if (publicIps.length === 0)
       unchecked.push(notChecked(`this server finds no public address for ${name}`));
-    for (const ip of found) own.set(prefixBits(ip), ip);
+    for (const ip of publicIps) ownAddresses.set(prefixBits(ip), ip);
   }
   const covering = roas.flatMap((roa) => {
     const prefix = prefixBits(roa.prefix);
-    const inside = [...own].flatMap(([bits, ip]) => (bits.startsWith(prefix) ? [ip] : []));
-    return inside.length === 0 ? [] : [{ roa: roaText(roa), addresses: inside.join(', ') }];
+    const coveredIps = [...ownAddresses].flatMap(([bits, ip]) =>
+      bits.startsWith(prefix) ? [ip] : [],
+    );
+    return coveredIps.length === 0 ? [] : [{ roa: roaText(roa), addresses: coveredIps.join(', ') }];
   });
   return { covering, unchecked };
 }

@@ -28,18 +28,20 @@ export function planAspas(
   const steps: AspaStep[] = [];
   const wantedByCa = Map.groupBy(file.aspas, ({ ca }) => ca);
   for (const [ca, firstLine] of file.cas) {
-    const found = observed.get(ca);
-    if (found === undefined) {
+    const observedCa = observed.get(ca);
+    if (observedCa === undefined) {
       wrong.push({ line: firstLine, why: `Krill has no CA ${printable(ca)}: ${unknownCaHint}` });
       continue;
     }
-    const current = new Map(found.current.map((aspa) => [aspa.customer, sortAsns(aspa.providers)]));
+    const current = new Map(
+      observedCa.current.map((aspa) => [aspa.customer, sortAsns(aspa.providers)]),
+    );
     const wanted = new Map(wantedByCa.get(ca)?.map((aspa) => [aspa.customer, aspa]));
     const changes = sortAsns(new Set([...current.keys(), ...wanted.keys()])).flatMap((customer) => {
       const row = wanted.get(customer);
       const [before, after] = [current.get(customer) ?? null, row?.providers ?? null];
       if (before?.join() === after?.join()) return [];
-      if (row && !found.holds(`AS${customer}`))
+      if (row && !observedCa.holds(`AS${customer}`))
         wrong.push({
           line: row.line,
           why: `CA ${ca} does not hold AS${customer}: see "krillc show --ca ${ca}"`,

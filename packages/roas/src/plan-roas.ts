@@ -44,31 +44,31 @@ export function planRoas(
   const wrong = [...file.wrong];
   const steps: RoaStep[] = [];
   for (const [ca, rows] of Map.groupBy(file.rows, (row) => row.ca)) {
-    const found = observed.get(ca);
-    if (found === undefined) {
+    const observedCa = observed.get(ca);
+    if (observedCa === undefined) {
       const why = `Krill has no CA ${printable(ca)}: ${unknownCaHint}`;
       for (const { line } of rows) wrong.push({ line, why });
       continue;
     }
-    const left = new Map(found.current.map((roa) => [roaText(roa), roa]));
+    const unmatched = new Map(observedCa.current.map((roa) => [roaText(roa), roa]));
     const [added, commented]: [Roa[], Roa[]] = [[], []];
     for (const { line, ...roa } of rows) {
-      const current = left.get(roaText(roa));
-      left.delete(roaText(roa));
+      const current = unmatched.get(roaText(roa));
+      unmatched.delete(roaText(roa));
       if (current && (!file.hasComments || current.comment === roa.comment)) continue;
-      if (found.holds(roa.prefix)) (current ? commented : added).push(roa);
+      if (observedCa.holds(roa.prefix)) (current ? commented : added).push(roa);
       else
         wrong.push({
           line,
           why: `CA ${ca} does not hold ${roa.prefix}: see "krillc show --ca ${ca}"`,
         });
     }
-    if (added.length + left.size + commented.length === 0) continue;
+    if (added.length + unmatched.size + commented.length === 0) continue;
     steps.push({
       kind: 'roas.update',
       ca,
       added,
-      removed: sortRoas([...left.values()]),
+      removed: sortRoas([...unmatched.values()]),
       commented,
     });
   }
@@ -110,8 +110,8 @@ const maxNamed = 10;
 /** A row that is commented out loses its ROA, so the operator should see what was skipped. */
 export function describeComments(lines: readonly number[]): readonly string[] {
   if (lines.length === 0) return [];
-  const named = `${lines.slice(0, maxNamed).join(', ')}${lines.length > maxNamed ? ', …' : ''}`;
-  return [`Skipped as comments: ${count(lines.length, 'line')} (${named})`];
+  const lineList = `${lines.slice(0, maxNamed).join(', ')}${lines.length > maxNamed ? ', …' : ''}`;
+  return [`Skipped as comments: ${count(lines.length, 'line')} (${lineList})`];
 }
 
 export const describeStep = (step: RoaStep): readonly string[] => [

@@ -1,16 +1,16 @@
 /** Reads what is configured from Krill's files. Krill need not run. */
 import { rethrowAs } from '@krillmanager/core';
 import {
-  type DataWithCopy,
+  type DataWithBrick,
   listCas,
   readCaConfiguration,
   readPayloadCommands,
-  readPreferringCopy,
+  readPreferringBrick,
 } from '@krillmanager/krill-data';
 import type { RoaPorts, RoaSource } from './ports.ts';
 import { type Roa, storedRoa } from './roa.ts';
 
-export const fileSource = (source: DataWithCopy): RoaSource => ({
+export const fileSource = (source: DataWithBrick): RoaSource => ({
   cas: () => listCas(source.data),
   roas: (ca) => readRoas(source, ca),
   aspas: async (ca) =>
@@ -26,18 +26,18 @@ export async function openNodeSource(machine: Pick<RoaPorts, 'roaSources'>): Pro
   return fileSource({ data, copy });
 }
 
-export async function readRoas(source: DataWithCopy, ca: string): Promise<readonly Roa[]> {
+export async function readRoas(source: DataWithBrick, ca: string): Promise<readonly Roa[]> {
   const { roas, comments } = await readCa(source, ca, 'ROAs', readCaConfiguration);
   return [...roas].map((text) => storedRoa(ca, text, comments.get(text)));
 }
 
 const readCa = <T>(
-  source: DataWithCopy,
+  source: DataWithBrick,
   ca: string,
   what: string,
   read: (data: string, ca: string) => Promise<T>,
 ): Promise<T> =>
-  readPreferringCopy(source, ca, (data) => read(data, ca)).catch(
+  readPreferringBrick(source, ca, (data) => read(data, ca)).catch(
     rethrowAs(
       `cannot read the ${what} of CA ${ca}`,
       'see "krillmanager status", or export them from an earlier backup',

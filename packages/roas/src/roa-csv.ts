@@ -47,8 +47,8 @@ export function readCsvTable(text: string): RoaTable | null {
       .next().done
   )
     throw tooManyRows('lines');
-  const found = readRecords(content, header.delimiter, (line) => isComment(line, header));
-  const rows = found.records.flatMap((record) => {
+  const parsed = readRecords(content, header.delimiter, (line) => isComment(line, header));
+  const rows = parsed.records.flatMap((record) => {
     const { line, fields } = record;
     if (fields?.join() === header.text) return [];
     if (line > header.line) return { line, cells: cellsOf(record, header) };
@@ -60,7 +60,7 @@ export function readCsvTable(text: string): RoaTable | null {
     unit: 'line',
     columns: header.order.filter((column) => column !== undefined),
     rows,
-    commentLines: found.commentLines.filter((line) => line !== header.line),
+    commentLines: parsed.commentLines.filter((line) => line !== header.line),
   };
 }
 

@@ -25,11 +25,11 @@ export function readJsonTable(value: unknown): RoaTable {
   const entries = list.map(cellsOf);
   const readable = entries.filter((cells) => typeof cells !== 'string');
   // Without a readable entry, no column is missing.
-  const found = columns.filter(
+  const presentColumns = columns.filter(
     (column) => readable.length === 0 || readable.some((cells) => column in cells),
   );
   const rows = entries.map((cells, at) => ({ line: at + 1, cells }));
-  return { unit: 'entry', columns: found, rows, commentLines: [] };
+  return { unit: 'entry', columns: presentColumns, rows, commentLines: [] };
 }
 
 function cellsOf(entry: unknown): Cells | string {

@@ -39,7 +39,7 @@ export function decodeList(bytes: Uint8Array): string {
 
 type Form = readonly [sign: RegExp, name: string, remedy?: string];
 
-const ofValidator = 'ask the validator for CSV or JSON';
+const askValidator = 'ask the validator for CSV or JSON';
 
 /** By their first bytes. */
 const binaryForms: readonly Form[] = [
@@ -47,7 +47,7 @@ const binaryForms: readonly Form[] = [
   [/^d0cf11e0/, 'a workbook (xls)'],
   [/^1f8b/, 'compressed with gzip', 'unpack it; for a backup, use "roas export --from"'],
   [/^255044462d/, 'a PDF document'],
-  [/^308[0-3].*2a864886/, 'a signed object in DER', ofValidator],
+  [/^308[0-3].*2a864886/, 'a signed object in DER', askValidator],
 ];
 
 const textForms: readonly Form[] = [
@@ -59,8 +59,8 @@ const textForms: readonly Form[] = [
     'text as from "krillc roas list"',
     'use "krillc --format json roas list"',
   ],
-  [/\/\d+ max \d+ as \d/, 'a table for BIRD', ofValidator],
-  [/ source-as \d/, 'a roa-set for OpenBGPD', ofValidator],
+  [/\/\d+ max \d+ as \d/, 'a table for BIRD', askValidator],
+  [/ source-as \d/, 'a roa-set for OpenBGPD', askValidator],
   [/^route6?:/m, 'RPSL, with route objects of an IRR'],
   [/^[ -]*(asn|prefix): /im, 'YAML'],
   [

@@ -83,15 +83,17 @@ export function parseRows(table: RoaTable, ca: string | undefined): RoaFile {
 /** As Krill writes it: "2001:db8::/32-48". */
 export const hasMaxLength = ({ prefix = '' }: Cells): boolean => /\/\d+[-–]\d/.test(prefix);
 
-function checkColumns({ columns: found, rows }: RoaTable, ca: string | undefined): void {
-  const twice = columns.find((column) => found.indexOf(column) !== found.lastIndexOf(column));
-  if (twice) throw usageError(`the file has the column "${twice}" twice`, formHint);
+function checkColumns({ columns: fileColumns, rows }: RoaTable, ca: string | undefined): void {
+  const duplicate = columns.find(
+    (column) => fileColumns.indexOf(column) !== fileColumns.lastIndexOf(column),
+  );
+  if (duplicate) throw usageError(`the file has the column "${duplicate}" twice`, formHint);
   // If max_length were optional, a typo in its name would make more specific routes invalid.
   const isInPrefix = rows.some(({ cells }) => typeof cells !== 'string' && hasMaxLength(cells));
   const needed = ['asn', 'prefix', ...(isInPrefix ? [] : ['max_length' as const])] as const;
-  const missing = needed.find((each) => !found.includes(each));
+  const missing = needed.find((each) => !fileColumns.includes(each));
   if (missing) throw usageError(`the file has no column "${missing}"`, formHint);
-  if (ca !== undefined || found.includes('ca')) return;
+  if (ca !== undefined || fileColumns.includes('ca')) return;
   throw usageError('the file has no column "ca"', 'nothing was changed; name the CA with --ca');
 }
 
@@ -113,21 +115,22 @@ export function parseRow(cells: Cells, givenCa?: string): Roa | string {
   const asn = parseAsn(cells.asn);
   if (asn === null) return `${quoted(cells.asn)} is not an ASN, such as 64496 or AS64496`;
 
-  const given = word(cells.prefix);
-  if (isIP(given))
-    return `${quoted(given)} is not a prefix: its length belongs in the same field, as in 192.0.2.0/24`;
-  const [, address = '', digits, upTo] = /^([\da-f.:]+)\/(\d+)(?:[-–](\d+))?$/i.exec(given) ?? [];
+  const prefixText = word(cells.prefix);
+  if (isIP(prefixText))
+    return `${quoted(prefixText)} is not a prefix: its length belongs in the same field, as in 192.0.2.0/24`;
+  const [, address = '', digits, upTo] =
+    /^([\da-f.:]+)\/(\d+)(?:[-–](\d+))?$/i.exec(prefixText) ?? [];
   const [length, width] = [Number(digits), isIP(address) === 4 ? 32 : 128];
   if (!isIP(address) || length > width)
     return `${quoted(cells.prefix)} is not a prefix, such as 192.0.2.0/24`;
   const prefix = `${canonicalAddress(address)}/${length}`;
   if (prefixBits(address).includes('1', 1 + length)) return `${prefix} has host bits set`;
 
-  const longest = word(cells.max_length) || (upTo ?? `${length}`);
-  const max_length = Number(/^\/?(\d+)(?:\.0+)?$/.exec(longest)?.[1]);
+  const maxLengthText = word(cells.max_length) || (upTo ?? `${length}`);
+  const max_length = Number(/^\/?(\d+)(?:\.0+)?$/.exec(maxLengthText)?.[1]);
   if (!(length <= max_length && max_length <= width))
-    return `max_length ${quoted(longest)} is not a number from ${length} to ${width}`;
+    return `max_length ${quoted(maxLengthText)} is not a number from ${length} to ${width}`;
   if (upTo !== undefined && Number(upTo) !== max_length)
-    return `max_length ${max_length} differs from that in ${quoted(given)}`;
+    return `max_length ${max_length} differs from that in ${quoted(prefixText)}`;
   return { ca, asn, prefix, max_length, comment: cells.comment ?? '' };
 }

@@ -29,11 +29,11 @@ export interface WantedPayloads {
   }[];
   /** What Krill has configured. */
   readonly current: (ca: string) => readonly string[];
-  /** @returns a test for whether one of the new payloads takes the place of a removed one */
+  /** @returns a test for whether one of the new payloads replaces a removed one */
   readonly replacedBy: (added: readonly string[]) => (removed: string) => boolean;
 }
 
-/** Where the CA's keys publish. During a change of repository, those are two places. */
+/** Where the CA's keys publish. During a change of repository, those are two repositories. */
 export const publicationPoints = ({ resource_classes }: CaInfo) =>
   Object.values(resource_classes)
     .flatMap(({ keys }) => Object.values(keys))
@@ -47,8 +47,8 @@ export const publicationPoints = ({ resource_classes }: CaInfo) =>
 /** Krill's own list would not do: after an interrupted run it equals the file, and the removal is still held. */
 export function compareServed(wanted: WantedPayloads, { caAt, payloads }: Served, hold: HoldRule) {
   const { noun, rows } = wanted;
-  const here = new Set(caAt.values());
-  const elsewhere = [...wanted.cas.keys()].filter((ca) => !here.has(ca));
+  const localCas = new Set(caAt.values());
+  const elsewhere = [...wanted.cas.keys()].filter((ca) => !localCas.has(ca));
   const published = [
     ...payloads.map(({ directory, kind, text }) => ({
       ca: kind === noun ? caAt.get(directory) : undefined,
@@ -57,13 +57,15 @@ export function compareServed(wanted: WantedPayloads, { caAt, payloads }: Served
     // Another repository has no hold, so a truncated file would do even more harm there.
     ...elsewhere.flatMap((ca) => wanted.current(ca).map((text) => ({ ca, text }))),
   ];
-  const all = new Set(published.map(({ text }) => text));
-  const kept = new Set([
+  const publishedTexts = new Set(published.map(({ text }) => text));
+  const keptTexts = new Set([
     ...rows.map(({ text }) => text),
     ...published.flatMap(({ ca, text }) => (ca ? [] : [text])),
   ]);
-  const surplus = all.difference(kept);
-  const missing = rows.flatMap(({ text, isHeld }) => (!all.has(text) && isHeld() ? text : []));
+  const surplus = publishedTexts.difference(keptTexts);
+  const missing = rows.flatMap(({ text, isHeld }) =>
+    !publishedTexts.has(text) && isHeld() ? text : [],
+  );
   const isReplaced = wanted.replacedBy(missing);
   const lostTexts = new Set([...surplus].filter((text) => !isReplaced(text)));
   const lost = lostTexts.size;
@@ -71,12 +73,13 @@ export function compareServed(wanted: WantedPayloads, { caAt, payloads }: Served
   const emptiedCas = isChecked ? findEmptiedCas(published, rows, lostTexts, hold.least) : [];
   const aboveLimits =
     hold.enabled &&
-    (emptiedCas.length > 0 || exceedsShare({ of: all.size, removed: lost, points: [] }, hold));
+    (emptiedCas.length > 0 ||
+      exceedsShare({ of: publishedTexts.size, removed: lost, points: [] }, hold));
   return {
     surplus,
     differing: [...missing, ...surplus],
     elsewhere,
-    removal: { lost, of: all.size, aboveLimits, emptiedCas },
+    removal: { lost, of: publishedTexts.size, aboveLimits, emptiedCas },
   };
 }
 

@@ -10,7 +10,7 @@ import {
 } from '@krillmanager/core';
 import { appliedSecrets, knownUsers, settingsRisks } from './settings-risks.ts';
 
-interface Wanted {
+interface DesiredSettings {
   readonly settings: ServiceSettings;
   /** Absent if the copy on the volume stays. */
   readonly krillSecrets?: Secret | undefined;
@@ -22,7 +22,7 @@ interface Wanted {
  * @throws NodeErrors (usage)
  */
 export async function refuseNewRisks(
-  { settings, krillSecrets }: Wanted,
+  { settings, krillSecrets }: DesiredSettings,
   current: ServiceSettings | null,
   files: Pick<VolumeFiles, 'read'>,
 ): Promise<readonly string[]> {
@@ -34,13 +34,13 @@ export async function refuseNewRisks(
   const applied = current
     ? settingsRisks(current, (await appliedSecrets(current, files)) ?? secrets, users)
     : [];
-  const known = new Set(applied.map(({ what }) => what));
-  const refused = risks.filter(({ what, isWarning }) => !isWarning && !known.has(what));
-  if (refused.length === 0) return risks.map((risk) => printable(describeRisk(risk)));
+  const appliedRisks = new Set(applied.map(({ what }) => what));
+  const newRisks = risks.filter(({ what, isWarning }) => !isWarning && !appliedRisks.has(what));
+  if (newRisks.length === 0) return risks.map((risk) => printable(describeRisk(risk)));
   throw new NodeErrors(
     'these settings would not work as they are written; nothing was changed',
     // The wizard shows no hints.
-    refused.map(
+    newRisks.map(
       (risk) => new UserError(printable(describeRisk(risk)), { exitCode: exitCodes.usage }),
     ),
   );

@@ -12,8 +12,8 @@ export interface TrialPorts {
   readonly clock: Clock;
 }
 
-/** The agent of a new node still loads them. */
-const imagesMs = 180_000;
+/** The agent of a new node may still be loading its images. */
+const imageTimeoutMs = 180_000;
 const maxOutputChars = 2000;
 
 /** Runs a container that tries settings. @returns its output in one line if it fails, else null */
@@ -24,13 +24,14 @@ export async function runTrial(
 ): Promise<string | null> {
   await until(async () => (await containers.missingImages([spec.image])).length === 0, {
     clock,
-    timeoutMs: imagesMs,
+    timeoutMs: imageTimeoutMs,
     what: `the agent to load ${spec.image}`,
     hint: 'see "krillmanager logs agent"',
   });
-  const { code, said } = await runContainer(containers, spec, input);
+  const { code, outputTail } = await runContainer(containers, spec, input);
   if (code === 0) return null;
   return (
-    printable(said.slice(-maxOutputChars).trim().replaceAll('\n', '; ')) || `exit code ${code}`
+    printable(outputTail.slice(-maxOutputChars).trim().replaceAll('\n', '; ')) ||
+    `exit code ${code}`
   );
 }

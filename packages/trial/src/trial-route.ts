@@ -77,8 +77,8 @@ export async function askForTrial(
   const isAnswered = async (): Promise<boolean> => {
     const identity = await readIdentity(local);
     if (identity === null) throw new Error("this server's agent has no certificate");
-    const given = await askAgent({ self, peer, port: clusterPort, identity }, trialPath, answerMs);
-    answer = { status: given.statusCode ?? 0, body: await text(given).catch(messageOf) };
+    const reply = await askAgent({ self, peer, port: clusterPort, identity }, trialPath, answerMs);
+    answer = { status: reply.statusCode ?? 0, body: await text(reply).catch(messageOf) };
     return true;
   };
   const what = `the agent of ${peer} on port ${clusterPort}`;

@@ -33,7 +33,7 @@ export async function tryImage(
     version=$($program 2>&1) || { code=$?; echo "$program: $version"; exit $code; }
     [ -n "$version" ] || { echo "$program prints nothing"; exit 126; }
   done`;
-  const { code, said } = await runContainer(containers, {
+  const { code, outputTail } = await runContainer(containers, {
     name: `the check of ${service}'s image`,
     image: images[service],
     argv: ['sh', '-c', script, 'sh', ...programs[service]],
@@ -51,12 +51,14 @@ export async function tryImage(
     isOffline: true,
   }).catch((error: unknown) => {
     if (!lostLayer.test(messageOf(error))) throw error;
-    return { code: 127, said: messageOf(error) };
+    return { code: 127, outputTail: messageOf(error) };
   });
   if (code === 0) return null;
-  const reason = printable(said.trim().replaceAll('\n', '; ')).slice(0, 300) || `exit code ${code}`;
+  const reason =
+    printable(outputTail.trim().replaceAll('\n', '; ')).slice(0, 300) || `exit code ${code}`;
   // Docker's init reports a shell that it cannot execute.
-  if (damageCodes.includes(code) || /exec .*(format error|no such file)/i.test(said)) return reason;
+  if (damageCodes.includes(code) || /exec .*(format error|no such file)/i.test(outputTail))
+    return reason;
   throw new Error(`the image of ${service} could not be checked: ${reason}`);
 }
 

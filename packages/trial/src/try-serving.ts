@@ -40,7 +40,7 @@ export const tryServing = (
   withWorkDirectory(paths.state, async (work) => {
     // A new cluster has no certificate yet.
     const { certificate, key } = await ports.certificates.issueCa('trial', 1);
-    const standIns = { pem: certificate, key: key.reveal(), conf: 'set $thumbprint "";' };
+    const dummyFiles = { pem: certificate, key: key.reveal(), conf: 'set $thumbprint "";' };
     for (const name of ['tls', 'origin']) await mkdir(join(work, name));
     const origins = originsOf(settings).map((origin) => ({ ...origin, addresses: [] }));
     await writeFile(join(work, 'origins.conf'), originsForNginx(origins));
@@ -49,7 +49,7 @@ export const tryServing = (
       ? readable(work, paths.serving)
       : readable(paths.systemCas);
     for (const { to } of serving.follows.filter((file) => file.to.startsWith('tls/'))) {
-      await writeFile(join(work, to), Reflect.get(standIns, to.split('.').at(-1) ?? ''));
+      await writeFile(join(work, to), Reflect.get(dummyFiles, to.split('.').at(-1) ?? ''));
     }
     for (const { path, content } of serving.files) await writeFile(join(work, path), content);
     const spec: ContainerSpec = {

@@ -76,15 +76,17 @@ export interface DiskRoom extends DiskFacts {
 
 /** The file systems of these directories, each once, under the first of its directories. */
 export async function diskFacts(directories: readonly string[]): Promise<readonly DiskRoom[]> {
-  const found = await Promise.all(
-    directories.map(async (path) => ({ path, ...(await room(path)) })),
+  const entries = await Promise.all(
+    directories.map(async (path) => ({ path, ...(await freeSpaceAt(path)) })),
   );
-  const distinct = found.filter(({ dev }, at) => found.findIndex((o) => o.dev === dev) === at);
+  const distinct = entries.filter(({ dev }, at) => entries.findIndex((o) => o.dev === dev) === at);
   return distinct.map(({ dev: _, ...disk }) => disk);
 }
 
 /** The free space at the nearest readable directory. This one may be missing or broken. */
-async function room(path: string): Promise<Omit<DiskRoom, 'path'> & { readonly dev: number }> {
+async function freeSpaceAt(
+  path: string,
+): Promise<Omit<DiskRoom, 'path'> & { readonly dev: number }> {
   try {
     // One after the other, so that a hanging disk blocks only one of the few file threads.
     const { dev } = await stat(path);
@@ -93,16 +95,16 @@ async function room(path: string): Promise<Omit<DiskRoom, 'path'> & { readonly d
     return { dev, ...bytes, freeInodes: ffree, totalInodes: files };
   } catch (error) {
     if (path === '/') throw error;
-    return await room(dirname(path));
+    return await freeSpaceAt(dirname(path));
   }
 }
 
 /** GlusterFS keeps its own records of a brick in this directory. */
 const brickMark = '.glusterfs';
-/** Below it, while a brick is seeded, and for some minutes afterwards. */
+/** A file in that directory, while a brick is seeded, and for some minutes afterwards. */
 export const seedMark = 'krillmanager-seed';
 /** Every new file system has this directory, so it is not data. */
-const noData = new Set(['lost+found']);
+const ignoredNames = new Set(['lost+found']);
 
 /** A seed is data only once the brick's process has run, which makes its indexes. */
 const hasSeed = (brick: string): boolean =>
@@ -110,11 +112,11 @@ const hasSeed = (brick: string): boolean =>
 
 export async function brickState(path: string): Promise<NodeFacts['brick']> {
   try {
-    const names = (await readdir(path)).filter((name) => !noData.has(name));
+    const names = (await readdir(path)).filter((name) => !ignoredNames.has(name));
     const data = names.filter((name) => name !== brickMark);
     if (names.length === 0) return 'empty';
     if (hasSeed(path)) return 'empty';
-    // A refused copy, or one of an interrupted run, contains only the records.
+    // A refused brick, or one of an interrupted run, contains only the records.
     if (data.length === 0) return (await knowsFiles(join(path, brickMark))) ? 'used' : 'empty';
     return data.length < names.length ? 'used' : 'foreign';
   } catch (error) {
@@ -124,13 +126,13 @@ export async function brickState(path: string): Promise<NodeFacts['brick']> {
 }
 
 /**
- * Whether there are records of files that were deleted. GlusterFS then refuses new files with the
- * same names, and the copy never becomes complete. The records are at `ab/cd/abcd…`. The first
- * directories always exist, and so does `00/00`, for the volume's root.
+ * Whether there are records of files that were deleted. GlusterFS then refuses new files with the same
+ * names, and the brick never becomes complete. The records are at `ab/cd/abcd…`. The first directories
+ * always exist, and so does `00/00`, for the volume's root.
  */
 async function knowsFiles(records: string): Promise<boolean> {
-  const found = await readdir(records);
-  for (const first of found.filter((name) => /^[0-9a-f]{2}$/.test(name))) {
+  const entries = await readdir(records);
+  for (const first of entries.filter((name) => /^[0-9a-f]{2}$/.test(name))) {
     const second = await readdir(join(records, first));
     if (second.some((name) => `${first}/${name}` !== '00/00')) return true;
   }

@@ -16,11 +16,11 @@ import { syncNames, writeAtomically } from './host-files.ts';
 import { errorCode, orWhenMissing, readOnce, repeatWhileStale } from './read-text.ts';
 
 /**
- * Files below a root, by relative path. Symbolic links are never followed. No descriptor stays
- * open, so that the root can be unmounted between two calls.
+ * Files below a root, by relative path. Symbolic links are never followed. No descriptor stays open, so
+ * that the root can be unmounted between two calls.
  *
- * A directory can be stale while a new copy is filled. Linux would look up a whole path again, but
- * not a descriptor. So each call begins again at the root.
+ * A directory can be stale while a new brick is filled. Linux would look up a whole path again, but not
+ * a descriptor. So each call begins again at the root.
  */
 export const confinedFiles = (root: string): VolumeFiles => ({
   read: (path) =>
@@ -32,7 +32,7 @@ export const confinedFiles = (root: string): VolumeFiles => ({
   directory: (path, access) => repeatWhileStale(() => directory(root, path, access)),
   list: (path) => repeatWhileStale(() => orWhenMissing([], list(root, path))),
   remove: (path) => repeatWhileStale(() => orWhenMissing(undefined, remove(root, path))),
-  rename: (path, name) => repeatWhileStale(() => give(root, path, name)),
+  rename: (path, name) => repeatWhileStale(() => renameEntry(root, path, name)),
 });
 
 function split(path: string): { parents: readonly string[]; name: string } {
@@ -55,10 +55,10 @@ async function write(root: string, path: string, content: string, access: FileAc
 }
 
 async function directory(root: string, path: string, { mode, uid, gid }: FileAccess) {
-  await using made = await enter(root, segmentsOf(path), 'make');
-  const itself = below(made, '.');
-  await chown(itself, uid, gid);
-  await chmod(itself, mode);
+  await using handle = await enter(root, segmentsOf(path), 'make');
+  const selfPath = below(handle, '.');
+  await chown(selfPath, uid, gid);
+  await chmod(selfPath, mode);
 }
 
 async function list(root: string, path: string): Promise<string[]> {
@@ -66,13 +66,13 @@ async function list(root: string, path: string): Promise<string[]> {
   return (await readdir(below(opened, '.'))).toSorted();
 }
 
-async function give(root: string, path: string, wanted: string): Promise<void> {
+async function renameEntry(root: string, path: string, newName: string): Promise<void> {
   const { parents, name } = split(path);
-  if (segmentsOf(wanted).length !== 1) throw new Error(`"${wanted}" is not a name`);
+  if (segmentsOf(newName).length !== 1) throw new Error(`"${newName}" is not a name`);
   await using parent = await enter(root, parents, 'fail');
-  const taken = await orWhenMissing(null, lstat(below(parent, wanted)));
-  if (taken !== null) throw new Error(`"${wanted}" is there already`);
-  await rename(below(parent, name), below(parent, wanted));
+  const existing = await orWhenMissing(null, lstat(below(parent, newName)));
+  if (existing !== null) throw new Error(`"${newName}" is there already`);
+  await rename(below(parent, name), below(parent, newName));
   await syncNames(below(parent, ''));
 }
 
@@ -84,29 +84,29 @@ async function remove(root: string, path: string): Promise<void> {
 
 /**
  * Empties a directory first. Node's `rm` begins with rmdir(2), and takes ENOENT for success. A new
- * copy of the volume gives that answer for a directory that it does not have yet. `rm` also
- * descends by paths, in which the owner may put a link meanwhile.
+ * brick gives that answer for a directory that it does not have yet. `rm` also descends by paths, in
+ * which the owner may put a link meanwhile.
  * @returns whether it was there
  */
 async function removeBelow(parent: FileHandle, name: string, attempts = 3): Promise<boolean> {
-  const found = await orWhenMissing(null, lstat(below(parent, name)));
-  if (found?.isDirectory()) {
+  const stats = await orWhenMissing(null, lstat(below(parent, name)));
+  if (stats?.isDirectory()) {
     await using opened = await openBelow(parent, name, 'fail');
     const names = await readdir(below(opened, '.'));
     // The descriptor must stay open until all have ended.
     await allEnded(names.map((each) => removeBelow(opened, each)));
   }
   try {
-    if (found !== null)
-      await orWhenMissing(undefined, (found.isDirectory() ? rmdir : unlink)(below(parent, name)));
+    if (stats !== null)
+      await orWhenMissing(undefined, (stats.isDirectory() ? rmdir : unlink)(below(parent, name)));
   } catch (error) {
     if (errorCode(error) !== 'ENOTEMPTY' || attempts === 1) throw error;
     await removeBelow(parent, name, attempts - 1);
   }
-  return found !== null;
+  return stats !== null;
 }
 
-/** Linux's flag for finding a directory without opening it, which would ask every copy. */
+/** Linux's flag for finding a directory without opening it, which would ask every brick. */
 export const O_PATH = 0o10000000;
 export const directoryItself = O_PATH | constants.O_DIRECTORY | constants.O_NOFOLLOW;
 
@@ -133,8 +133,8 @@ export async function openConfined(root: string, path: string): Promise<FileHand
 async function enter(root: string, parts: readonly string[], missing: 'fail' | 'make') {
   let directory = await open(root, directoryItself);
   for (const part of parts) {
-    await using left = directory;
-    directory = await openBelow(left, part, missing);
+    await using previous = directory;
+    directory = await openBelow(previous, part, missing);
   }
   return directory;
 }

@@ -3,7 +3,7 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { decodeText, mebibyte, Secret, usageError } from '@krillmanager/core';
 import { errorCode } from './read-text.ts';
 
-const largestBytes = mebibyte;
+const maxBytes = mebibyte;
 
 /** A file of settings or keys. @throws as readFile does, and EFBIG if it is too large for one */
 export async function readSmallFile(file: string): Promise<Uint8Array> {
@@ -13,7 +13,7 @@ export async function readSmallFile(file: string): Promise<Uint8Array> {
 
 /** A pipe or a device has no size, so it is read to find that out. */
 async function readToLimit(opened: FileHandle): Promise<Uint8Array> {
-  const bytes = Buffer.alloc(largestBytes + 1);
+  const bytes = Buffer.alloc(maxBytes + 1);
   for (let length = 0; length < bytes.length;) {
     const { bytesRead } = await opened.read(bytes, length, bytes.length - length, null);
     if (bytesRead === 0) return bytes.subarray(0, length);
@@ -46,13 +46,13 @@ const othersMask = 0o077;
  * @throws UserError (usage)
  */
 export async function readSecretFile(what: string, file: string): Promise<string> {
-  await using opened = await opening(what, file);
+  await using opened = await openSecretFile(what, file);
   const { mode, uid } = await opened.stat();
   const isOurs = uid === (process.getuid?.() ?? uid);
   if (!isOurs || (mode & othersMask) !== 0 || (mode & constants.S_IFMT) !== constants.S_IFREG) {
-    const found = `${(mode & 0o7777).toString(8).padStart(4, '0')}, owner ${uid}`;
+    const modeText = `${(mode & 0o7777).toString(8).padStart(4, '0')}, owner ${uid}`;
     throw usageError(
-      `${what}: ${file} can be read by others (mode ${found})`,
+      `${what}: ${file} can be read by others (mode ${modeText})`,
       `chown root ${file}; chmod 600 ${file}`,
     );
   }
@@ -65,7 +65,7 @@ export async function readSecretFile(what: string, file: string): Promise<string
   });
 }
 
-async function opening(what: string, file: string) {
+async function openSecretFile(what: string, file: string) {
   try {
     return await open(file, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
   } catch (cause) {
@@ -76,7 +76,7 @@ async function opening(what: string, file: string) {
   }
 }
 
-const shortest = 32;
+const minSecretLength = 32;
 const option = '--join-secret-file';
 
 /**
@@ -88,10 +88,10 @@ export async function readJoinSecrets(
   read = readSecretFile,
 ): Promise<readonly Secret[]> {
   const lines = (await read(option, file)).trim().split(/\s*\n\s*/);
-  if (lines.every((line) => /^[\x21-\x7e]+$/.test(line) && line.length >= shortest))
+  if (lines.every((line) => /^[\x21-\x7e]+$/.test(line) && line.length >= minSecretLength))
     return lines.map((line) => new Secret(line));
   throw usageError(
     `${option}: ${file} ${lines.length > 1 ? 'has a line that is' : 'holds'} no secret`,
-    `a secret is one word of ${shortest} characters or more: openssl rand -hex 32 > ${file}`,
+    `a secret is one word of ${minSecretLength} characters or more: openssl rand -hex 32 > ${file}`,
   );
 }

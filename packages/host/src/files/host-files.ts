@@ -27,22 +27,22 @@ export const hostFiles = (): HostFiles => ({
 });
 
 /** A slow disk may have gigabytes to write. */
-const syncMs = 600_000;
+const syncTimeoutMs = 600_000;
 
 /** Node has no call for a whole file system. */
 export async function syncFileSystem(path: string): Promise<void> {
-  await runCommand(['sync', '--file-system', path], { timeoutMs: syncMs });
+  await runCommand(['sync', '--file-system', path], { timeoutMs: syncTimeoutMs });
 }
 
-const whole = { recursive: true, force: true } as const;
+const wholeTree = { recursive: true, force: true } as const;
 
 async function remove(path: string): Promise<void> {
   try {
-    await rm(path, whole);
+    await rm(path, wholeTree);
   } catch (error) {
     if (errorCode(error) !== 'EBUSY') throw error;
     // A disk is mounted there, e.g. for a brick. Only its contents can be removed.
-    for (const name of await readdir(path)) await rm(join(path, name), whole);
+    for (const name of await readdir(path)) await rm(join(path, name), wholeTree);
   }
   await orWhenMissing(undefined, syncDirectory(dirname(path)));
 }
@@ -64,7 +64,7 @@ async function directory(path: string, { mode, uid, gid }: FileAccess): Promise<
   await chmod(path, mode);
 }
 
-const exclusively =
+const createFlags =
   constants.O_WRONLY | constants.O_CREAT | constants.O_EXCL | constants.O_NOFOLLOW;
 
 /**
@@ -78,7 +78,7 @@ export async function writeAtomically(
 ): Promise<void> {
   const temporary = join(dirname(path), `.${basename(path)}.${randomUUID()}`);
   // Other users cannot read a secret between creation and chown.
-  const file = await open(temporary, exclusively, 0o600);
+  const file = await open(temporary, createFlags, 0o600);
   try {
     await file.writeFile(content);
     await file.chown(uid, gid);
@@ -99,7 +99,7 @@ export async function writeAtomically(
 
 /** Copies a file to a new name. The copy survives a power cut. */
 export async function copyDurably(from: string, to: string, { mode, uid, gid }: FileAccess) {
-  await using file = await open(to, exclusively, mode);
+  await using file = await open(to, createFlags, mode);
   await writeFile(file, createReadStream(from, { highWaterMark: 1 << 20 }));
   await file.chown(uid, gid);
   await file.sync();
@@ -118,7 +118,7 @@ async function syncDirectory(path: string): Promise<void> {
 export async function syncNames(directory: string): Promise<void> {
   const path = join(directory, `.sync.${randomUUID()}`);
   try {
-    await using file = await open(path, exclusively, 0o600);
+    await using file = await open(path, createFlags, 0o600);
     await rm(path);
     await file.sync();
   } catch (error) {

@@ -5,13 +5,13 @@ import { setTimeout as pause } from 'node:timers/promises';
 
 /** GlusterFS caches names and attributes for a second, so the attempts last slightly longer. */
 const attempts = 12;
-const againMs = 100;
+const retryDelayMs = 100;
 
 /**
- * Like readFile, but ignores an error on close. On GlusterFS, close fails with ENOENT if another
- * host replaced the file while a brick was away. This lasts until the file is healed. By then, all
- * was read, and the caller must not take the error for a missing file. If another host replaces the
- * file during the read, it is opened again.
+ * Like readFile, but ignores an error on close. On GlusterFS, close fails with ENOENT if another host
+ * replaced the file while a brick was down. This lasts until the file is healed. By then, all was read,
+ * and the caller must not take the error for a missing file. If another host replaces the file during
+ * the read, it is opened again.
  */
 export const readText = (path: string): Promise<string> =>
   repeatWhileStale(() => readOnce(path, constants.O_RDONLY));
@@ -23,7 +23,7 @@ export async function repeatWhileStale<T>(access: () => Promise<T>): Promise<T> 
       return await access();
     } catch (error) {
       if (attempt === attempts || !isStale(error)) throw error;
-      await pause(againMs);
+      await pause(retryDelayMs);
     }
   }
 }

@@ -127,7 +127,7 @@ async function* listTree(directory: string, pruned: readonly string[]) {
   if (failure !== undefined) throw new Error(failure);
 }
 
-/** Only root can change the way to these. The longest one that fits comes first. */
+/** Only root can change the directories above these. The longest one that fits comes first. */
 const trustedRoots = [
   paths.volume,
   paths.release,
@@ -137,18 +137,18 @@ const trustedRoots = [
   paths.run,
 ];
 
-/** @param found on the brick, because the volume may show another brick's owner and mode */
-async function repair(row: OwnedPath, found: Permissions, { prefix = '' }: PathScope) {
+/** @param actual as read on the brick, because the volume may show another brick's owner and mode */
+async function repair(row: OwnedPath, actual: Permissions, { prefix = '' }: PathScope) {
   const root = trustedRoots.find((each) => `${row.path}/`.startsWith(`${each}/`));
   if (root === undefined) throw new Error('it is below none of our directories');
-  const mode = repairedMode(row, found.mode);
+  const mode = repairedMode(row, actual.mode);
   await repeatWhileStale(async () => {
     await using entry = await openConfined(`${prefix}${root}/`, relative(root, row.path));
     const stats = await entry.stat();
     if (!stats.isFile() && !stats.isDirectory()) throw new Error('it was replaced meanwhile');
-    const itself = `/proc/self/fd/${entry.fd}`;
-    if (found.uid !== row.uid) await chown(itself, row.uid, row.uid);
-    if (mode !== found.mode) await chmod(itself, mode & 0o1777);
+    const descriptorPath = `/proc/self/fd/${entry.fd}`;
+    if (actual.uid !== row.uid) await chown(descriptorPath, row.uid, row.uid);
+    if (mode !== actual.mode) await chmod(descriptorPath, mode & 0o1777);
   });
 }
 

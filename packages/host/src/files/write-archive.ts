@@ -54,36 +54,36 @@ export async function writeArchive<About extends object>(
     for (const part of parts)
       await pipeline(createReadStream(part), createWriteStream(archive, { flags: 'a' }));
     await appendFile(archive, gzipSync(Buffer.alloc(endBytes)));
-    const made = { bytes: (await stat(archive)).size, sha256: await hashFile(archive) };
+    const fileFacts = { bytes: (await stat(archive)).size, sha256: await hashFile(archive) };
     // Otherwise a power cut may leave an empty file, in the place of older backups.
     await writeToDisk(archive);
     const file = isNameGenerated ? await moveToFreeName(archive, wantedFile) : wantedFile;
     if (!isNameGenerated) await rename(archive, file);
     // Some network file systems refuse this for a directory.
     await writeToDisk(target).catch(() => undefined);
-    return { file, ...made, ...about };
+    return { file, ...fileFacts, ...about };
   };
   const explainFullTarget = explainFullDisk(target, 'the archive');
   await mkdir(target, { recursive: true, mode: 0o700 }).catch(explainFullTarget);
   const scratch = await withMoreRoom(target, spareDirectory ?? target);
   return withWorkDirectory(scratch, async (work) => {
     const collected = await collect(work);
-    return withWorkDirectory(target, (beside) => pack(collected, join(beside, 'archive'))).catch(
-      explainFullTarget,
-    );
+    return withWorkDirectory(target, (packDirectory) =>
+      pack(collected, join(packDirectory, 'archive')),
+    ).catch(explainFullTarget);
   }).catch(explainFullDisk(scratch, "the archive's unpacked content"));
 }
 
-/** On one file system, and if the other directory is missing, it is the first. */
+/** On one file system, and if the other directory is missing, this returns `first`. */
 async function withMoreRoom(first: string, other: string): Promise<string> {
   const roomIn = async (directory: string) => {
     const { bavail, bsize } = await statfs(directory);
     return { device: (await stat(directory)).dev, bytes: bavail * bsize };
   };
-  const [here, there] = await Promise.all(
+  const [room, spare] = await Promise.all(
     [first, other].map((each) => roomIn(each).catch(() => null)),
   );
-  return here && there && there.device !== here.device && there.bytes > here.bytes ? other : first;
+  return room && spare && spare.device !== room.device && spare.bytes > room.bytes ? other : first;
 }
 
 /** Node's `rename` always replaces a file. */
@@ -112,9 +112,9 @@ export async function writeArchivePart(
   directory: string,
   names: readonly string[],
 ): Promise<void> {
-  const listed = ['--null', '--verbatim-files-from', '--files-from=-'];
+  const namesFromStdin = ['--null', '--verbatim-files-from', '--files-from=-'];
   // With this blocking factor, tar adds no padding after the end.
-  await runTar(['--create', '--blocking-factor=1', `--directory=${directory}`, ...listed], {
+  await runTar(['--create', '--blocking-factor=1', `--directory=${directory}`, ...namesFromStdin], {
     input: Readable.from([names.map((name) => `${name}\0`).join('')]),
     take: (tar) =>
       pipeline(tar, withoutEnd, createGzip(), createWriteStream(file, { mode: 0o600 })),
@@ -125,16 +125,16 @@ export async function writeArchivePart(
 const pieceBytes = 256 * 1024;
 
 async function* withoutEnd(tar: AsyncIterable<Buffer>): AsyncIterable<Buffer> {
-  let [held, bytes] = [[] as Buffer[], 0];
+  let [pendingChunks, bytes] = [[] as Buffer[], 0];
   for await (const chunk of tar) {
-    held.push(chunk);
+    pendingChunks.push(chunk);
     bytes += chunk.length;
     if (bytes < pieceBytes) continue;
-    const all = Buffer.concat(held);
+    const all = Buffer.concat(pendingChunks);
     yield all.subarray(0, -endBytes);
-    [held, bytes] = [[all.subarray(-endBytes)], endBytes];
+    [pendingChunks, bytes] = [[all.subarray(-endBytes)], endBytes];
   }
-  yield Buffer.concat(held).subarray(0, -endBytes);
+  yield Buffer.concat(pendingChunks).subarray(0, -endBytes);
 }
 
 async function writeToDisk(path: string): Promise<void> {

@@ -1,6 +1,6 @@
 import { open, rename, writeFile } from 'node:fs/promises';
 
-interface Durably {
+interface DurableWriteOptions {
   readonly mode: number;
   /** If aborted in time, the file at the path stays unchanged. */
   readonly signal: AbortSignal;
@@ -14,7 +14,7 @@ interface Durably {
 export async function writeDurably(
   path: string,
   content: string | Buffer | AsyncIterable<Buffer>,
-  { mode, signal }: Durably,
+  { mode, signal }: DurableWriteOptions,
 ): Promise<void> {
   const temporary = `${path}.new`;
   const file = await open(temporary, 'w', mode);

@@ -16,11 +16,11 @@ export interface FirewallRecord {
   readonly scope: Scope;
   /** The ports stay open to the world, even if this server is a member. */
   readonly keepOpen: boolean;
-  /** That command never ran. So we only restrict our own ports, and open none in another firewall. */
+  /** `open-cluster-ports` never ran. So we only restrict our own ports, and open none in another firewall. */
   readonly isDefault?: true;
 }
 
-/** It is stored, because 1.6.0 keeps the rules current only if there is a record. */
+/** The default is stored, too, because 1.6.0 keeps the rules current only if there is a record. */
 export const defaultFirewallRecord: FirewallRecord = {
   scope: [],
   keepOpen: false,
@@ -41,7 +41,7 @@ interface WrittenRecord extends FirewallRecord {
   readonly call?: string;
 }
 
-/** With the id of the call that wrote it. A new id means that the ports were opened again. */
+/** The record, with the id of the call that wrote it. A new id means that the ports were opened again. */
 export async function readFirewallCall(files: Files) {
   const text = await files.read(recordFile);
   if (text === null) return { record: null, call: null };

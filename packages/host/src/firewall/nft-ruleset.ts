@@ -47,22 +47,24 @@ export function nftRuleset(
 /** Without TLS, GlusterFS gives the volume to every program on a node, of whichever user. */
 function onlyRoot(scope: Scope, ports: ServedPorts): readonly string[] {
   const targets = scope === 'world' ? [''] : ['oifname "lo" ', ...addressMatches(scope, 'daddr')];
-  const glusters = matches(serverPorts(ports).filter(({ use }) => use === 'GlusterFS'));
+  const glusterMatches = matches(serverPorts(ports).filter(({ use }) => use === 'GlusterFS'));
   return targets.flatMap((to) =>
-    glusters.map(({ match }) => `meta skuid != 0 ${to}${match} ${opening} reject with tcp reset`),
+    glusterMatches.map(
+      ({ match }) => `meta skuid != 0 ${to}${match} ${isSyn} reject with tcp reset`,
+    ),
   );
 }
 
-const opening = 'tcp flags & (fin | syn | rst | ack) == syn';
+const isSyn = 'tcp flags & (fin | syn | rst | ack) == syn';
 
 const rulesOf = (
   scope: Scope,
   open: readonly PortRange[],
-  between: readonly PortRange[],
+  internalPorts: readonly PortRange[],
 ): readonly string[] =>
   scope === 'world'
-    ? accept([...open, ...between])
-    : [...accept(open), ...peerRules(scope, between), ...drop(between)];
+    ? accept([...open, ...internalPorts])
+    : [...accept(open), ...peerRules(scope, internalPorts), ...drop(internalPorts)];
 
 /** The port for PROXY protocol, with a rule for each network: those of one set must not overlap. */
 function balancerRules(
@@ -99,7 +101,7 @@ const accept = (ports: readonly PortRange[], from = ''): readonly string[] =>
  */
 const drop = (ports: readonly PortRange[]): readonly string[] =>
   matches(ports).map(({ protocol, match }) =>
-    protocol === 'tcp' ? `${match} ${opening} drop` : `${match} drop`,
+    protocol === 'tcp' ? `${match} ${isSyn} drop` : `${match} drop`,
   );
 
 const matches = (ports: readonly PortRange[]) =>
@@ -122,5 +124,5 @@ export const worldPorts = ({ http, https, rrdp, rsync }: ServedPorts): readonly 
   [http, https, rrdp ?? [], rsync, agentPort].flat().map((first) => ({ protocol: 'tcp', first }));
 
 /** e.g. "24007-24008" */
-export const rangeText = ({ first, last }: PortRange, between = '-'): string =>
-  last === undefined ? String(first) : `${first}${between}${last}`;
+export const rangeText = ({ first, last }: PortRange, internalPorts = '-'): string =>
+  last === undefined ? String(first) : `${first}${internalPorts}${last}`;

@@ -35,8 +35,9 @@ export async function planClusterPorts(
 ): Promise<FirewallPlan> {
   const ruleset = nftRuleset(scope, request.ports, request.networks, request.former);
   if (request.isOwnTableOnly) return { ruleset, commands: [], closed: [] };
-  const commands = await commandsHere(scope, request);
-  const closed = commands.length > 0 ? [] : await stillClosed(await closedHere(), scope, request);
+  const commands = await frontEndCommands(scope, request);
+  const closed =
+    commands.length > 0 ? [] : await stillClosed(await findClosingChains(), scope, request);
   return { ruleset, commands, closed };
 }
 
@@ -56,7 +57,7 @@ export async function applyClusterPorts({ ruleset, commands }: FirewallPlan): Pr
   for (const command of commands) await runCommand(command);
 }
 
-async function commandsHere(scope: Scope, request: FirewallRequest): Promise<readonly Argv[]> {
+async function frontEndCommands(scope: Scope, request: FirewallRequest): Promise<readonly Argv[]> {
   const ufw = await orWhenMissing('', readFile('/etc/ufw/ufw.conf', 'utf8'));
   if (ufwEnabled(ufw)) return ufwCommands(scope, request);
   // Without systemd, firewalld does not run either.
@@ -64,7 +65,7 @@ async function commandsHere(scope: Scope, request: FirewallRequest): Promise<rea
   return hasFirewalld ? firewalldCommands(scope, request) : [];
 }
 
-async function closedHere(): Promise<readonly string[]> {
+async function findClosingChains(): Promise<readonly string[]> {
   try {
     return closingChains((await runCommand(['nft', '--json', 'list', 'chains'])).stdout);
   } catch (cause) {
@@ -78,8 +79,8 @@ async function closedHere(): Promise<readonly string[]> {
 /** Leaves out the chains in which the operator has opened all ports. */
 async function stillClosed(titles: readonly string[], scope: Scope, { ports }: FirewallRequest) {
   const firewalls = titles.length === 0 ? null : await readForeignFirewalls().catch(() => null);
-  const opened = firewalls === null ? [] : chainsThatAdmit(firewalls, scope, ports);
-  return titles.filter((title) => !opened.includes(title));
+  const admittingChains = firewalls === null ? [] : chainsThatAdmit(firewalls, scope, ports);
+  return titles.filter((title) => !admittingChains.includes(title));
 }
 
 export function chainsThatAdmit(
@@ -113,13 +114,13 @@ function changes(
   { ports, gone, former = [] }: FirewallRequest,
   { add, remove }: { readonly add: Change; readonly remove: Change },
 ): readonly Argv[] {
-  const between = serverPorts(ports);
+  const internalPorts = serverPorts(ports);
   const forPeers = (change: Change, peers: readonly Ip[]) =>
-    peers.flatMap((peer) => between.map((port) => change(port, peer)));
+    peers.flatMap((peer) => internalPorts.map((port) => change(port, peer)));
   const forServers =
     scope === 'world'
-      ? between.map((port) => add(port))
-      : [...forPeers(add, scope), ...between.map((port) => remove(port))];
+      ? internalPorts.map((port) => add(port))
+      : [...forPeers(add, scope), ...internalPorts.map((port) => remove(port))];
   return [
     ...worldPorts(ports).map((port) => add(port)),
     ...forServers,
@@ -166,8 +167,10 @@ export function closingChains(json: string): readonly string[] {
   const { nftables }: { nftables: { chain?: Record<string, string> }[] } = JSON.parse(json);
   return nftables
     .flatMap(({ chain }) => (chain === undefined ? [] : [chain]))
-    .filter(({ hook, policy, table }) => hook === 'input' && policy === 'drop' && table !== ours)
+    .filter(
+      ({ hook, policy, table }) => hook === 'input' && policy === 'drop' && table !== ownTable,
+    )
     .map(({ family, table, name }) => `${family} ${table} ${name}`);
 }
 
-const ours = 'krillmanager';
+const ownTable = 'krillmanager';

@@ -1,6 +1,7 @@
 /*
- * A table of nftables that `flush ruleset` does not remove. The kernel lets only the process that made a
- * table with the flag "owner" change it, and removes it when that process exits. So an idle `nft` holds it.
+ * A table of nftables that `flush ruleset` does not remove. The kernel lets only the process that made
+ * a table with the flag "owner" change it, and removes it when that process exits. So an idle `nft`
+ * process is kept running as its owner.
  */
 import { once } from 'node:events';
 import { type Argv, describeExit, startProgram } from '../programs/start-program.ts';

@@ -31,7 +31,7 @@ const run = async (program: string, argv: readonly string[]) => {
     all: true,
     reject: false,
   });
-  return { exitCode, said: all };
+  return { exitCode, outputTail: all };
 };
 
 describe("ufw's own dry run takes every command", () => {
@@ -54,7 +54,7 @@ describe("ufw's own dry run takes every command", () => {
   testIfRoot('and refuses one that is wrong', async () => {
     expect(await dryRun(['allow', 'proto', 'tcp', 'from', 'nobody'])).toMatchObject({
       exitCode: 1,
-      said: expect.stringContaining('Bad source address'),
+      outputTail: expect.stringContaining('Bad source address'),
     });
   });
 });
@@ -79,7 +79,7 @@ describe('firewalld takes every change, once and again', () => {
         const done = await offline(...alike);
         expect({ alike, ...done }).toMatchObject({ alike, exitCode: 0 });
       }
-      return (await offline('--list-all')).said;
+      return (await offline('--list-all')).outputTail;
     };
     expect(await apply(changes('world'))).toMatch(/ports: .*24007-24008\/tcp/);
     await apply(changes(peers));

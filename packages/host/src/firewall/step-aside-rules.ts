@@ -13,7 +13,7 @@ export const admitClientsRules = deletionRules(table);
  * which a CDN would reuse for an hour. The agent has to renew it.
  */
 export function refuseClientsRules(nodes: readonly Ip[], served: ServedPorts): string {
-  // That one has no content, but ACME's challenges, for which no other address is tried.
+  // The HTTP port stays open. It serves only ACME challenges, for which a validator tries no other address.
   const { http: _http, ...refusedPorts } = served;
   const ports = [...new Set(Object.values(refusedPorts))];
   const exemptions = nodes.map(

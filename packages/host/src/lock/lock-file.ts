@@ -54,7 +54,7 @@ export const lockFile = (path: string, holder: LockHolder): NamedLock => ({
     await mkdir(dirname(path), { recursive: true, mode: 0o755 });
     const file = await open(path, 'a+', 0o644);
     try {
-      return (await locked(file)) ? await hold(file, holder) : await giveUp(file);
+      return (await tryFlock(file)) ? await hold(file, holder) : await giveUp(file);
     } catch (error) {
       await file.close();
       throw error;
@@ -64,9 +64,9 @@ export const lockFile = (path: string, holder: LockHolder): NamedLock => ({
 
 /**
  * Node has no flock(2). The lock belongs to the open file, which the flock program shares as its
- * standard input. So the lock stays after that program has ended.
+ * standard input. So the lock stays after that program has exited.
  */
-async function locked({ fd }: FileHandle): Promise<boolean> {
+async function tryFlock({ fd }: FileHandle): Promise<boolean> {
   const argv = ['flock', '--exclusive', '--nonblock', '0'] as const;
   const options = { stdin: fd, accept: [heldByAnother], timeoutMs: answerTimeoutMs };
   return (await runCommand(argv, options)).exitCode === 0;
@@ -85,9 +85,9 @@ async function hold(file: FileHandle, holder: LockHolder): Promise<LockAttempt> 
 }
 
 async function giveUp(file: FileHandle): Promise<LockAttempt> {
-  const signed = await readFromStart(file);
+  const record = await readFromStart(file);
   await file.close();
-  return { held: false, holder: signed.endsWith('\n') ? (JSON.parse(signed) as LockHolder) : null };
+  return { held: false, holder: record.endsWith('\n') ? (JSON.parse(record) as LockHolder) : null };
 }
 
 async function readFromStart(file: FileHandle): Promise<string> {

@@ -1,19 +1,19 @@
-// Invariant: a remote passes only if each way through it has a crypt remote that encrypts, has the
+// Invariant: a remote passes only if each route through it has a crypt remote that encrypts, has the
 // operator's `allow_cleartext = true`, or ends on this server. What is not recognised does not pass.
 import { isOwnDisk } from './find-mount.ts';
 import { type Options, parseRemote, readSections, type Sections } from './rclone-config.ts';
 
-/** A way on which a file would leave this server unencrypted. */
+/** A route on which a file would leave this server unencrypted. */
 export interface Cleartext {
   readonly why: string;
-  /** The innermost section of rclone.conf on that way. */
+  /** The innermost section of rclone.conf on that route. */
   readonly store: string;
   /** A name for a new crypt remote, which rclone.conf does not have yet. */
   readonly freeName: string;
 }
 
 /** What the outer remotes have shown. */
-interface Way {
+interface OuterRemotes {
   readonly depth: number;
   readonly store: string;
   readonly isOffSite: boolean;
@@ -22,9 +22,9 @@ interface Way {
 }
 
 /**
- * It sends nothing to the store.
+ * Sends nothing to the store.
  * @param known rclone.conf, if the caller has just read it
- * @throws UserError if rclone is missing, or does not know a remote on the way
+ * @throws UserError if rclone is missing, or does not know a remote on the route
  */
 export async function findCleartext(remote: string, known?: Sections): Promise<Cleartext | null> {
   const sections = known ?? (await readSections());
@@ -40,7 +40,7 @@ export async function findCleartext(remote: string, known?: Sections): Promise<C
 async function follow(
   remote: string,
   sections: Sections,
-  outer: Way,
+  outer: OuterRemotes,
 ): Promise<Omit<Cleartext, 'freeName'> | null> {
   const { name, path, options, targets } = parseRemote(remote, sections, outer.depth);
   const { type } = options;
@@ -50,8 +50,8 @@ async function follow(
   if (type === 'crypt' && flaw === null) return null;
   const isOffSite = outer.isOffSite || options['off_site'] === 'true';
   if (targets.length > 0) {
-    const way = { depth: outer.depth + 1, store, isOffSite, flaw };
-    const found = await Promise.all(targets.map((target) => follow(target, sections, way)));
+    const wrappers = { depth: outer.depth + 1, store, isOffSite, flaw };
+    const found = await Promise.all(targets.map((target) => follow(target, sections, wrappers)));
     return found.find((each) => each !== null) ?? null;
   }
   // A store at localhost does not count as this server, because it may be a tunnel.

@@ -22,7 +22,7 @@ interface Remote {
   readonly targets: readonly string[];
 }
 
-const deepest = 20;
+const maxDepth = 20;
 
 /**
  * @param depth how many remotes lead here
@@ -31,15 +31,15 @@ const deepest = 20;
 export function parseRemote(remote: string, sections: Sections, depth: number): Remote {
   const { name, parameters = '', path = remote } = remoteForm.exec(remote)?.groups ?? {};
   if (name === undefined) return { name: null, path, options: { type: 'local' }, targets: [] };
-  if (depth > deepest)
+  if (depth > maxDepth)
     throw new UserError(`the remote "${name}" wraps itself`, { hint: 'correct rclone.conf' });
   const hasSection = !name.startsWith(':');
   const section = hasSection ? sections[name] : { type: name.slice(1) };
-  const given = [...parameters.matchAll(parameter)].map(([, key, value = 'true']) => [
+  const inlineOptions = [...parameters.matchAll(parameter)].map(([, key, value = 'true']) => [
     key,
     unquote(value),
   ]);
-  const overrides = { ...variablesOf(`CONFIG_${name}`), ...Object.fromEntries(given) };
+  const overrides = { ...variablesOf(`CONFIG_${name}`), ...Object.fromEntries(inlineOptions) };
   const { type } = { ...section, ...overrides } as Options;
   if (type === undefined)
     throw new UserError(`rclone has no remote "${name}" on this node`, {

@@ -23,7 +23,7 @@ interface Surroundings {
 }
 
 /**
- * It sends nothing to the store.
+ * Sends nothing to the store.
  * @param nodes from {@link allAddressesOf}
  * @param known rclone.conf, if the caller has just read it
  * @throws UserError if rclone is missing, or does not know a remote on the way
@@ -36,31 +36,32 @@ export async function locateRemote(
   return follow(remote, { sections: known ?? (await readSections()), nodes, depth: 0 });
 }
 
-async function follow(remote: string, around: Surroundings): Promise<RemoteLocation> {
-  const { path, options, targets } = parseRemote(remote, around.sections, around.depth);
-  const inner = { ...around, depth: around.depth + 1 };
-  const found = await Promise.all(targets.map((target) => follow(target, inner)));
-  const hasCrypt = options['type'] === 'crypt' || found.some((each) => each.hasCrypt);
+async function follow(remote: string, context: Surroundings): Promise<RemoteLocation> {
+  const { path, options, targets } = parseRemote(remote, context.sections, context.depth);
+  const inner = { ...context, depth: context.depth + 1 };
+  const targetLocations = await Promise.all(targets.map((target) => follow(target, inner)));
+  const hasCrypt = options['type'] === 'crypt' || targetLocations.some((each) => each.hasCrypt);
   // The operator knows more: a tunnel on this server, or a file system that is not listed below.
   if (options['off_site'] === 'true') return { whyHere: null, hasCrypt };
-  if (found.length === 0) return { whyHere: await whyStoreIsHere(options, path, inner), hasCrypt };
-  const reasons = found.flatMap(({ whyHere }) => whyHere ?? []);
-  const isMirrored = options['create_policy'] === 'all' && reasons.length < found.length;
+  if (targetLocations.length === 0)
+    return { whyHere: await whyStoreIsHere(options, path, inner), hasCrypt };
+  const reasons = targetLocations.flatMap(({ whyHere }) => whyHere ?? []);
+  const isMirrored = options['create_policy'] === 'all' && reasons.length < targetLocations.length;
   return { whyHere: isMirrored ? null : (reasons[0] ?? null), hasCrypt };
 }
 
 async function whyStoreIsHere(
   { type, endpoint, url, host }: Options,
   path: string,
-  around: Surroundings,
+  context: Surroundings,
 ): Promise<string | null> {
-  const { nodes, sections } = around;
+  const { nodes, sections } = context;
   if (type === 'memory') return 'a remote of type memory stores nothing';
   if (type !== 'local') return whyServerIsHere(endpoint || url || host || '', nodes);
   const { fstype, source, options } = await mountBelow(path);
   // The source of "rclone mount" is a remote. It may be one of another configuration than root's.
   if (fstype === 'fuse.rclone')
-    return (await follow(source, around).catch(() => null))?.whyHere ?? null;
+    return (await follow(source, context).catch(() => null))?.whyHere ?? null;
   if (networkFileSystems.test(fstype) || source.includes('://'))
     return source.includes(':') || source.startsWith('//') ? whyServerIsHere(source, nodes) : null;
   // A block device over the network, such as iSCSI.

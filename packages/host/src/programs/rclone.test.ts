@@ -1,15 +1,15 @@
 import { expect, test } from '@jest/globals';
-import { below, lastWords } from './rclone.ts';
+import { below, lastErrorLine } from './rclone.ts';
 
 test('an error has the last words of rclone, without secrets of a URL', () => {
   const output = `ERROR : a: Failed to copy: x
 Failed to copy: RequestError: send request failed
 caused by: Put "https://me:secret@s3.example.net/b/a.tgz?X-Amz-Signature=secret": no such host
 `;
-  expect(lastWords(output)).toBe(
+  expect(lastErrorLine(output)).toBe(
     'Failed to copy: RequestError: send request failed caused by: Put "https://s3.example.net/b/a.tgz": no such host',
   );
-  expect(lastWords('Error: unknown flag\n')).toBe('Error: unknown flag');
+  expect(lastErrorLine('Error: unknown flag\n')).toBe('Error: unknown flag');
 });
 
 test.each([

@@ -1,7 +1,7 @@
 import { hourMs, type ProxySettings, proxyEnvironment, UserError } from '@krillmanager/core';
 import { runCommand } from '../run.ts';
 
-/** rclone itself ends much earlier if the other side does not answer. */
+/** rclone itself gives up much earlier if the other side does not answer. */
 const timeoutMs = 6 * hourMs;
 
 /** The shell's exit code for a missing program. */
@@ -10,7 +10,7 @@ const notFound = 127;
 const noDirectory = 3;
 
 /** The callers try again later, so a failure is reported soon. */
-const usual = [
+const defaultFlags = [
   '--log-format=',
   '--retries=1',
   '--low-level-retries=3',
@@ -52,8 +52,8 @@ async function runRclone(
     encoding: isBinary ? 'latin1' : 'utf8',
   } as const;
   const start = ['sh', '-c', `${isSecret ? 'umask 077; ' : ''}exec rclone "$@"`, 'sh'] as const;
-  const run = (...more: readonly string[]) =>
-    runCommand([...start, ...usual, ...more, ...argv], options);
+  const run = (...extraFlags: readonly string[]) =>
+    runCommand([...start, ...defaultFlags, ...extraFlags, ...argv], options);
   // rclone makes an S3 bucket before it writes, and a key for one bucket may not do that.
   const first = await run('--s3-no-check-bucket');
   let result = first.stderr.includes('NoSuchBucket') ? await run() : first;
@@ -65,7 +65,7 @@ async function runRclone(
   if (exitCode === 0 || (mayBeMissing && exitCode === noDirectory)) return result;
   if (exitCode === notFound)
     throw new UserError('rclone is missing', { hint: 'run "apt-get install rclone" on this node' });
-  throw new UserError(`rclone: ${lastWords(stderr)}`);
+  throw new UserError(`rclone: ${lastErrorLine(stderr)}`);
 }
 
 /** Whether a remote of type `crypt` has directories that were written with another password. */
@@ -77,7 +77,7 @@ export async function hasOtherPassword(remote: string, options: RcloneOptions): 
 }
 
 /** In one line, without what may be a secret in a URL: its user and its query. */
-export function lastWords(stderr: string): string {
+export function lastErrorLine(stderr: string): string {
   const lines = stderr.trim().split('\n');
   const last = lines.findLastIndex((line) => /^(?:NOTICE: |CRITICAL: )?Failed to /.test(line));
   return lines

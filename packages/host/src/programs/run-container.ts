@@ -23,7 +23,7 @@ export async function runContainer(
     },
     stderr: note,
   });
-  return { code, stdout: Buffer.concat(output), said: printed };
+  return { code, stdout: Buffer.concat(output), outputTail: printed };
 }
 
 const maxOutputChars = 100_000;

@@ -28,17 +28,17 @@ export async function runTar(
 ): Promise<string> {
   const tar = streamProgram(['tar', ...argv], { cwd: '/' });
   trackChild(tar.nodeChildProcess);
-  const given = input === undefined ? tar.stdin.end() : pipeline(input, tar.stdin);
-  const unsent = Promise.resolve(given).then(
+  const inputSent = input === undefined ? tar.stdin.end() : pipeline(input, tar.stdin);
+  const inputFailure = Promise.resolve(inputSent).then(
     () => null,
     (error: Error) => error,
   );
-  const running = Promise.all([text(tar.stderr), tar, unsent, take(tar.stdout)]);
+  const running = Promise.all([text(tar.stderr), tar, inputFailure, take(tar.stdout)]);
   const result = await (timeoutMs === undefined ? running : within(timeoutMs, running));
   if (result === null) throw abandon(['tar'], Number(timeoutMs), tar);
-  const [printed, exit, inputError] = result;
+  const [stderr, exit, inputError] = result;
   if (![0, ...accept].includes(exit.exitCode ?? -1))
-    throw new UserError(`tar: ${printed.trim() || describeExit(exit)}`);
+    throw new UserError(`tar: ${stderr.trim() || describeExit(exit)}`);
   if (inputError !== null) throw inputError;
-  return printed;
+  return stderr;
 }

@@ -5,7 +5,7 @@ import { hostFiles } from '../files/host-files.ts';
 import { orWhenMissing } from '../files/read-text.ts';
 
 /** Where the Debian package has its release. */
-const packaged = '/usr/lib/krillmanager';
+const packageDirectory = '/usr/lib/krillmanager';
 
 const packageSchema = recordOf(() => ({ release: field.text }));
 
@@ -13,7 +13,7 @@ const packageSchema = recordOf(() => ({ release: field.text }));
 export async function installationOf(
   release: string,
   releases: string = paths.releases,
-  ofPackage: string = packaged,
+  debRoot: string = packageDirectory,
 ): Promise<Installation> {
   const others = (await orWhenMissing([], readdir(releases, { withFileTypes: true })))
     .filter((entry) => entry.isDirectory() && !entry.name.startsWith('.') && entry.name !== release)
@@ -26,6 +26,6 @@ export async function installationOf(
     if (directory !== null) times.set(name, directory.mtimeMs);
   }
   const [previous = null] = [...times].toSorted((a, b) => b[1] - a[1]).map(([name]) => name);
-  const found = await loadRecord(hostFiles(), join(ofPackage, 'release.json'), packageSchema);
-  return { by: found?.release === release ? 'package' : 'archive', previous };
+  const deb = await loadRecord(hostFiles(), join(debRoot, 'release.json'), packageSchema);
+  return { by: deb?.release === release ? 'package' : 'archive', previous };
 }

@@ -12,7 +12,7 @@ export async function unlessAborted<T>(signal: AbortSignal, work: Promise<T>): P
   return Promise.race([work, aborted]).finally(() => signal.removeEventListener('abort', abort));
 }
 
-/** Aborts after this many milliseconds, with this reason. It does not keep the process alive. */
+/** Aborts after this many milliseconds, with this reason. The timer does not keep the process alive. */
 export function abortAfter(ms: number, because: string): AbortSignal {
   const controller = new AbortController();
   setTimeout(() => controller.abort(new Error(because)), ms).unref();

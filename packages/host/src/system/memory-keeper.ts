@@ -20,11 +20,11 @@ const minGrowthBytes = 4 * mebibyte;
 export function keepMemorySmall(everyMs = minuteMs, minGrowth = minGrowthBytes): () => void {
   setFlagsFromString('--expose-gc');
   const collect = runInNewContext('gc') as Collect;
-  let left = 0;
+  let rssAfterCollection = 0;
   const timer = setInterval(() => {
-    if (process.memoryUsage.rss() - left < minGrowth) return;
+    if (process.memoryUsage.rss() - rssAfterCollection < minGrowth) return;
     collect({ type: 'major', execution: 'sync', flavor: 'last-resort' });
-    left = process.memoryUsage.rss();
+    rssAfterCollection = process.memoryUsage.rss();
   }, everyMs);
   timer.unref();
   return () => clearInterval(timer);

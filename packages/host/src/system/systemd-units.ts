@@ -16,8 +16,8 @@ const notActive = [1, 2, 3, 4];
 export function systemdUnits(): Units {
   const run = async (...words: readonly string[]): Promise<void> =>
     void (await runCommand(systemctl(...words), { timeoutMs: unitTimeoutMs }));
-  const change = async (how: 'enable' | 'disable', unit: string): Promise<void> => {
-    await run(how, '--now', unit);
+  const change = async (verb: 'enable' | 'disable', unit: string): Promise<void> => {
+    await run(verb, '--now', unit);
     // systemctl does not write its links to the disk.
     await syncFileSystem('/etc/systemd/system');
   };
@@ -84,12 +84,12 @@ export function rememberedSince(unit: string, machine = thisMachine): () => Prom
   const { links, activeSinceMicros, monotonicMicros, nowMs } = machine;
   const inMs = (micros: number): number =>
     micros === 0 ? 0 : Math.round(nowMs() - (monotonicMicros() - micros) / 1000);
-  let known: { readonly start: string; readonly micros: number } | null = null;
+  let cached: { readonly start: string; readonly micros: number } | null = null;
   return async () => {
     const start = await readlink(`${links}/invocation:${unit}`).catch(() => null);
-    if (start !== null && start === known?.start) return inMs(known.micros);
+    if (start !== null && start === cached?.start) return inMs(cached.micros);
     const micros = await activeSinceMicros(unit);
-    known = start === null || micros === 0 ? null : { start, micros };
+    cached = start === null || micros === 0 ? null : { start, micros };
     return inMs(micros);
   };
 }

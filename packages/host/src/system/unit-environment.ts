@@ -3,10 +3,11 @@ import { runCommand } from '../run.ts';
 import { systemPath } from './system-path.ts';
 
 /** systemd gives a unit no home directory, and many programs look for their settings there. */
-const usual = { PATH: systemPath, HOME: '/root' };
+const defaults = { PATH: systemPath, HOME: '/root' };
 
 /** By these, another program would speak to systemd in the unit's name. */
-const ofSystemd = /^(NOTIFY_SOCKET|WATCHDOG_\w+|JOURNAL_STREAM|INVOCATION_ID|SYSTEMD_EXEC_PID)$/;
+const systemdVariables =
+  /^(NOTIFY_SOCKET|WATCHDOG_\w+|JOURNAL_STREAM|INVOCATION_ID|SYSTEMD_EXEC_PID)$/;
 
 /** The variables of a running unit, with those of the operator's drop-in files. */
 export async function unitEnvironment(unit: string): Promise<Readonly<Record<string, string>>> {
@@ -15,6 +16,6 @@ export async function unitEnvironment(unit: string): Promise<Readonly<Record<str
     .catch(() => '');
   const variables = [...text.matchAll(/([^=\0]+)=([^\0]*)/g)]
     .map(([, name = '', value = '']) => [name, value] as const)
-    .filter(([name]) => !ofSystemd.test(name));
-  return { ...usual, ...Object.fromEntries(variables) };
+    .filter(([name]) => !systemdVariables.test(name));
+  return { ...defaults, ...Object.fromEntries(variables) };
 }

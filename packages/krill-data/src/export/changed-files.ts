@@ -1,7 +1,7 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { orWhenMissing } from '@krillmanager/host';
-import { isWrittenOnce, madeAgain } from '../layout.ts';
+import { isWrittenOnce, recreatedDirectories } from '../layout.ts';
 
 /** A file system may give the same time to changes that follow each other this quickly. */
 const sameTimeMs = 1000;
@@ -29,22 +29,24 @@ export function changedFiles(
   data: string,
   skipped: ReadonlySet<string> = new Set(),
 ): () => Promise<Scan> {
-  let seen: ReadonlyMap<string, Directory> = new Map();
+  let previousScan: ReadonlyMap<string, Directory> = new Map();
   return async () => {
-    const now = new Map<string, Directory>();
+    const currentScan = new Map<string, Directory>();
     const visit = async (path: string): Promise<void> => {
-      const found = await scanDirectory(data, path, seen.get(path), skipped);
-      if (found === null) return;
-      now.set(path, found);
-      await Promise.all(found.directories.map(visit));
+      const directory = await scanDirectory(data, path, previousScan.get(path), skipped);
+      if (directory === null) return;
+      currentScan.set(path, directory);
+      await Promise.all(directory.directories.map(visit));
     };
     await visit('');
-    const before = new Map([...seen.values()].flatMap(({ files }) => [...files]));
-    const after = [...now.values()].flatMap(({ files }) => [...files]);
-    seen = now;
+    const previous = new Map([...previousScan.values()].flatMap(({ files }) => [...files]));
+    const currentFiles = [...currentScan.values()].flatMap(({ files }) => [...files]);
+    previousScan = currentScan;
     return {
-      files: after.map(([path]) => path),
-      changed: after.filter(([path, mark]) => before.get(path) !== mark).map(([path]) => path),
+      files: currentFiles.map(([path]) => path),
+      changed: currentFiles
+        .filter(([path, mark]) => previous.get(path) !== mark)
+        .map(([path]) => path),
     };
   };
 }
@@ -52,35 +54,39 @@ export function changedFiles(
 async function scanDirectory(
   data: string,
   path: string,
-  before: Directory | undefined,
+  previous: Directory | undefined,
   skipped: ReadonlySet<string>,
 ): Promise<Directory | null> {
-  const itself = await markOf(join(data, path));
-  if (itself === null) return null;
-  if (before?.changed === itself.mark) return before;
+  const directoryStamp = await stampOf(join(data, path));
+  if (directoryStamp === null) return null;
+  if (previous?.changed === directoryStamp.mark) return previous;
   const entries = await orWhenMissing([], readdir(join(data, path), { withFileTypes: true }));
-  const wanted = entries.filter(({ name }) => path !== '' || !madeAgain.includes(name));
+  const stateEntries = entries.filter(
+    ({ name }) => path !== '' || !recreatedDirectories.includes(name),
+  );
   const files = await Promise.all(
-    wanted
+    stateEntries
       .filter((entry) => entry.isFile() && !skipped.has(`${path}/${entry.name}`))
       .map(async ({ name }) => {
         const file = join(path, name);
         if (isWrittenOnce(name)) return [[file, '']] as const;
-        const found = await markOf(join(data, file));
-        return found === null ? [] : ([[file, found.mark]] as const);
+        const stamp = await stampOf(join(data, file));
+        return stamp === null ? [] : ([[file, stamp.mark]] as const);
       }),
   );
   return {
     // An entry may change in the same moment after this scan. Then the next scan reads it again.
-    changed: Date.now() - itself.changedMs > sameTimeMs ? itself.mark : '',
-    directories: wanted.filter((entry) => entry.isDirectory()).map(({ name }) => join(path, name)),
+    changed: Date.now() - directoryStamp.changedMs > sameTimeMs ? directoryStamp.mark : '',
+    directories: stateEntries
+      .filter((entry) => entry.isDirectory())
+      .map(({ name }) => join(path, name)),
     files: new Map(files.flat()),
   };
 }
 
-async function markOf(path: string) {
-  const found = await orWhenMissing(null, stat(path, { bigint: true }));
-  if (found === null) return null;
-  const { ino, size, mtimeNs, ctimeNs, ctimeMs } = found;
+async function stampOf(path: string) {
+  const stats = await orWhenMissing(null, stat(path, { bigint: true }));
+  if (stats === null) return null;
+  const { ino, size, mtimeNs, ctimeNs, ctimeMs } = stats;
   return { mark: [ino, size, mtimeNs, ctimeNs].join(' '), changedMs: Number(ctimeMs) };
 }

@@ -13,17 +13,17 @@ export const exportList = 'copy.json';
 export interface ExportList {
   /** Paths below Krill's data directory. Other files of the export were removed meanwhile. */
   readonly files: readonly string[];
-  /** How long Krill stood still. */
+  /** How long Krill was frozen. */
   readonly stoodStillMs: number;
 }
 
-/** Krill stands still until `release`, which returns false if it went on earlier. */
+/** Freezes Krill until `release`, which returns false if Krill was resumed earlier. */
 export type Freeze = () => Promise<{ readonly release: () => boolean }>;
 
 /**
  * Writes an export of Krill's data, as of one moment: tar archives, one after the other. A later file
- * replaces an earlier one. Krill works while most of its files are read. It stands still only while
- * the last changes are read.
+ * replaces an earlier one. Krill works while most of its files are read. It is frozen only while the
+ * last changes are read.
  */
 export async function writeExport(data: string, freeze: Freeze, to: Writable): Promise<ExportList> {
   const { scan, send } = changesOf(data, to);
@@ -41,11 +41,11 @@ function changesOf(data: string, to: Writable, skipped?: ReadonlySet<string>) {
   let unread: ReadonlySet<string> = new Set();
   const scan: typeof findChanged = async () => {
     const { files, changed } = await findChanged();
-    const again = files.filter((file) => unread.has(file));
-    return { files, changed: [...new Set([...changed, ...again])] };
+    const retries = files.filter((file) => unread.has(file));
+    return { files, changed: [...new Set([...changed, ...retries])] };
   };
   const send = async (files: readonly string[]): Promise<void> => {
-    unread = await archive(data, files, (tar) => pipeline(tar, to, { end: false }), krillWorks);
+    unread = await archive(data, files, (tar) => pipeline(tar, to, { end: false }), whileKrillRuns);
   };
   return { scan, send };
 }
@@ -53,20 +53,20 @@ function changesOf(data: string, to: Writable, skipped?: ReadonlySet<string>) {
 const maxChecks = 100;
 
 /**
- * The same export from a local disk, where a scan is quick. Krill does not stand still. If two scans
- * find the same, nothing has changed between them. The stream fails if Krill never rests that long.
+ * The same export from a local disk, where a scan is quick. Krill is not frozen. If two scans find the
+ * same, nothing has changed between them. The stream fails if Krill is never idle that long.
  * @param skipped files that the reader has already
  */
 export function exportAtQuietMoment(data: string, skipped?: ReadonlySet<string>): Readable {
   const to = new PassThrough();
   const { scan, send } = changesOf(data, to, skipped);
   const write = async (): Promise<void> => {
-    let before = -1;
+    let previousCount = -1;
     for (let polls = 0; polls < maxChecks; polls += 1) {
       const { files, changed } = await scan();
-      if (changed.length === 0 && files.length === before)
+      if (changed.length === 0 && files.length === previousCount)
         return writeList({ files, stoodStillMs: 0 }, to);
-      before = files.length;
+      previousCount = files.length;
       if (changed.length > 0) await send(changed);
     }
     throw new Error("Krill's data changes all the time");
@@ -80,7 +80,7 @@ export function exportAtQuietMoment(data: string, skipped?: ReadonlySet<string>)
   return to;
 }
 
-/** They are kept in memory, because a slow reader must not keep Krill waiting. */
+/** The last changes are kept in memory, because a slow reader must not keep Krill waiting. */
 async function readLastChanges(
   data: string,
   scan: ReturnType<typeof changedFiles>,
@@ -118,20 +118,20 @@ async function writeList(list: ExportList, to: Writable): Promise<void> {
 }
 
 /** Krill may remove or replace a file between a scan and its reading. */
-const krillWorks = { options: ['--ignore-failed-read'], accept: [1] };
+const whileKrillRuns = { options: ['--ignore-failed-read'], accept: [1] };
 
 /** @returns the files about which tar has warned */
 async function archive(
   directory: string,
   names: readonly string[],
   take: (tar: Readable) => Promise<void>,
-  { options, accept }: typeof krillWorks = { options: [], accept: [] },
+  { options, accept }: typeof whileKrillRuns = { options: [], accept: [] },
 ): Promise<ReadonlySet<string>> {
-  const listed = ['--quoting-style=literal', '--null', '--verbatim-files-from', '--files-from=-'];
+  const viaStdin = ['--quoting-style=literal', '--null', '--verbatim-files-from', '--files-from=-'];
   const input = Readable.from([names.map((name) => `${name}\0`).join('')]);
   // A new file may get the inode of one that tar has read. tar would store it as a link to that one.
   const create = ['--create', '--hard-dereference'];
-  const argv = [...create, `--directory=${directory}`, ...options, ...listed];
+  const argv = [...create, `--directory=${directory}`, ...options, ...viaStdin];
   const output = await runTar(argv, { input, take, accept });
   return new Set(output.match(/(?<=^tar: ).+?(?=: )/gm));
 }

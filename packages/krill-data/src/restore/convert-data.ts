@@ -16,22 +16,22 @@ import { orWhenMissing, removeLinks, runContainer } from '@krillmanager/host';
 import { layout } from '../layout.ts';
 import { byVersion } from '../version.ts';
 
-interface Upgrading {
+interface ConversionContext {
   readonly release: Release;
   readonly settings: ClusterSettings;
   readonly containers: Pick<Containers, 'runOnce'>;
 }
 
 /**
- * Lets this release's Krill convert data of an earlier version, as it does at its start. That
- * happens on this server's disk, so a failure changes nothing else.
+ * Lets this release's Krill convert data of an earlier version, as it does at its start. That happens
+ * on this server's disk, so a failure changes nothing else.
  * @param work gets Krill's configuration
- * @throws UserError with Krill's own words if it cannot read the data
+ * @throws UserError with Krill's own message if it cannot read the data
  */
 export async function convertData(
   { data, krillVersion }: { readonly data: string; readonly krillVersion: string | null },
   work: string,
-  { release, settings, containers }: Upgrading,
+  { release, settings, containers }: ConversionContext,
 ): Promise<void> {
   if (krillVersion === release.krillVersion) return;
   if (krillVersion !== null && byVersion(krillVersion, release.krillVersion) > 0) {
@@ -44,13 +44,13 @@ export async function convertData(
   const configuration = join(work, 'krill.conf');
   await writeFile(configuration, krillConf(settings), { mode: 0o600 });
   const spec = upgradeSpec(release, settings, { data, configuration });
-  const { code, said } = await runContainer(containers, spec);
+  const { code, outputTail } = await runContainer(containers, spec);
   // That Krill has read a stranger's data, and root edits the result.
   await removeLinks(data);
   if (code === 0) return;
   const from = krillVersion === null ? '' : ` ${krillVersion}`;
   throw new UserError(
-    `Krill ${release.krillVersion} cannot take over the data of Krill${from}: ${reasonIn(said)}`,
+    `Krill ${release.krillVersion} cannot take over the data of Krill${from}: ${reasonIn(outputTail)}`,
     { hint: 'nothing was changed; the old Krill can go on with its data' },
   );
 }
@@ -65,9 +65,9 @@ async function keepFromMappingKeys(signers: string): Promise<void> {
   await writeFile(join(signers, 'version'), '"0.9.0"');
 }
 
-const inside = '/etc/krill.conf';
+const confPath = '/etc/krill.conf';
 
-/** Krill needs a token, but it ends before it listens. */
+/** Krill needs a token, but it exits before it listens. */
 const krillConf = ({ domains }: ClusterSettings): string => `
 data_dir = "/var/krill/data/"
 log_type = "stderr"
@@ -90,12 +90,12 @@ const upgradeSpec = (
 ): ContainerSpec => ({
   name: `krill-upgrade-${process.pid}`,
   image: release.images.krill,
-  argv: ['krill', '--config', inside],
+  argv: ['krill', '--config', confPath],
   env: { HOME: '/tmp', KRILL_UPGRADE_ONLY: '1' },
   // The unpacked files belong to root.
   user: '0:0',
   capabilities: [],
-  mounts: [writable(data, '/var/krill/data'), readable(configuration, inside), tmpfs('/tmp')],
+  mounts: [writable(data, '/var/krill/data'), readable(configuration, confPath), tmpfs('/tmp')],
   memoryBytes: settings.limits.krillMiB * mebibyte,
   pids: limits.krillPids,
   nofile: limits.nofile,
@@ -105,11 +105,11 @@ const upgradeSpec = (
   health: null,
 });
 
-const usualBeginning =
+const genericPrefix =
   /^(?:Krill failed to start: |Upgrade data migration failed with error: |Upgrade preparation failed because of: )+/;
 
 /** The last error in Krill's log, without what is said about every failure. */
 function reasonIn(log: string): string {
   const errors = [...log.matchAll(/^\S+ \S+ \[ERROR\] (.+)$/gm)];
-  return errors.at(-1)?.[1]?.replace(usualBeginning, '') ?? (log.trim().split('\n').at(-1) || '?');
+  return errors.at(-1)?.[1]?.replace(genericPrefix, '') ?? (log.trim().split('\n').at(-1) || '?');
 }

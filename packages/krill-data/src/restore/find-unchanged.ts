@@ -7,9 +7,9 @@ import { layout } from '../layout.ts';
 const alwaysCopied = [layout.caObjects, layout.repository, layout.tasks];
 
 /**
- * Most of a backup is keys and history, which the volume still has. Both directories can share such a
- * file, because Krill never writes to an existing one.
- * @param present the files of Krill's data that are equal on all bricks. So no corrupt one is taken over
+ * Most of a backup is keys and history, which the volume still has. Both directories can share such a file,
+ * because Krill never writes to an existing one.
+ * @param current the files of Krill's data that are equal on all bricks. So no corrupt one is taken over
  */
 export async function findUnchanged(
   data: string,

@@ -18,7 +18,7 @@ export interface KrillConf {
   readonly translated: ReadonlyMap<string, string>;
   /** The host of `service_uri`. */
   readonly name: string | null;
-  /** The keys that do not come along, each with the reason. */
+  /** The keys that are not migrated, each with the reason. */
   readonly left: readonly (readonly [key: string, why: string])[];
 }
 
@@ -27,8 +27,8 @@ const tokenKeys = ['admin_token', 'auth_token'];
 /** No message quotes the text. @throws UserError (usage) */
 export function readKrillConf(text: string, file: string): KrillConf {
   const { keys, translated } = translateUsers(parseToml(text, file));
-  const given = tokenKeys.map((key) => keys[key]).find((each) => typeof each === 'string');
-  const token = given !== undefined && /^[!#-[\]-~]{16,}$/.test(given) ? given : null;
+  const rawToken = tokenKeys.map((key) => keys[key]).find((each) => typeof each === 'string');
+  const token = rawToken !== undefined && /^[!#-[\]-~]{16,}$/.test(rawToken) ? rawToken : null;
   const entries = Object.entries(keys);
   const whyNoSetting = (key: string) => whyClusterOwns(key) ?? whyRetired(key, keys[key]);
   const left = entries
@@ -37,13 +37,13 @@ export function readKrillConf(text: string, file: string): KrillConf {
       const why = tokenKeys.includes(key) ? (token === null ? weakToken : null) : whyNoSetting(key);
       return why === null ? [] : [[key, why] as const];
     });
-  const taken = entries
+  const takenEntries = entries
     .filter(([key]) => whyNoSetting(key) === null)
     .map(([key, value]) => [currentName(key), value]);
-  const [open, secret] = split(Object.fromEntries(taken), []) as [Table, Table | undefined];
+  const [open, secret] = split(Object.fromEntries(takenEntries), []) as [Table, Table | undefined];
   const signers: readonly Table[] = Array.isArray(open['signers']) ? open['signers'] : [];
-  const elsewhere = signers.filter((signer) => 'keys_storage_uri' in signer);
-  for (const signer of elsewhere) Reflect.deleteProperty(signer, 'keys_storage_uri');
+  const ownStores = signers.filter((signer) => 'keys_storage_uri' in signer);
+  for (const signer of ownStores) Reflect.deleteProperty(signer, 'keys_storage_uri');
   return {
     settings: open,
     secrets: secret === undefined ? null : stringify(secret),
@@ -54,7 +54,7 @@ export function readKrillConf(text: string, file: string): KrillConf {
     isBgpOff: entries.some(switchesBgpOff),
     translated,
     name: URL.parse(String(keys['service_uri']))?.hostname ?? null,
-    left: [...left, ...elsewhere.map(() => ['signers.keys_storage_uri', ownKeys] as const)],
+    left: [...left, ...ownStores.map(() => ['signers.keys_storage_uri', ownKeys] as const)],
   };
 }
 

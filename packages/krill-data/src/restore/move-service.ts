@@ -5,7 +5,7 @@ import { orWhenMissing } from '@krillmanager/host';
 import { layout } from '../layout.ts';
 
 /** Krill's CAs record here where they publish, and where their parents are. */
-const recorders = [layout.cas, layout.anchorProxy];
+const storesWithAddresses = [layout.cas, layout.anchorProxy];
 
 /**
  * A CA recognises by this address that its repository or parent is in the same Krill. So data of a
@@ -21,13 +21,13 @@ export async function moveService(
   const cas = await directoriesOf(data);
   // Krill publishes to the address that it keeps beside a CA's objects.
   const records = [...cas, join(data, layout.caObjects)];
-  const publishing = records.map((each) =>
+  const lookups = records.map((each) =>
     serviceOf(each, `rsync://${domains.rsync}/${rsyncModule}/`),
   );
-  const found = (await Promise.all(publishing)).filter((each) => each !== null);
-  // With a third party's repository, only the parents tell.
-  const known = found.length > 0 ? found : await parentServices(cas);
-  const former = new Set(known.filter((each) => each !== address));
+  const found = (await Promise.all(lookups)).filter((each) => each !== null);
+  // With a third party's repository, only the parents' records show the address.
+  const addresses = found.length > 0 ? found : await parentServices(cas);
+  const former = new Set(addresses.filter((each) => each !== address));
   if (former.size === 0) return null;
   for (const directory of records) {
     await changeFiles(directory, (text) =>
@@ -39,15 +39,15 @@ export async function moveService(
   return [...former][0] ?? null;
 }
 
-async function changeFiles(directory: string, by: (text: string) => string): Promise<void> {
+async function changeFiles(directory: string, change: (text: string) => string): Promise<void> {
   for (const name of await orWhenMissing([], readdir(directory))) {
     const before = await readFile(join(directory, name), 'latin1');
-    const after = by(before);
+    const after = change(before);
     if (after !== before) await writeFile(join(directory, name), after, 'latin1');
   }
 }
 
-/** Others may still use the former address. They cannot have used one of the old server only. */
+/** Others may still use the former address. A loopback address cannot have been used by others. */
 export function describeMove(former: string | null, { krill }: Domains): readonly string[] {
   if (former === null || isLoopback(new URL(former).hostname)) return [];
   return [
@@ -58,7 +58,7 @@ export function describeMove(former: string | null, { krill }: Domains): readonl
 const isLoopback = (name: string): boolean => /^(?:localhost|127\..+|\[::1\])$/.test(name);
 
 async function directoriesOf(data: string): Promise<readonly string[]> {
-  const found = recorders.map(async (name) => {
+  const found = storesWithAddresses.map(async (name) => {
     const entries = await orWhenMissing([], readdir(join(data, name), { withFileTypes: true }));
     return entries
       .filter((entry) => entry.isDirectory() && !entry.name.startsWith('.'))

@@ -25,7 +25,7 @@ import { outdateChanged, raiseManifests } from './raise-manifests.ts';
 interface Options {
   readonly owner?: Owner;
   readonly shared?: SharedFiles;
-  /** Krill's present data, where it is quickest to read, in a view without links. Default: on the volume. */
+  /** Krill's current data, where it is quickest to read, in a view without links. Default: on the volume. */
   readonly readable?: () => Promise<string>;
 }
 

@@ -23,17 +23,19 @@ export async function findOtherParties(data: string, address: string): Promise<O
   return { withParents, ...(await findDependents(data)) };
 }
 
-/** The publishers and children that only the present data has. If that is damaged, it names nobody. */
+/** The publishers and children that only the current data has. If that is damaged, it names nobody. */
 export async function findGone(
   data: string,
   others: OtherParties,
   current: string,
 ): Promise<readonly string[]> {
-  const now = await findDependents(current).catch(() => null);
+  const currentDependents = await findDependents(current).catch(() => null);
   // A deleted CA leaves its publisher and its entry at the parent, which then look like those of a stranger.
   const cas = await listCas(data);
   const gone = (['children', 'publishers'] as const).flatMap((kind) =>
-    (now?.[kind] ?? []).filter((name) => !others[kind].includes(name) && !cas.includes(name)),
+    (currentDependents?.[kind] ?? []).filter(
+      (name) => !others[kind].includes(name) && !cas.includes(name),
+    ),
   );
   return [...new Set(gone)];
 }

@@ -96,11 +96,11 @@ const filesToRestore = async (data: string) => (await filesBelow(data)).filter(i
 
 async function inParallel(items: readonly string[], work: (item: string) => Promise<void>) {
   // If one loop fails, it ends the generator for all.
-  const left = (function* () {
+  const queue = (function* () {
     yield* items;
   })();
   const loop = async (): Promise<void> => {
-    for (const item of left) await work(item);
+    for (const item of queue) await work(item);
   };
   // After a failure the caller removes the directory, so no work may still be under way.
   await allEnded(Array.from({ length: filesAtATime }, loop));
@@ -125,15 +125,15 @@ async function makeDirectories(
   await makeDirectory(root, owner);
   // krillsync runs as another user. It must reach the repository and nothing else.
   await chmod(root, 0o711);
-  const made = new Map([['.', Promise.resolve()]]);
-  const have = (directory: string): Promise<void> => {
-    const making =
-      made.get(directory) ??
-      have(dirname(directory)).then(() => makeDirectory(join(root, directory), owner));
-    made.set(directory, making);
-    return making;
+  const creations = new Map([['.', Promise.resolve()]]);
+  const ensureDirectory = (directory: string): Promise<void> => {
+    const creation =
+      creations.get(directory) ??
+      ensureDirectory(dirname(directory)).then(() => makeDirectory(join(root, directory), owner));
+    creations.set(directory, creation);
+    return creation;
   };
-  await inParallel([...new Set(files.map(dirname))], have);
+  await inParallel([...new Set(files.map(dirname))], ensureDirectory);
 }
 
 async function makeDirectory(path: string, { uid, gid }: Owner): Promise<void> {

@@ -18,7 +18,7 @@ import { isIssuing, readPending } from '../tasks.ts';
 const maxPerSecond = 10;
 /** Krill goes on issuing manifests while the data is copied to the volume. */
 const maxCopySeconds = 3600;
-const clocksDifferMs = 60_000;
+const maxClockSkewMs = 60_000;
 
 /** Milliseconds since the epoch. */
 interface Times {
@@ -32,8 +32,8 @@ interface Times {
 /**
  * Relying parties refuse a manifest whose number is not higher than the last one. So older data gets
  * higher numbers, and each manifest seems to expire, so that Krill issues another. Even one that the
- * present data has may be outdated, if the servers were reverted to a snapshot.
- * @param present Krill's data until now, which may be missing or damaged
+ * current data has may be outdated, if the servers were reverted to a snapshot.
+ * @param current Krill's data until now, which may be missing or damaged
  * @param write replaces a file of `data`
  * @throws UnknownData
  */
@@ -50,15 +50,15 @@ export async function raiseManifests(
     raiseTo(revisions, Math.max(nowMs, least));
   };
   const cas = new Set(await listCas(data));
-  // The CAs reissue in rounds. Outdated ones take places from the front, and the others from the back.
-  let frontPlace = 0;
-  let backPlace = (await filesIn(data, layout.caObjects)).length - 1;
+  // The CAs reissue in rounds. Outdated ones take positions from the front, and the others from the back.
+  let frontPosition = 0;
+  let backPosition = (await filesIn(data, layout.caObjects)).length - 1;
   for await (const { file, revisions, content } of manifestsOfCas(data)) {
     const latest = await currentRevisions(current, file);
     const served = numbersOf(latest);
     const isServed = served.join() === numbersOf(revisions).join();
-    const place = isServed ? backPlace-- : frontPlace++;
-    const round = Math.floor(place / reissuePace.cas);
+    const position = isServed ? backPosition-- : frontPosition++;
+    const round = Math.floor(position / reissuePace.cas);
     const expiresMs = nowMs + issuedBeforeMs + round * reissuePace.everyMs;
     // A manifest that is still served keeps an earlier expiry, or it would be reissued too late.
     // So does that of a deleted CA: its old date shows `findLostCas` that the file is a leftover.
@@ -86,13 +86,13 @@ export async function checkManifests(data: string): Promise<void> {
 
 /**
  * Lets Krill issue manifests of the CAs that issued one while the data was copied.
- * @param present Krill's data; Krill has stopped
+ * @param current Krill's data; Krill has stopped
  */
 export async function outdateChanged(data: string, current: string, sinceMs: number) {
   const restored = await filesIn(data, layout.caObjects);
   for (const file of await filesIn(current, layout.caObjects).catch(() => [])) {
     const changedMs = (await stat(join(current, file)).catch(() => null))?.mtimeMs ?? sinceMs;
-    if (changedMs < sinceMs - clocksDifferMs || !restored.includes(file)) continue;
+    if (changedMs < sinceMs - maxClockSkewMs || !restored.includes(file)) continue;
     const { revisions, content } = await readCa(data, file);
     setNextUpdate(revisions, sinceMs);
     followDates(revisions, await currentRevisions(current, file));

@@ -10,12 +10,12 @@ import { layout } from '../layout.ts';
 const usualRepository = '/var/krill/data/repo';
 /** Paths in Krill 0.16's record of its publications: two near its beginning, one near its end. */
 const paths = /("(?:rrdp_base_dir|rrdp_archive_dir|rsync_dir)": )"([^"]*)\/(\w+)"/g;
-const nearBytes = 4096;
+const edgeBytes = 4096;
 
 /**
  * Krill stores the paths of its repository in its data. Data from a Krill with other paths would be
- * published where no service looks. Call it only with the locks held, before Krill starts.
- * @param wanted if aborted, the record stays unchanged
+ * published where no service reads it. Call it only with the locks held, before Krill starts.
+ * @param signal if aborted, the record stays unchanged
  * @returns the former path of the repository; null if it is correct, or if there is no repository
  */
 export async function adoptRepository(
@@ -24,11 +24,11 @@ export async function adoptRepository(
   repository = usualRepository,
 ): Promise<string | null> {
   const file = join(data, layout.repository, 'snapshot.json');
-  const head = await orWhenMissing('', readPart(file, 0, nearBytes));
-  const found = [...head.matchAll(paths)][0]?.[2];
-  if (found === undefined || found.replaceAll(/\/+/g, '/') === repository) return null;
+  const head = await orWhenMissing('', readPart(file, 0, edgeBytes));
+  const storedPath = [...head.matchAll(paths)][0]?.[2];
+  if (storedPath === undefined || storedPath.replaceAll(/\/+/g, '/') === repository) return null;
   await writeDurably(file, withPathsOf(repository, file), { mode: 0o600, signal });
-  return found;
+  return storedPath;
 }
 
 /** A stream, because the file may have gigabytes. */
@@ -36,10 +36,10 @@ async function* withPathsOf(repository: string, file: string): AsyncIterable<Buf
   const adopt = (part: string) =>
     Buffer.from(part.replaceAll(paths, `$1"${repository}/$3"`), 'latin1');
   const { size } = await stat(file);
-  const tailStart = size > 2 * nearBytes ? size - nearBytes : 0;
+  const tailStart = size > 2 * edgeBytes ? size - edgeBytes : 0;
   if (tailStart > 0) {
-    yield adopt(await readPart(file, 0, nearBytes));
-    yield* streamPart(file, nearBytes, tailStart);
+    yield adopt(await readPart(file, 0, edgeBytes));
+    yield* streamPart(file, edgeBytes, tailStart);
   }
   yield adopt(await readPart(file, tailStart, size));
 }

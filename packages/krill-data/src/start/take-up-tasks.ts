@@ -10,14 +10,14 @@ import type { OnRepair } from './tidy-data.ts';
  * Tasks of Krill 0.16 that read the files of each CA. Krill publishes
  * nothing meanwhile.
  */
-const ofAllCas = /^(?:all_cas_\w+|update_stored_snapshots)$/;
+const allCasTask = /^(?:all_cas_\w+|update_stored_snapshots)$/;
 const postponedMs = 60_000;
 
 /**
- * The Krill of 1.0.0 removes the directory of running tasks whenever it is empty. After a power cut, the copies of
- * the volume could have different directories of that name. This entry keeps it, and Krill ignores it.
+ * The Krill of 1.0.0 removes the directory of running tasks whenever it is empty. After a power cut, the
+ * bricks could have different directories of that name. This entry keeps the directory, and Krill ignores it.
  */
-const kept = 'keep';
+const placeholder = 'keep';
 
 /**
  * Krill stores its tasks on the volume, and moves the running one to another directory. If Krill
@@ -33,20 +33,23 @@ export async function takeUpTasks(
 ): Promise<boolean> {
   const running = join(data, layout.runningTasks);
   const pending = join(data, layout.pendingTasks);
-  for (const each of [join(running, kept), pending]) await mkdir(each, { recursive: true });
-  const left = (await readdir(running)).filter((task) => task !== kept);
-  for (const task of left) await rename(join(running, task), join(pending, task));
-  const lost = await dropEmpty(pending);
-  if (left.length + lost > 0) onRepair?.(count(left.length + lost, 'unfinished task'));
+  for (const each of [join(running, placeholder), pending]) await mkdir(each, { recursive: true });
+  const interruptedTasks = (await readdir(running)).filter((task) => task !== placeholder);
+  for (const task of interruptedTasks) await rename(join(running, task), join(pending, task));
+  const lostCount = await dropEmpty(pending);
+  if (interruptedTasks.length + lostCount > 0)
+    onRepair?.(count(interruptedTasks.length + lostCount, 'unfinished task'));
   for (const { name, kind, dueMs } of parseTasks(await readdir(pending))) {
     // Never beyond the full hour. Otherwise a Krill that restarts often would renew no manifest,
     // and expired manifests would wait after a long outage.
     const laterMs = Math.min(now + postponedMs, Math.ceil(dueMs / hourMs) * hourMs);
-    if (!ofAllCas.test(kind) || laterMs <= Math.max(dueMs, now)) continue;
+    if (!allCasTask.test(kind) || laterMs <= Math.max(dueMs, now)) continue;
     await rename(join(pending, name), join(pending, `${laterMs}-${kind}`));
   }
   // This task issues the manifests of all CAs first, and then makes the tasks that publish them.
-  return lost > 0 || left.some((task) => task.endsWith('-all_cas_republish_if_needed'));
+  return (
+    lostCount > 0 || interruptedTasks.some((task) => task.endsWith('-all_cas_republish_if_needed'))
+  );
 }
 
 /**
@@ -69,11 +72,12 @@ async function dropEmpty(pending: string): Promise<number> {
 export async function askForSerial(data: string, signal: AbortSignal): Promise<void> {
   const pending = join(data, layout.pendingTasks);
   const kind = '-update_rrdp_if_needed';
-  const known = (await readdir(pending)).find((task) => task.endsWith(kind));
+  const existingTask = (await readdir(pending)).find((task) => task.endsWith(kind));
   const file = join(pending, Date.now() + kind);
-  if (known !== undefined) {
+  if (existingTask !== undefined) {
     // After a failure, Krill has put it off for an hour.
-    if (Number.parseInt(known, 10) > Date.now()) await rename(join(pending, known), file);
+    if (Number.parseInt(existingTask, 10) > Date.now())
+      await rename(join(pending, existingTask), file);
     return;
   }
   const task = JSON.stringify({ type: 'rrdp_update_if_needed' });

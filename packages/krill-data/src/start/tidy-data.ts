@@ -56,8 +56,8 @@ export const fewCas = 100;
  */
 export async function forgetContacts(data: string): Promise<void> {
   const status = join(data, layout.contacts);
-  const known = await readdir(status).catch(() => []);
-  if (known.length > fewCas)
+  const entries = await readdir(status).catch(() => []);
+  if (entries.length > fewCas)
     await rename(status, join(data, layout.temporary, `status-${Date.now()}`));
 }
 

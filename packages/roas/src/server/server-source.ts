@@ -19,22 +19,22 @@ export const serverRemedy =
 
 export function serverSource(api: KrillApi) {
   const unpatchedCas = new Set<string>();
-  const explained = <T>(what: string, call: Promise<T>): Promise<T> =>
+  const withRemedy = <T>(what: string, call: Promise<T>): Promise<T> =>
     call.catch(rethrowAs(`cannot ask Krill for ${what}`, serverRemedy));
 
   const commands: RoaSource['commands'] = (ca) =>
-    explained(`the history of CA ${ca}`, askCommands(api, ca));
+    withRemedy(`the history of CA ${ca}`, askCommands(api, ca));
 
   const roas: RoaSource['roas'] = async (ca) => {
     const what = `the ROAs of CA ${ca}`;
-    let listed = await explained(what, api.configuredRoas(ca));
+    let listed = await withRemedy(what, api.configuredRoas(ca));
     if (listed === null) {
       unpatchedCas.add(ca);
-      const known =
+      const estimatedRoas =
         (await publishedRoas(api, ca).catch(() => null)) ??
         replayCommands(ca, await commands(ca), parseSubject(undefined)).roas;
-      requireSmall(ca, known, 'has');
-      listed = await explained(what, api.roas(ca));
+      requireSmall(ca, estimatedRoas, 'has');
+      listed = await withRemedy(what, api.roas(ca));
     }
     return listed.map((roa) => listedRoa(ca, roa));
   };
@@ -42,9 +42,9 @@ export function serverSource(api: KrillApi) {
   return {
     commands,
     roas,
-    cas: () => explained('its CAs', api.cas()),
+    cas: () => withRemedy('its CAs', api.cas()),
     aspas: async (ca) =>
-      (await explained(`the ASPAs of CA ${ca}`, api.aspas(ca))).map((aspa) => ({ ca, ...aspa })),
+      (await withRemedy(`the ASPAs of CA ${ca}`, api.aspas(ca))).map((aspa) => ({ ca, ...aspa })),
     requireReadable: (ca, wanted) => {
       if (unpatchedCas.has(ca)) requireSmall(ca, wanted, 'would have');
     },

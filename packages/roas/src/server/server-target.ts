@@ -107,7 +107,7 @@ async function findOwnPoints({ url, api }: Connection, cas: ReadonlyMap<string, 
   const isOwnByNotification = new Map<string, Promise<boolean>>();
   const isOwn = async (ca: string): Promise<boolean> =>
     hostOf((await api.repository(ca)).contact.server_info.service_uri) === hostOf(url);
-  const found = await mapCas(cas.keys(), async (ca) => {
+  const pointsByCa = await mapCas(cas.keys(), async (ca) => {
     const own: { ca: string; directory: string; notification: string }[] = [];
     for (const { directory, notification } of publicationPoints(cas.get(ca) as CaInfo)) {
       if (notification === null) continue;
@@ -116,7 +116,7 @@ async function findOwnPoints({ url, api }: Connection, cas: ReadonlyMap<string, 
     }
     return own;
   });
-  return found.flat();
+  return pointsByCa.flat();
 }
 
 /** @returns a function that gives a repository's payloads. It downloads each snapshot once */
@@ -126,8 +126,8 @@ function rrdpReader({ download }: Connection) {
     const xml = (await download(notification)).toString();
     const [element, , snapshot] = /<snapshot\s[^>]*uri=(["'])(https:.+?)\1[^>]*>/.exec(xml) ?? [];
     if (!element || !snapshot) throw new Error('its notification names no snapshot');
-    const known = lastRead.get(notification);
-    if (known?.snapshot === element) return known.payloads;
+    const cached = lastRead.get(notification);
+    if (cached?.snapshot === element) return cached.payloads;
     await using work = await mkdtempDisposable(join(tmpdir(), 'krillmanager-'));
     const file = join(work.path, 'snapshot.xml');
     await writeFile(file, await download(snapshot));
