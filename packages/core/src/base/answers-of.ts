@@ -5,8 +5,8 @@ export async function answersOf<T>(
   nodes: readonly Ip[],
   ask: (ip: Ip) => Promise<T | null>,
 ): Promise<ReadonlyMap<Ip, T>> {
-  const asked = await Promise.all(nodes.map(async (ip) => [ip, await ask(ip)] as const));
-  return new Map(asked.flatMap(([ip, answer]) => (answer === null ? [] : [[ip, answer]])));
+  const answers = await Promise.all(nodes.map(async (ip) => [ip, await ask(ip)] as const));
+  return new Map(answers.flatMap(([ip, answer]) => (answer === null ? [] : [[ip, answer]])));
 }
 
 /** The nodes for which the test holds. All are tested at once. */

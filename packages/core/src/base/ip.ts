@@ -28,7 +28,7 @@ export function parseIp(text: string): Ip {
  * multicast, reserved and broadcast (RFC 6890). IPv4 spelled as IPv6 (RFC 4291, 2.5.5) is excluded,
  * because it would be a second name of the same server.
  */
-const notOfNodes = [
+const nonNodePatterns = [
   /^(0|127|22[4-9]|23\d|24\d|25[0-5])\./,
   /^169\.254\./,
   /^::1?$/,
@@ -39,7 +39,7 @@ const notOfNodes = [
 ];
 
 export const isNodeAddress = (text: string): boolean =>
-  isIp(text) && !notOfNodes.some((kind) => kind.test(parseIp(text)));
+  isIp(text) && !nonNodePatterns.some((kind) => kind.test(parseIp(text)));
 
 const prefix = 'km-';
 
@@ -52,7 +52,8 @@ export const hostName = (ip: Ip): string => prefix + ip.replaceAll(/[.:]/g, '-')
 /** The inverse of {@link hostName}; null if the name has another form. */
 export function ipOfHost(name: string): Ip | null {
   const encoded = name.startsWith(prefix) ? name.slice(prefix.length) : null;
-  const spellings = encoded === null ? [name] : ['.', ':'].map((by) => encoded.replaceAll('-', by));
+  const spellings =
+    encoded === null ? [name] : ['.', ':'].map((separator) => encoded.replaceAll('-', separator));
   const found = spellings.find(isIp);
   return found === undefined ? null : parseIp(found);
 }

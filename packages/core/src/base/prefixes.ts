@@ -28,8 +28,8 @@ function addressBits(address: string): string {
 }
 
 /** Finds those of the given prefixes that equal or contain another one. */
-export function coveringPrefixes(given: readonly { readonly prefix: string }[]) {
-  const byBits = new Map(given.map(({ prefix }) => [prefixBits(prefix), prefix]));
+export function coveringPrefixes(prefixes: readonly { readonly prefix: string }[]) {
+  const byBits = new Map(prefixes.map(({ prefix }) => [prefixBits(prefix), prefix]));
   const lengths = [...new Set([...byBits.keys()].map(({ length }) => length))];
   return (prefix: string): readonly string[] => {
     const bits = prefixBits(prefix);
@@ -42,10 +42,10 @@ const blocksOf = (resources: string): readonly string[] =>
 
 /** @param resources as Krill lists them: "192.0.2.0/24, 10.0.0.0-10.0.2.255, AS1-AS9" */
 export function withinResources(resources: string): (block: string) => boolean {
-  const held = blocksOf(resources).map(resourceRange);
+  const ranges = blocksOf(resources).map(resourceRange);
   return (block) => {
     const { bits, first, last } = resourceRange(block);
-    return held.some((each) => each.bits === bits && each.first <= first && last <= each.last);
+    return ranges.some((each) => each.bits === bits && each.first <= first && last <= each.last);
   };
 }
 

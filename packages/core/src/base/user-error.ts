@@ -87,15 +87,18 @@ export const withErrorContext = <T>(what: string, work: Promise<T>): Promise<T> 
  * All results, or all faults at once.
  * @throws the only fault unchanged; NodeErrors if there are several
  */
-export async function allOrFaults<T>(asked: readonly Promise<T>[]): Promise<readonly T[]> {
-  const ends = await Promise.allSettled(asked);
-  const faults: unknown[] = ends.flatMap((end) => (end.status === 'rejected' ? [end.reason] : []));
-  if (faults.length === 0) return Promise.all(asked);
-  const told = faults.filter((fault) => fault instanceof UserError);
+export async function allOrFaults<T>(promises: readonly Promise<T>[]): Promise<readonly T[]> {
+  const outcomes = await Promise.allSettled(promises);
+  const faults: unknown[] = outcomes.flatMap((outcome) =>
+    outcome.status === 'rejected' ? [outcome.reason] : [],
+  );
+  if (faults.length === 0) return Promise.all(promises);
+  const userErrors = faults.filter((fault) => fault instanceof UserError);
   // An unexpected error has priority.
-  if (told.length < faults.length) throw faults.find((fault) => !(fault instanceof UserError));
-  if (told.length === 1) throw told[0];
-  const findings = told.flatMap((fault) =>
+  if (userErrors.length < faults.length)
+    throw faults.find((fault) => !(fault instanceof UserError));
+  if (userErrors.length === 1) throw userErrors[0];
+  const findings = userErrors.flatMap((fault) =>
     fault instanceof NodeErrors ? fault.findings : [fault],
   );
   throw new NodeErrors(`${findings.length} things are wrong`, findings);

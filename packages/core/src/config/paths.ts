@@ -32,7 +32,7 @@ export const paths = {
   /** It has a block with the names of the nodes. */
   hosts: '/etc/hosts',
   dockerConfiguration: '/etc/docker/daemon.json',
-  /** Debian's public certificate authorities. */
+  /** Debian's public TLS CAs. */
   systemCas: '/etc/ssl/certs/ca-certificates.crt',
   /** krillsync writes it; NGINX and rsyncd serve it. */
   publish: '/var/lib/krillmanager/publish',
@@ -40,7 +40,7 @@ export const paths = {
   serving: '/var/lib/krillmanager/serving',
   /** NGINX serves the challenge files that an ACME client such as certbot puts here. */
   webroot: '/var/lib/krillmanager/serving/webroot',
-  /** Archives of `krillmanager backup`, unless the operator names another place. */
+  /** Archives of `krillmanager backup`, unless the operator names another directory. */
   backups: '/var/backups/krillmanager',
   /** Krill's data from a brick that reverted bricks have overwritten. */
   outvoted: '/var/backups/krillmanager/outvoted',
@@ -122,10 +122,10 @@ export const onVolume = {
   tlsCaKey: 'tls/authority.key',
   certificate: 'tls/server.pem',
   certificateKey: 'tls/server.key',
-  /** What was served before the last certificate of a public authority. */
+  /** What was served before the last certificate from the ACME server. */
   previousCertificate: 'tls/previous.pem',
   previousKey: 'tls/previous.key',
-  /** The account at a public certificate authority, with its key. */
+  /** The account at the ACME server, with its key. */
   acmeAccount: 'tls/acme/account.json',
   /** The thumbprint of the account's key, as NGINX includes it. */
   acmeThumbprint: 'tls/acme/thumbprint.conf',
@@ -159,18 +159,18 @@ export const onVolume = {
   krillLogins: 'krill/data/login_sessions',
   /** Restored data, while it is copied to the volume. */
   krillRestored: 'krill/data-restored',
-  /** The files that it shares with Krill's data, while the bricks link them. */
+  /** The files that restored data shares with Krill's data, while the bricks link them. */
   restoreLinks: 'krill/restore-links',
   /** How far the last `restore` came. */
   restore: 'krill/restore.json',
-  /** What it has replaced beside Krill's data. Below `krill`, Krill could exchange this file. */
+  /** What `restore` has replaced beside Krill's data. Below `krill`, Krill could exchange this file. */
   formerSecrets: 'former-secrets.json',
   /** Copies of objects that validators refuse. */
   krillRemoved: 'krill/removed',
   krillGuard: 'krill/guard',
   /** Written by `reissue`, for Krill's supervisor. */
   reissueOrder: 'krill/guard/reissue-order.json',
-  /** The supervisor's progress with it. */
+  /** The supervisor's progress with that order. */
   reissue: 'krill/guard/reissue.json',
   publisherList: 'krill/guard/publishers.json',
   krillState: 'krill/guard/state.json',

@@ -8,7 +8,7 @@ export const timeoutsMs = {
   drained: 60_000,
   // For each question to a leaving node; it is asked three times.
   lastWord: 10_000,
-  // An agent is away for a moment while it is replaced, and may be slow after its start.
+  // An agent is down for a moment while it is replaced, and may be slow after its start.
   agentAnswer: 30_000,
   peerJoin: 60_000,
   // The new server's glusterd restarts twice.
@@ -20,10 +20,10 @@ export const timeoutsMs = {
   // Since the last sign of progress from Krill. Large data takes long.
   krillInitialised: 300_000,
   krillRunning: 300_000,
-  // Krill needs up to 30 s to end, and a lost host keeps its locks for some seconds.
+  // Krill needs up to 30 s to exit, and a lost host keeps its locks for some seconds.
   krillEnded: 60_000,
   otherBackup: 1_800_000,
-  // Longer than the audit takes a change for one that is on its way.
+  // Longer than the audit counts a change as pending.
   roasValid: 150_000,
   servingHealthy: 120_000,
   // For Krill's next step, and then for all nodes. A new session of a large repository takes long.
@@ -31,9 +31,9 @@ export const timeoutsMs = {
   eviction: 120_000,
   // Docker takes up to a minute to leave a Swarm without managers.
   newEpoch: 120_000,
-  // A server may be slow to unpack it, and tries it for some minutes.
+  // A server may be slow to unpack a release, and tests it for some minutes.
   releaseChange: 900_000,
-  // A client learns of a copy within 2 s, but may report it a minute later while it heals.
+  // A client learns of a brick within 2 s, but may report it a minute later while it heals.
   brickConnected: 180_000,
   heal: 900_000,
   // An agent may learn only after 30 s that a brick is down, and a new one has to mount the volume.
@@ -41,7 +41,7 @@ export const timeoutsMs = {
   seeded: 3_600_000,
 } as const;
 
-/** Lifetimes of certificates from the cluster's own authority, in days. */
+/** Lifetimes of certificates from the cluster's own TLS CA, in days. */
 export const certificateDays = {
   tlsCa: 3650,
   server: 90,
@@ -76,7 +76,7 @@ export const volumeOptions: Readonly<Record<string, string>> = {
   'client.keepalive-count': '3',
   'cluster.quorum-type': 'auto',
   // A heal may find more entries deeper in the tree. They wait for the next scan, by default 10
-  // minutes, while `init` waits for the new copy.
+  // minutes, while `init` waits for the new brick.
   'cluster.heal-timeout': '10',
   // close() returns once the bricks have the data, and a rename cannot overtake its file.
   'performance.flush-behind': 'off',
@@ -99,7 +99,7 @@ export const healOptions: Readonly<Record<string, string>> = {
   'performance.least-prio-threads': '16',
 };
 
-/** An agent may begin it at any time, so commands wait for this holder of the cluster's lock. */
+/** An agent may begin this repair at any time, so commands wait for this holder of the cluster's lock. */
 export const repairOfBricks = 'repair of corrupt files in a brick';
 
 /** The options of a volume whose bricks and clients speak only TLS. */

@@ -52,7 +52,7 @@ export const serverPorts = (served: Pick<ServedPorts, 'rrdp'> = {}): readonly Us
   { use: 'the agent', protocol: 'tcp', first: clusterPort },
 ];
 
-const taken: readonly UsedPorts[] = [
+const reservedPorts: readonly UsedPorts[] = [
   ...serverPorts().filter(({ protocol }) => protocol === 'tcp'),
   { use: 'the agent', protocol: 'tcp', first: agentPort },
   { use: "NGINX's health check", protocol: 'tcp', first: nginxHealthPort },
@@ -60,6 +60,6 @@ const taken: readonly UsedPorts[] = [
 
 /** The cluster's use of a TCP port on every node, so that NGINX and rsyncd cannot get that port. */
 export const clusterUseOf = (port: number): string | undefined =>
-  taken.find(({ first, last = first }) => first <= port && port <= last)?.use;
+  reservedPorts.find(({ first, last = first }) => first <= port && port <= last)?.use;
 
 export const glusterdPort = 24_007;

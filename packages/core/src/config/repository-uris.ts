@@ -24,11 +24,12 @@ export const notificationUri = (settings: UriSettings): string =>
 
 /** The names and the section `uris` for these URIs; null if they have another form. */
 export function settingsOfUris({ rrdp, rsync }: RepositoryUris) {
-  const [, web, port, rrdpPath] = /^https:\/\/([^/:]+)(?::(\d+))?(\/(?:.*\/)?)$/.exec(rrdp) ?? [];
-  const [, files, rsyncModule] = /^rsync:\/\/([^/:]+)\/(.+)\/$/.exec(rsync) ?? [];
-  if (!web || !rrdpPath || !files || !rsyncModule) return null;
+  const [, rrdpHost, port, rrdpPath] =
+    /^https:\/\/([^/:]+)(?::(\d+))?(\/(?:.*\/)?)$/.exec(rrdp) ?? [];
+  const [, rsyncHost, rsyncModule] = /^rsync:\/\/([^/:]+)\/(.+)\/$/.exec(rsync) ?? [];
+  if (!rrdpHost || !rrdpPath || !rsyncHost || !rsyncModule) return null;
   return {
-    domains: { rrdp: web, rsync: files },
+    domains: { rrdp: rrdpHost, rsync: rsyncHost },
     uris: { rrdpPath, ...(port !== undefined && { rrdpPort: Number(port) }), rsyncModule },
   };
 }

@@ -17,7 +17,7 @@ export interface BrickHealth extends BrickReport {
   readonly port?: number | undefined;
 }
 
-/** One degraded part. A link has two nodes, in the order of the cluster's list. */
+/** One degraded component. A link has two nodes, in the order of the cluster's list. */
 export type Cause = {
   readonly nodes: readonly Ip[];
   /** It is only remembered: the node's agent has stopped reporting. */
@@ -77,7 +77,7 @@ export const healthReportSchema = recordOf(() => ({
     strain: number,
     port: number.optional(),
   }).nullable(),
-  /** Its links with any strain. A link to a node that nobody hears has none: that node is down. */
+  /** Its links with any strain. A link to a node whose heartbeats reach nobody has none: that node is down. */
   links: list({
     to: ip,
     strain: number,

@@ -28,13 +28,13 @@ export const chainExpiryMs = (facts: CertificateFacts): number =>
 
 /** Issues X.509 certificates (PEM, ECDSA P-256). A key never appears on a command line. */
 export interface Certificates {
-  /** A certificate authority of the cluster. With its old key, all that it signed stays valid. */
+  /** A TLS CA of the cluster. With its old key, all that it signed stays valid. */
   issueCa(commonName: string, days: number, key?: Secret): Promise<KeyPair>;
   /** A server certificate with these DNS names and addresses in its SAN. */
   server(tlsCa: KeyPair, names: readonly string[], days: number): Promise<KeyPair>;
   inspect(certificate: string): Promise<CertificateFacts>;
   /** A new account key for ACME (PEM), and its thumbprint (RFC 7638). */
   accountKey(): Promise<{ readonly key: Secret; readonly thumbprint: string }>;
-  /** Whether this authority's key signed the certificate; false if the text is invalid. */
+  /** Whether this TLS CA's key signed the certificate; false if the text is invalid. */
   isSignedBy(tlsCa: string, certificate: string): Promise<boolean>;
 }

@@ -12,8 +12,8 @@ export interface Difference {
 }
 
 /**
- * The files in which the copies differ. A file that changes is on its way to all copies, so only those
- * count that are the same in two checks. A file that only one copy has is left to GlusterFS.
+ * The files in which the bricks differ. A file that changes is on its way to all bricks, so only files
+ * that are the same in two listings count. A file that only one brick has is left to GlusterFS.
  */
 export function findDifferences(
   first: ReadonlyMap<Ip, Listing>,
@@ -22,15 +22,15 @@ export function findDifferences(
   const nodes = [...second.keys()];
   const paths = new Set([...second.values()].flatMap((listing) => [...listing.keys()]));
   return [...paths].flatMap((path): readonly Difference[] => {
-    const has = nodes.map((ip) => second.get(ip)?.get(path));
-    const isSteady = nodes.every((ip, at) => first.get(ip)?.get(path) === has[at]);
-    if (!isSteady || new Set(has).size === 1) return [];
-    if (has.filter((each) => each !== undefined).length < 2) return [];
-    const right = has.find((each, at) => has.indexOf(each) !== at);
-    // Of five copies, two may have the same wrong file. GlusterFS might then heal one from the other.
-    const isClear = has.filter((each) => each !== right).length === 1;
+    const versions = nodes.map((ip) => second.get(ip)?.get(path));
+    const isSteady = nodes.every((ip, at) => first.get(ip)?.get(path) === versions[at]);
+    if (!isSteady || new Set(versions).size === 1) return [];
+    if (versions.filter((each) => each !== undefined).length < 2) return [];
+    const right = versions.find((each, at) => versions.indexOf(each) !== at);
+    // Of five bricks, two may have the same wrong file. GlusterFS might then heal one from the other.
+    const isClear = versions.filter((each) => each !== right).length === 1;
     if (right === undefined || !isClear) return [{ path, odd: null, right: null }];
-    return [{ path, odd: nodes[has.findIndex((each) => each !== right)] ?? null, right }];
+    return [{ path, odd: nodes[versions.findIndex((each) => each !== right)] ?? null, right }];
   });
 }
 

@@ -23,12 +23,12 @@ export interface VolumeMount {
   mount(volume: string): Promise<void>;
   unmount(): Promise<void>;
   /**
-   * Ends the volume's client if it does not answer now. All calls that hang in it fail, and the
-   * volume must be mounted again. Callers first wait long enough.
+   * Kills the volume's client if it does not answer now. All calls that hang in it fail, and the volume
+   * must be mounted again. Callers first wait long enough.
    * @returns whether it did not answer
    */
   endSilent(): Promise<boolean>;
-  /** The copies to which the client is connected, as sorted "HOST:PATH"; empty if it is silent. */
+  /** The bricks to which the client is connected, as sorted "HOST:PATH"; empty if it is silent. */
   connectedBricks(): Promise<readonly string[]>;
 }
 

@@ -48,9 +48,9 @@ export interface KrillLocks {
   release(): Promise<void>;
 }
 
-/** Lets restored data share files with Krill's present data. Paths are below the data directory. */
+/** Lets restored data share files with Krill's current data. Paths are below the data directory. */
 export interface SharedFiles {
-  /** The present files that are equal on all bricks. @throws unless all bricks are complete, and answer */
+  /** The current files that are equal on all bricks. @throws unless all bricks are complete, and answer */
   readonly list: () => Promise<Listing>;
   /** Their directories have to exist. @returns those that the restored data has now */
   readonly link: (files: Listing) => Promise<ReadonlySet<string>>;

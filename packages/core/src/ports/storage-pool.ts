@@ -2,7 +2,7 @@ import { hostName, type Ip, type IpFamily, ipOfHost } from '../base/ip.ts';
 import type { PoolRecord } from '../status/enrolment.ts';
 import type { StorageTrust } from '../status/storage-trust.ts';
 
-/** A directory on a node that holds one copy of the volume. */
+/** A directory on a node that holds one replica of the volume. */
 export interface Brick {
   readonly host: string;
   readonly path: string;
@@ -13,7 +13,7 @@ export const formatBrick = ({ host, path }: Brick): string => `${host}:${path}`;
 export interface VolumeSpec {
   readonly name: string;
   readonly bricks: readonly Brick[];
-  /** The number of copies, which is the number of bricks, because all volumes are replicated. */
+  /** The number of replicas, which is the number of bricks, because all volumes are replicated. */
   readonly replica: number;
   /** The last brick keeps names and attributes only. */
   readonly arbiter?: true;
@@ -75,7 +75,7 @@ export interface StoragePool {
   startVolume(name: string): Promise<void>;
   addBricks(name: string, replica: number, bricks: readonly Brick[]): Promise<void>;
   removeBricks(name: string, replica: number, bricks: readonly Brick[]): Promise<void>;
-  /** Puts a new, empty brick in the place of one whose server may be lost. The others fill it. */
+  /** Replaces a brick, whose server may be lost, by a new and empty one. The other bricks fill it. */
   replaceBrick(name: string, lost: Brick, brick: Brick): Promise<void>;
   /** Starts the stopped bricks of a started volume, with the data in their directories. */
   restartBricks(name: string): Promise<void>;
@@ -90,7 +90,7 @@ export interface StoragePool {
   /** Entries that wait for healing, as a sum over the bricks. Null: none is known, but a brick is silent. */
   healPending(name: string): Promise<number | null>;
   /**
-   * Starts the self-heal daemons that have ended. It does nothing while a brick is down.
+   * Starts the self-heal daemons that have exited. It does nothing while a brick is down.
    * @returns whether it has started one
    */
   startHealing(name: string): Promise<boolean>;
@@ -126,7 +126,7 @@ export interface Glusterd {
   /** The names of all volumes in its pool. */
   volumes(): Promise<readonly string[]>;
   /**
-   * Takes the place of a lost member of this pool that had the address `self`. The other members
+   * Assumes the identity of a lost member of this pool that had the address `self`. The other members
    * accept this server by that identity, and tell it their volumes.
    * @param isAccepted whether all of them have done so
    */
@@ -139,7 +139,7 @@ export interface Glusterd {
   hasDamagedPeers(): Promise<boolean>;
   /** Replaces these records. Call it only while glusterd does not run. */
   writePeers(peers: PoolRecord['members']): Promise<void>;
-  /** Leaves the pool without informing the peers, which still list this server. Its bricks end. */
+  /** Leaves the pool without informing the peers, which still list this server. Its brick processes exit. */
   forgetPool(): Promise<void>;
 }
 

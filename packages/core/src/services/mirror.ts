@@ -43,7 +43,7 @@ export const originsForNginx = (
 /** Below the serving directory. It is apart from the keys, because krillsync reads it. */
 export const originCaFile = 'origin/authority.pem';
 
-/** The authorities of the origins, at the same path on the host and in a container. */
+/** The TLS CAs of the origins, at the same path on the host and in a container. */
 export function originAuthority({ originAuthorities }: ClusterSettings) {
   const isPublic = originAuthorities === undefined;
   const file = isPublic ? paths.systemCas : `${paths.serving}/${originCaFile}`;

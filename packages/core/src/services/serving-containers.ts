@@ -84,7 +84,7 @@ const barrierOptions = [
 export const krillsyncSpec: MakeSpec = (release, settings) => ({
   ...commonFields,
   name: 'krillsync',
-  // It reads the authorities only at its start.
+  // It reads the TLS CAs only at its start.
   env: settings.originAuthorities
     ? { KRILLMANAGER_AUTHORITIES: contentHash(settings.originAuthorities) }
     : {},

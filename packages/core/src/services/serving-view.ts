@@ -83,7 +83,7 @@ export const servingView = (settings: ClusterSettings) => ({
   ),
   rsyncModule: settings.uris.rsyncModule.split('/')[0],
   own: ownLines(settings),
-  /** NGINX answers the challenges of a public certificate authority by itself. */
+  /** NGINX answers the challenges of an ACME server by itself. */
   acme: settings.tls.mode === 'acme',
   access: servingAccess(settings.access),
   messageBytes: messageBytes(settings),

@@ -15,7 +15,7 @@ export interface DryRun {
   readonly withRoa?: string | null;
 }
 
-/** As the container of a rehearsal sees them. */
+/** As the container of a dry run sees these paths. */
 export const dryRunPaths = {
   data: '/var/krill/data',
   trustAnchor: '/var/krill/ta',

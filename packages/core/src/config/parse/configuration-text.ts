@@ -18,14 +18,14 @@ export function configurationText(wanted: Configuration, before: string | null =
   const document = before === null ? new Document({}) : parseDocument(before);
   const current: Values = before === null ? new Map() : valuesOf(parse(before));
   const values = valuesOf(wanted);
-  const gone = [...current.keys()].filter((key) => !values.has(key));
+  const removedKeys = [...current.keys()].filter((key) => !values.has(key));
   const changed = [...values].filter(([key, value]) => {
-    const known = current.get(key) ?? (isAlwaysNamed(key) ? undefined : usualValue(key));
-    return !isSameJson(value, known);
+    const currentValue = current.get(key) ?? (isAlwaysNamed(key) ? undefined : usualValue(key));
+    return !isSameJson(value, currentValue);
   });
-  if (before !== null && gone.length + changed.length === 0) return before;
+  if (before !== null && removedKeys.length + changed.length === 0) return before;
   // A key that only had its default is not in the file, and its section may be missing, too.
-  for (const path of gone.map((key) => key.split('.')))
+  for (const path of removedKeys.map((key) => key.split('.')))
     if (document.hasIn(path)) document.deleteIn(path);
   for (const [key, value] of changed) put(document, key.split('.'), value);
   const text = document.toString({ lineWidth: 0 });
@@ -53,10 +53,11 @@ function valuesOf({ domains, ...sections }: Configuration): Values {
 const isAlwaysNamed = (key: string): boolean =>
   ['domains', 'krill.mode', 'krill.ca', 'tls.mode'].includes(key);
 
-const smallest = valuesOf(parse('{ domains: example.net, tls: { mode: private } }'));
+const minimalValues = valuesOf(parse('{ domains: example.net, tls: { mode: private } }'));
 
 const usualValue = (key: string): unknown =>
-  smallest.get(key) ?? nodesAt(key.split('.')).find((node) => node.default !== undefined)?.default;
+  minimalValues.get(key) ??
+  nodesAt(key.split('.')).find((node) => node.default !== undefined)?.default;
 
 function put(document: Document, path: readonly string[], value: unknown): void {
   const parent = path.slice(0, -1);

@@ -24,7 +24,7 @@ export interface LocatedError {
   readonly what: string;
 }
 
-/** The place of the key or its value. If it is missing, that of the map that should hold it. */
+/** The offset of the key or its value. If it is missing, that of the map that should hold it. */
 export function offsetOf(document: Document.Parsed, { path, atKey }: SettingError): number | null {
   if (atKey) return keyOffset(document, path);
   for (let depth = path.length; depth >= 0; depth -= 1) {
@@ -51,7 +51,8 @@ export function invalid(file: NamedText | null, faults: readonly LocatedError[])
     .toSorted((a, b) => offsetIn(a) - offsetIn(b))
     .slice(0, maxShown)
     .map(
-      ({ where, what }) => `  ${typeof where === 'string' ? where : place(where, file)} ${what}`,
+      ({ where, what }) =>
+        `  ${typeof where === 'string' ? where : positionText(where, file)} ${what}`,
     );
   if (faults.length > maxShown) lines.push(`  and ${faults.length - maxShown} more`);
   return usageError(
@@ -66,7 +67,7 @@ export const nameOf = (file: NamedText | null): string => file?.name ?? 'the con
 const offsetIn = ({ where }: LocatedError): number => (typeof where === 'string' ? -1 : where);
 
 /** File, line and column, both from 1. */
-function place(offset: number, file: NamedText | null): string {
+function positionText(offset: number, file: NamedText | null): string {
   const before = (file?.text ?? '').slice(0, offset).split('\n');
   return `${nameOf(file)}:${before.length}:${(before.at(-1)?.length ?? 0) + 1}`;
 }
@@ -79,30 +80,32 @@ export interface SyntaxFault extends LocatedError {
 }
 
 /** Messages for operators, in place of the parser's messages for programmers. */
-const words: Readonly<Record<string, string>> = {
+const operatorMessages: Readonly<Record<string, string>> = {
   MULTIPLE_DOCS: 'a second document begins here: put all keys into one',
   MULTILINE_IMPLICIT_KEY: 'no key, or no ": " after it',
   TAB_AS_INDENT: 'a tab begins the line: write spaces',
 };
 
 /** The rest of the document can be read despite this error. */
-const isMild = ({ name, code }: YAMLError): boolean =>
+const isRecoverable = ({ name, code }: YAMLError): boolean =>
   name === 'YAMLWarning' || code === 'MULTIPLE_DOCS';
 
 /** Faults in the YAML syntax, and YAML that a configuration may not contain. */
 export function syntaxFaults(document: Document.Parsed): readonly SyntaxFault[] {
   const { errors, warnings } = document;
-  const twice = errors.filter(({ code }) => code === 'DUPLICATE_KEY').map(({ pos }) => pos[0]);
+  const duplicateOffsets = errors
+    .filter(({ code }) => code === 'DUPLICATE_KEY')
+    .map(({ pos }) => pos[0]);
   const others = errors.filter(({ code }) => code !== 'DUPLICATE_KEY');
   // Later errors are mostly consequences of the first.
-  const first = others.find((error) => !isMild(error));
+  const first = others.find((error) => !isRecoverable(error));
   const faults = [...others, ...warnings]
-    .filter((error) => isMild(error) || error === first)
+    .filter((error) => isRecoverable(error) || error === first)
     .map(
       (error): SyntaxFault => ({
         where: error.pos[0],
-        what: words[error.code] ?? error.message,
-        readable: isMild(error),
+        what: operatorMessages[error.code] ?? error.message,
+        readable: isRecoverable(error),
       }),
     );
   visit(document, {
@@ -111,13 +114,13 @@ export function syntaxFaults(document: Document.Parsed): readonly SyntaxFault[] 
       const what = 'there is no anchor for the alias';
       faults.push({ where: startOf(alias), what, readable: false });
     },
-    Pair: (_key, { key }, above) => {
+    Pair: (_key, { key }, ancestors) => {
       if (!isNode(key)) return;
       const where = startOf(key);
       if (!isScalar(key)) {
         faults.push({ where, what: 'a key is a word, not a list or a map', readable: false });
-      } else if (twice.includes(where)) {
-        const outer = above.filter(isPair).map((pair) => pair.key);
+      } else if (duplicateOffsets.includes(where)) {
+        const outer = ancestors.filter(isPair).map((pair) => pair.key);
         const path = [...outer, key].filter(isScalar).map(textOf);
         const what = `${path.join('.')}: appears twice`;
         faults.push({ where, what, readable: true, path });

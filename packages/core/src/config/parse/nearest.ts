@@ -2,10 +2,10 @@
 export function nearest(word: string, candidates: readonly string[]): string | null {
   const rated = candidates.map((candidate) => ({
     candidate,
-    far: distance(letters(word), letters(candidate)),
+    editDistance: distance(letters(word), letters(candidate)),
   }));
-  const [best] = rated.toSorted((a, b) => a.far - b.far);
-  return best !== undefined && best.far <= Math.max(1, Math.ceil(word.length / 3))
+  const [best] = rated.toSorted((a, b) => a.editDistance - b.editDistance);
+  return best !== undefined && best.editDistance <= Math.max(1, Math.ceil(word.length / 3))
     ? best.candidate
     : null;
 }

@@ -41,16 +41,18 @@ export function environmentSettings(environment: Readonly<Record<string, string 
 
 function misspelled(name: string, known: readonly string[]): readonly LocatedError[] {
   const where = `${name}:`;
-  const option = ofOptions[name];
+  const option = optionReplacements[name];
   if (option !== undefined) return [{ where, what: `is not a variable; use ${option}` }];
   const below = known.filter((each) => each.startsWith(`${name}_`));
   if (below.length > 0) return [{ where, what: `takes no value; use ${below.join(', ')}` }];
-  const meant = nearest(withoutPrefix(name), known.map(withoutPrefix));
-  return meant === null ? [] : [{ where, what: `did you mean ${variablePrefix}${meant}?` }];
+  const suggestion = nearest(withoutPrefix(name), known.map(withoutPrefix));
+  return suggestion === null
+    ? []
+    : [{ where, what: `did you mean ${variablePrefix}${suggestion}?` }];
 }
 
 /** Options without a variable of their own, because they stand for a key. */
-const ofOptions: Readonly<Record<string, string>> = {
+const optionReplacements: Readonly<Record<string, string>> = {
   KRILLMANAGER_SLAVE_IPS: 'KRILLMANAGER_NODES, which lists this server too',
   KRILLMANAGER_PRIVATE: 'KRILLMANAGER_TLS_MODE=private',
 };

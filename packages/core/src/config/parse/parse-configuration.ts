@@ -26,8 +26,8 @@ export interface ConfigurationSources {
 
 /**
  * Flags win over the environment, the environment over the file, the file over defaults.
- * @throws UserError that names the faults at once, each with its place: file, line and column, or the
- *   variable or flag that it came from.
+ * @throws UserError that names the faults at once, each with its source: file, line and column, or the
+ * variable or flag that it came from.
  */
 export function parseConfiguration(sources: ConfigurationSources): Configuration {
   const { file, environment = {}, flags = [], defaults = {} } = sources;
@@ -46,13 +46,13 @@ export function parseConfiguration(sources: ConfigurationSources): Configuration
     ...(result.error ? faultsOf(result.error.issues, values) : []),
     ...crossFaults(validSections(values), isObject(values) ? values['nodes'] : []),
   ].filter((fault) => !isInDuplicateKey(fault, syntaxErrors));
-  const placedFaults = faults.map((fault): LocatedError => {
+  const locatedFaults = faults.map((fault): LocatedError => {
     const from = settings.findLast(({ path }) => isPrefix(path, fault.path))?.from;
     const offset = file === null ? null : offsetOf(document, fault);
     const what = `${fault.path.join('.') || 'the document'}: ${fault.what}`;
     return { where: from ?? offset ?? nameOf(file), what };
   });
-  const allFaults = [...variables.faults, ...syntaxErrors, ...placedFaults];
+  const allFaults = [...variables.faults, ...syntaxErrors, ...locatedFaults];
   if (!result.success || allFaults.length > 0) throw invalid(file, allFaults);
   return result.data;
 }

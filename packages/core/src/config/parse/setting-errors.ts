@@ -16,8 +16,8 @@ export interface SettingError {
 type Issue = z.core.$ZodIssue;
 
 /** The faults of a value, each once. Each names the expected value. */
-export function faultsOf(issues: readonly Issue[], given: unknown): readonly SettingError[] {
-  const found = issues.flatMap(flat).flatMap((issue) => faults(issue, given));
+export function faultsOf(issues: readonly Issue[], values: unknown): readonly SettingError[] {
+  const found = issues.flatMap(flat).flatMap((issue) => faults(issue, values));
   const known = new Set<string>();
   return found.filter(({ path, what }) => {
     const key = `${path.join('.')} ${what}`;
@@ -33,46 +33,48 @@ function flat(issue: Issue): readonly Issue[] {
   );
   const fits = ({ code, path }: Issue): boolean =>
     path.length > issue.path.length || code === 'unrecognized_keys';
-  const meant = below.find((each) => each.every(fits));
-  return meant === undefined ? [issue] : meant.flatMap(flat);
+  const intended = below.find((each) => each.every(fits));
+  return intended === undefined ? [issue] : intended.flatMap(flat);
 }
 
-function faults(issue: Issue, given: unknown): readonly SettingError[] {
+function faults(issue: Issue, values: unknown): readonly SettingError[] {
   const { path } = issue;
   if (issue.code === 'unrecognized_keys') {
     return issue.keys.map((key) => ({
       path: [...path, key],
       atKey: true,
-      what: unknownKey([...path, key], given),
+      what: unknownKey([...path, key], values),
     }));
   }
-  const value = valueAt(given, path);
+  const value = valueAt(values, path);
   // The schema lists no keys below `krill.environment`.
   const wanted = expected(nodesAt(path)) || 'a text';
   const what =
     value === undefined && path.length > 0
       ? `is missing: expected ${wanted}`
       : `expected ${wanted}, found ${found(issue, value)}`;
-  return [{ path, atKey: false, what }, ...besideMode(issue, given)];
+  return [{ path, atKey: false, what }, ...besideMode(issue, values)];
 }
 
 /** Without a valid mode, zod checks no other key of the map, so unknown keys are found here. */
-function besideMode(issue: Issue, given: unknown): readonly SettingError[] {
+function besideMode(issue: Issue, values: unknown): readonly SettingError[] {
   if (issue.code !== 'invalid_union' || issue.path.at(-1) !== 'mode') return [];
   const map = issue.path.slice(0, -1);
   const known = keysBelow(map);
-  const strangers = Object.keys(Object(valueAt(given, map))).filter((key) => !known.includes(key));
-  return strangers.map((key) => {
+  const unknownKeys = Object.keys(Object(valueAt(values, map))).filter(
+    (key) => !known.includes(key),
+  );
+  return unknownKeys.map((key) => {
     const path = [...map, key];
-    return { path, atKey: true, what: unknownKey(path, given) };
+    return { path, atKey: true, what: unknownKey(path, values) };
   });
 }
 
-function unknownKey(path: KeyPath, given: unknown): string {
+function unknownKey(path: KeyPath, values: unknown): string {
   const key = String(path.at(-1));
   const map = path.slice(0, -1);
   const siblings = keysBelow(map);
-  const mode = valueAt(given, [...map, 'mode']);
+  const mode = valueAt(values, [...map, 'mode']);
   if (siblings.includes(key)) {
     return `is not known with ${[...map, 'mode'].join('.')}: ${JSON.stringify(mode)}`;
   }
@@ -80,17 +82,17 @@ function unknownKey(path: KeyPath, given: unknown): string {
   const here = nearest(key, withMode.length > 0 ? withMode : siblings);
   const all = allKeys();
   const elsewhere = all.find((known) => known.split('.').at(-1) === key) ?? nearest(key, all);
-  const meant = here === null ? elsewhere : [...map, here].join('.');
-  return meant === null
+  const intended = here === null ? elsewhere : [...map, here].join('.');
+  return intended === null
     ? `is not known here; known are ${siblings.join(', ')}`
-    : `is not known here; did you mean ${meant}?`;
+    : `is not known here; did you mean ${intended}?`;
 }
 
-function valueAt(given: unknown, path: KeyPath): unknown {
+function valueAt(values: unknown, path: KeyPath): unknown {
   return path.reduce<unknown>(
     (value, key) =>
       typeof value === 'object' && value !== null ? Reflect.get(value, key) : undefined,
-    given,
+    values,
   );
 }
 
@@ -100,7 +102,7 @@ const isSecret = (path: KeyPath, value: unknown): boolean =>
   // It may be a whole krill.conf.
   (path[0] === 'krill' && path[1] === 'settings') ||
   (path[0] === 'proxy' && String(value).includes('@')) ||
-  (path[0] === 'tls' && String(value).length > longest);
+  (path[0] === 'tls' && String(value).length > maxShownLength);
 
 function found(issue: Issue, value: unknown): string {
   const { code, path } = issue;
@@ -109,22 +111,24 @@ function found(issue: Issue, value: unknown): string {
     return `${value.length}, and the limit is ${issue.maximum}`;
   if (code === 'too_small' && Array.isArray(value)) return String(value.length);
   const [foreign] = /[^ -~]/u.exec(typeof value === 'string' ? value : '') ?? [];
-  return foreign === undefined ? shown(value) : `${shown(value)} with ${characterName(foreign)}`;
+  return foreign === undefined
+    ? valueText(value)
+    : `${valueText(value)} with ${characterName(foreign)}`;
 }
 
 /** The character may look like one on the keyboard, such as the dash of a text processor. */
 const characterName = (character: string): string =>
   `the character U+${(character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, '0')}`;
 
-const longest = 60;
+const maxShownLength = 60;
 
-function shown(value: unknown): string {
+function valueText(value: unknown): string {
   if (Array.isArray(value)) return 'a list';
   if (typeof value === 'object' && value !== null) return 'a map of keys';
   if (value === null || value === undefined) return 'nothing';
   // JSON cannot express NaN or an infinite number.
   const text = typeof value === 'number' ? String(value) : JSON.stringify(value);
-  return text.length > longest ? `${text.slice(0, longest)}…` : text;
+  return text.length > maxShownLength ? `${text.slice(0, maxShownLength)}…` : text;
 }
 
 /**
@@ -137,23 +141,23 @@ export function crossFaults(
 ): readonly SettingError[] {
   const { storage, nodes, managers, publication, tls, limits } = parts;
   const arbiter = storage?.arbiter;
-  const isWithout = arbiter !== undefined && nodes?.includes(arbiter) === false;
-  const isMany = managers !== undefined && nodes !== undefined && managers > nodes.length;
-  // Without a cluster there is no cluster authority that could sign a certificate.
+  const isUnlisted = arbiter !== undefined && nodes?.includes(arbiter) === false;
+  const isTooMany = managers !== undefined && nodes !== undefined && managers > nodes.length;
+  // Without a cluster there is no TLS CA that could sign a certificate.
   const isUnsigned = publication?.mode === 'caching' && tls !== undefined && tls.mode !== 'own';
   const isRenamed = parts.uris?.notification && publication && publication.mode !== 'mirror';
-  const isHalfBound =
+  const isHalfEab =
     tls?.mode === 'acme' && (tls.eabKeyId === undefined) !== (tls.eabKeyFile === undefined);
-  const isFull = limits !== undefined && limits.krillRsyncTreeMiB > limits.krillMiB - 256;
+  const isTreeTooLarge = limits !== undefined && limits.krillRsyncTreeMiB > limits.krillMiB - 256;
   const tooBig = `must be at least 256 MiB less than limits.krillMiB, ${limits?.krillMiB}`;
   const rules = [
-    [isWithout, 'storage.arbiter', `${arbiter} is not one of the nodes`],
+    [isUnlisted, 'storage.arbiter', `${arbiter} is not one of the nodes`],
     [arbiter && storage?.replicas !== 3, 'storage.arbiter', 'needs storage.replicas: 3'],
-    [isMany, 'managers', `${managers} is more than the ${nodes?.length} nodes`],
-    [isUnsigned, 'tls.mode', unsigned],
+    [isTooMany, 'managers', `${managers} is more than the ${nodes?.length} nodes`],
+    [isUnsigned, 'tls.mode', needsOwnTls],
     [isRenamed, 'uris.notification', "is for a mirror only: Krill's is notification.xml"],
-    [isHalfBound, 'tls', 'eabKeyId and eabKeyFile belong together'],
-    [isFull, 'limits.krillRsyncTreeMiB', tooBig],
+    [isHalfEab, 'tls', 'eabKeyId and eabKeyFile belong together'],
+    [isTreeTooLarge, 'limits.krillRsyncTreeMiB', tooBig],
   ] as const;
   const broken = rules.filter(([isBroken]) => isBroken);
   return [
@@ -165,7 +169,7 @@ export function crossFaults(
   ];
 }
 
-const unsigned = 'expected "own": a caching server shows a certificate that you give it';
+const needsOwnTls = 'expected "own": a caching server shows a certificate that you give it';
 
 function portFaults(ports: Readonly<Record<string, number>>): readonly SettingError[] {
   const taken = new Map(Object.entries(ports).map(([key, port]) => [port, `ports.${key}`]));
@@ -179,13 +183,13 @@ function portFaults(ports: Readonly<Record<string, number>>): readonly SettingEr
 function uriFaults({ uris, ports, krill }: Partial<Configuration>): readonly SettingError[] {
   const { rrdpPort: port, rsyncModule } = uris ?? {};
   const [other] = Object.entries(ports ?? {}).find(([, each]) => each === port) ?? [];
-  // Krill makes way for it.
+  // Krill moves to another port if RRDP takes Krill's usual one.
   const isFree = port === undefined || port === krillPort || other === 'https';
   const user = isFree ? undefined : ((other && `ports.${other}`) ?? clusterUseOf(port));
-  const isAnchors = krill?.mode === 'testbed' && rsyncModule?.split('/')[0] === 'ta';
+  const isAnchorModule = krill?.mode === 'testbed' && rsyncModule?.split('/')[0] === 'ta';
   return [
     ...(user === undefined ? [] : [faultOf('uris.rrdpPort', `${port} is for ${user} already`)]),
-    ...(isAnchors
+    ...(isAnchorModule
       ? [faultOf('uris.rsyncModule', "ta is the module of the test bed's anchor")]
       : []),
   ];

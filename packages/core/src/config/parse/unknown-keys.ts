@@ -55,20 +55,20 @@ export function ignoredSettings(settings: ClusterSettings, schema: SchemaNode): 
   // The comparison with BGP may be on without its key.
   // A release that cannot ignore routes does not report them either.
   const { ignoredRoutes: _i, ...krill } = { ...settings.krill, bgp: comparesWithBgp(settings) };
-  // Without this limit, a hold still ends before manifests expire. That is no reason to refuse.
-  // Nor is it one that an earlier release holds fewer updates.
+  // The keys left out below are no reason to refuse an earlier release. Without `maxDelayMinutes`, a hold
+  // still ends before manifests expire. Without `emptiedCas`, fewer updates are held.
   const { maxDelayMinutes: _, emptiedCas: _e, ...hold } = settings.hold;
-  // Nor is it one that an earlier release only waits for a degraded node. The volume keeps its options.
+  // An earlier release only waits for a degraded node. The volume keeps its heal options.
   const { shutOutDegraded: _s, fastHeal: _f, ...storage } = settings.storage;
-  // Or that such a node serves what it has, or that requests do not wait for Krill, or that it
-  // leaves the kernel's settings alone.
+  // There, a node without the volume serves what it has, requests do not wait for Krill, and the
+  // kernel's settings stay.
   const {
     stayCurrent: _c,
     waitForKrillSeconds: _w,
     limitUnsentData: _u,
     ...serving
   } = settings.serving ?? {};
-  // Or that it takes every publisher for the operator's own.
+  // There, every publisher counts as the operator's own.
   const { publishers: _p, ...services } = servicesOf(settings);
   return unknownIn({ ...services, krill, hold, storage, serving }, [], [schema]).flatMap(
     ({ path, value, isChoice }) =>
@@ -81,7 +81,7 @@ export function knownSettings(settings: ClusterSettings, schema: SchemaNode): Cl
   const unknownKeys = unknownIn(servicesOf(settings), [], [schema]).filter(
     ({ isChoice }) => !isChoice,
   );
-  // This record came with that key.
+  // `defaultsVersion` was introduced together with `krill.bgp`.
   const record = nodesAt(['krill', 'bgp'], schema).length > 0 ? [] : [['defaultsVersion']];
   const copy = JSON.parse(JSON.stringify(settings));
   for (const path of [...unknownKeys.map((each) => each.path), ...record]) {
