@@ -45,7 +45,7 @@ export function krillApi(send: KrillTransport) {
         await get<{ current_files: readonly { uri: string }[] }>(`pubd/publishers/${publisher}`)
       ).current_files.map(({ uri }) => uri),
     /**
-     * Writes the files of the present serial. Krill has no call for that, but does it after each
+     * Writes the files of the current serial. Krill has no call for that, but does it after each
      * deletion. No object can match this one, because no repository has that reserved name.
      */
     writeRepository: () =>

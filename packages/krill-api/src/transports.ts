@@ -22,15 +22,15 @@ export class KrillApiError extends Error {
 }
 
 /** A CA with many ROAs or children has long answers. */
-const usualBytes = 128 * mebibyte;
+const defaultMaxBytes = 128 * mebibyte;
 
-/** @param reach gives the options of each request, such as its credentials */
+/** @param requestOptions gives the options of each request, such as its credentials */
 export const overHttp =
-  (origin: string, reach: () => Promise<Parameters<typeof askHttp>[1]>): KrillTransport =>
+  (origin: string, requestOptions: () => Promise<Parameters<typeof askHttp>[1]>): KrillTransport =>
   async (path, method, body, headers) => {
-    const options = await reach();
+    const options = await requestOptions();
     const answer = await askHttp(`${origin}${path}`, {
-      largestBytes: usualBytes,
+      largestBytes: defaultMaxBytes,
       ...options,
       headers: { ...options.headers, ...headers },
       ...(body && { body: JSON.stringify(body) }),
@@ -42,13 +42,13 @@ export const overHttp =
   };
 
 /** Longer than the loss of another node stalls the volume, which delays some of Krill's answers. */
-const usualMs = 10_000;
+const defaultTimeoutMs = 10_000;
 
 /** Krill's own socket needs no token, because this process's user is the administrator there. */
 export const overSocket = (
   socketPath: string,
-  timeoutMs = usualMs,
-  largestBytes = usualBytes,
+  timeoutMs = defaultTimeoutMs,
+  largestBytes = defaultMaxBytes,
 ): KrillTransport =>
   overHttp('http://localhost', async () => ({ socketPath, timeoutMs, largestBytes }));
 
@@ -59,7 +59,7 @@ export const overSocket = (
  */
 export function throughNginx(
   files: Pick<VolumeFiles, 'read'>,
-  timeoutMs = usualMs,
+  timeoutMs = defaultTimeoutMs,
   agent: Agent | false = false,
 ): KrillTransport {
   const readOptions = async () => ({

@@ -32,7 +32,7 @@ export function sharedAnswer<T>(
 }
 
 /** This many questions may come at once after a pause. */
-const atOnce = 8;
+const burstSize = 8;
 
 /**
  * Asks once in this many milliseconds on average, for all requests that have arrived by then. A
@@ -44,13 +44,13 @@ export function nextAnswer<T>(
   clock: Clock,
   everyMs: number,
 ): () => Promise<T> {
-  const slackMs = (atOnce - 1) * everyMs;
+  const slackMs = (burstSize - 1) * everyMs;
   let dueAtMs = Number.NEGATIVE_INFINITY;
   let next: Promise<T> | null = null;
   const askInTurn = async (): Promise<T> => {
     // If the clock was set back, the time since the last questions is unknown.
-    const restMs = Math.min(dueAtMs - slackMs - clock.now(), everyMs);
-    await clock.sleep(Math.max(restMs, 0));
+    const delayMs = Math.min(dueAtMs - slackMs - clock.now(), everyMs);
+    await clock.sleep(Math.max(delayMs, 0));
     next = null;
     const now = clock.now();
     dueAtMs = Math.min(Math.max(dueAtMs, now), now + slackMs) + everyMs;
@@ -68,17 +68,17 @@ export function nextAnswer<T>(
  */
 export function lastIfLate<T>(ask: () => Promise<T>, timeoutMs: number): () => Promise<T> {
   let last: { readonly answer: T } | null = null;
-  let open: Promise<T> | null = null;
+  let pendingAnswer: Promise<T> | null = null;
   const askAndKeep = async (): Promise<T> => {
     const answer = await ask();
     last = { answer };
     return answer;
   };
   return () => {
-    open ??= askAndKeep().finally(() => {
-      open = null;
+    pendingAnswer ??= askAndKeep().finally(() => {
+      pendingAnswer = null;
     });
-    if (last === null) return open;
-    return Promise.race([open, sleep(timeoutMs, last.answer, { ref: false })]);
+    if (last === null) return pendingAnswer;
+    return Promise.race([pendingAnswer, sleep(timeoutMs, last.answer, { ref: false })]);
   };
 }

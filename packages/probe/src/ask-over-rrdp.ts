@@ -50,7 +50,7 @@ export async function askOverRrdp(
   try {
     const { answer, notified, problem } = await fetchNotification(address, { uri, read }, client);
     const { headers, certificate, ms } = answer;
-    const [refused, missing] = await Promise.all([
+    const [certificateError, snapshotError] = await Promise.all([
       certificateProblem(address, uri, answer, client),
       notified && snapshotProblem(address, notified, client),
     ]);
@@ -62,7 +62,9 @@ export async function askOverRrdp(
       publishedMs: lastModified(headers),
       headers: relevant(headers),
       certificate: certificate === undefined ? null : describeCertificate(sentChain(certificate)),
-      problems: [refused, problem, missing, staleProblem(headers)].filter((each) => each !== null),
+      problems: [certificateError, problem, snapshotError, staleProblem(headers)].filter(
+        (each) => each !== null,
+      ),
       notes: cacheNotes(headers),
     };
   } catch (error) {
@@ -88,14 +90,14 @@ const noRoute = ['ENETUNREACH', 'EAFNOSUPPORT', 'EADDRNOTAVAIL'];
 function withoutAnswer(address: string, error: unknown): RrdpResult {
   const why = sanitiseText(messageOf(error));
   // Many machines have IPv4 only. That is no fault of the server.
-  const isHere = noRoute.includes(errorCode(error) ?? '');
+  const isLocalProblem = noRoute.includes(errorCode(error) ?? '');
   return {
     ...unknownResult,
     address,
     transport: 'rrdp',
     notified: null,
-    problems: isHere ? [] : [why],
-    notes: isHere ? [`this machine has no route to it: ${why}`] : [],
+    problems: isLocalProblem ? [] : [why],
+    notes: isLocalProblem ? [`this machine has no route to it: ${why}`] : [],
   };
 }
 
@@ -123,8 +125,8 @@ async function snapshotProblem(
   { snapshot }: Notified,
   client: Client,
 ): Promise<string | null> {
-  const asked = { url: snapshot.uri, method: 'HEAD' } as const;
-  const { status } = await fetchFrom(address, asked, client, async () => null);
+  const request = { url: snapshot.uri, method: 'HEAD' } as const;
+  const { status } = await fetchFrom(address, request, client, async () => null);
   return status === 200 ? null : `HTTP status ${status} for the snapshot`;
 }
 
@@ -151,14 +153,14 @@ function staleProblem({ age }: IncomingHttpHeaders): string | null {
 
 function cacheNotes({ 'cache-control': control = '' }: IncomingHttpHeaders): readonly string[] {
   // A CDN goes by s-maxage, if there is one.
-  const found = /\bs-maxage=(\d+)/.exec(control) ?? /\bmax-age=(\d+)/.exec(control);
-  const seconds = Number(found?.[1] ?? 0);
+  const match = /\bs-maxage=(\d+)/.exec(control) ?? /\bmax-age=(\d+)/.exec(control);
+  const seconds = Number(match?.[1] ?? 0);
   return seconds > cacheSeconds
     ? [`caches may keep the notification for ${seconds} s: clients see new content late`]
     : [];
 }
 
-const ofNames = 'ERR_TLS_CERT_ALTNAME_INVALID';
+const nameMismatchCode = 'ERR_TLS_CERT_ALTNAME_INVALID';
 
 async function certificateProblem(
   address: string,
@@ -167,17 +169,17 @@ async function certificateProblem(
   { trust }: Client,
 ): Promise<string | null> {
   if (certificate === undefined) return null;
-  const late = certificateTimeProblem(sentChain(certificate), Date.now());
-  if (late !== null || certificateFault === null) return late;
+  const dateProblem = certificateTimeProblem(sentChain(certificate), Date.now());
+  if (dateProblem !== null || certificateFault === null) return dateProblem;
   const { hostname: name, port } = new URL(uri);
   const { fault, warning } = await judgeAsClient(
     (view) => verifyServerAt(address, Number(port || 443), view),
     { name, trust },
   );
-  const known = fault ?? warning;
-  if (known !== undefined) return sanitiseText(`its certificate ${known}`);
-  // The judge knows wildcards that Node refuses.
-  return certificateFault === ofNames
+  const verdictText = fault ?? warning;
+  if (verdictText !== undefined) return sanitiseText(`its certificate ${verdictText}`);
+  // `judgeAsClient` accepts wildcards that Node refuses.
+  return certificateFault === nameMismatchCode
     ? null
     : 'its certificate is from a TLS CA that this machine does not know. If it is your own, give it with --ca-file';
 }

@@ -23,20 +23,20 @@ export async function askOverRsync(
 ): Promise<AddressResult> {
   const server = `rsync://${bracketed(parseIp(address))}${port === '' ? '' : `:${port}`}`;
   const result = { ...unknownResult, address, transport: 'rsync' } as const;
-  const began = performance.now();
+  const startedAt = performance.now();
   await using directory = await mkdtempDisposable(join(tmpdir(), 'krillmanager-probe-'));
   try {
     const file = join(directory.path, 'object');
     const path = sample === null ? '/' : new URL(sample.uri).pathname;
-    const wanted = [`${server}${path}`, ...(sample === null ? [] : [file])];
-    await runCommand(['rsync', ...rsyncOptions, '--', ...wanted], {
+    const rsyncArguments = [`${server}${path}`, ...(sample === null ? [] : [file])];
+    await runCommand(['rsync', ...rsyncOptions, '--', ...rsyncArguments], {
       signal: stop,
       timeoutMs: 2 * rsyncSeconds * 1000,
       // RSYNC_PROXY, RSYNC_CONNECT_PROG or ~/.popt would lead it elsewhere than to this address.
       isolated: true,
       environment: { PATH: process.env['PATH'] ?? '' },
     });
-    const total = Math.round(performance.now() - began);
+    const total = Math.round(performance.now() - startedAt);
     const problem = sample && compare(manifestTimes(await readFile(file)), sample);
     return { ...result, ms: { total }, problems: problem === null ? [] : [problem] };
   } catch (error) {
@@ -44,10 +44,10 @@ export async function askOverRsync(
   }
 }
 
-function compare(found: ManifestTimes | undefined, { uri, thisUpdate }: Manifest): string | null {
-  if (found === undefined) return `${sanitiseText(uri)} is no manifest there`;
-  if (found.thisUpdate >= thisUpdate) return null;
-  return `it is behind: ${sanitiseText(uri)} is of ${iso(found.thisUpdate)}, and over RRDP of ${iso(thisUpdate)}`;
+function compare(times: ManifestTimes | undefined, { uri, thisUpdate }: Manifest): string | null {
+  if (times === undefined) return `${sanitiseText(uri)} is no manifest there`;
+  if (times.thisUpdate >= thisUpdate) return null;
+  return `it is behind: ${sanitiseText(uri)} is of ${iso(times.thisUpdate)}, and over RRDP of ${iso(thisUpdate)}`;
 }
 
 const iso = (time: number): string => new Date(time * 1000).toISOString();

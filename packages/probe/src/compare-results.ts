@@ -3,8 +3,8 @@ import { lateSeconds, type Notified, type RrdpResult } from './ask-over-rrdp.ts'
 /** When a file was published, by its Last-Modified; null if that is unknown. */
 type PublishedAt = (address: string, uri: string) => Promise<number | null>;
 
-type Valid = RrdpResult & { readonly notified: Notified };
-const isValid = (result: RrdpResult): result is Valid => result.notified !== null;
+type ValidResult = RrdpResult & { readonly notified: Notified };
+const isValid = (result: RrdpResult): result is ValidResult => result.notified !== null;
 
 /** Adds a problem to each address whose content is older than that of another one. */
 export async function compareResults(
@@ -21,16 +21,18 @@ export async function compareResults(
 }
 
 /** Serials can be compared only within a session. */
-export function newestOf(all: readonly RrdpResult[]): Valid | null {
+export function newestOf(all: readonly RrdpResult[]): ValidResult | null {
   const results = all.filter(isValid);
   const [latest] = results.toSorted((a, b) => (b.publishedMs ?? 0) - (a.publishedMs ?? 0));
-  const ofSession = results.filter(({ notified }) => notified.session === latest?.notified.session);
-  return ofSession.toSorted((a, b) => b.notified.serial - a.notified.serial)[0] ?? null;
+  const sessionResults = results.filter(
+    ({ notified }) => notified.session === latest?.notified.session,
+  );
+  return sessionResults.toSorted((a, b) => b.notified.serial - a.notified.serial)[0] ?? null;
 }
 
 async function difference(
-  { notified }: Valid,
-  newest: Valid,
+  { notified }: ValidResult,
+  newest: ValidResult,
   publishedAt: PublishedAt,
 ): Promise<string | null> {
   const { session, serial, snapshot } = newest.notified;
@@ -54,7 +56,7 @@ async function difference(
  */
 async function replacedAt(
   { session, serial }: Notified,
-  { address, notified, publishedMs }: Valid,
+  { address, notified, publishedMs }: ValidResult,
   publishedAt: PublishedAt,
 ): Promise<number | null> {
   const next = notified.deltas.find(

@@ -6,7 +6,7 @@ import { isIPv6, type LookupFunction } from 'node:net';
 import type { SecureContext, TLSSocket } from 'node:tls';
 
 export interface Client {
-  /** The authorities that relying parties trust. */
+  /** The TLS CAs that relying parties trust. */
   readonly trust: SecureContext;
   /** Ends the whole probe. */
   readonly stop: AbortSignal;
@@ -79,8 +79,8 @@ async function fetchOnce<T>(
   read: (response: IncomingMessage) => Promise<T>,
 ): Promise<Answer<T>> {
   const signal = AbortSignal.any([stop, AbortSignal.timeout(timeoutMs)]);
-  const began = performance.now();
-  const passed = () => Math.round(performance.now() - began);
+  const startedAt = performance.now();
+  const elapsedMs = () => Math.round(performance.now() - startedAt);
   const ms = { connect: 0, tls: 0 };
   const options = {
     method,
@@ -95,21 +95,21 @@ async function fetchOnce<T>(
   // An error after the response also fails the reading of the body.
   asked.on('error', () => undefined);
   asked.once('socket', (socket) => {
-    socket.once('connect', () => Object.assign(ms, { connect: passed() }));
-    socket.once('secureConnect', () => Object.assign(ms, { tls: passed() }));
+    socket.once('connect', () => Object.assign(ms, { connect: elapsedMs() }));
+    socket.once('secureConnect', () => Object.assign(ms, { tls: elapsedMs() }));
   });
   try {
     asked.end();
     const [response]: IncomingMessage[] = await once(asked, 'response', { signal });
     if (response === undefined) throw new Error('no answer');
-    const answer = passed();
+    const answer = elapsedMs();
     // Read first, because the connection may be gone once the body is read.
-    const shown = presentedBy(response.socket as TLSSocket);
+    const presented = presentedBy(response.socket as TLSSocket);
     const body = await read(response);
     const { statusCode: status = 0, headers } = response;
-    return { status, headers, ...shown, body, ms: { ...ms, answer, total: passed() } };
+    return { status, headers, ...presented, body, ms: { ...ms, answer, total: elapsedMs() } };
   } catch (error) {
-    if (signal.aborted) throw new Error(`no complete answer after ${passed()} ms`);
+    if (signal.aborted) throw new Error(`no complete answer after ${elapsedMs()} ms`);
     throw error;
   } finally {
     asked.destroy();
@@ -123,8 +123,8 @@ const presentedBy = (socket: TLSSocket) => ({
 
 const alwaysTo =
   (address: string): LookupFunction =>
-  (_name, { all }, found) => {
+  (_name, { all }, callback) => {
     const family = isIPv6(address) ? 6 : 4;
-    if (all) found(null, [{ address, family }]);
-    else found(null, address, family);
+    if (all) callback(null, [{ address, family }]);
+    else callback(null, address, family);
   };

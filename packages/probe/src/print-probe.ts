@@ -9,7 +9,7 @@ export function probeText({
   notes,
   validUntil,
 }: ProbeResult): string {
-  const told = [
+  const remarks = [
     ...problems.map((problem) => `  ✗ ${problem}`),
     ...addresses.flatMap((each) =>
       each.problems.map((problem) => `  ✗ ${label(each)}: ${problem}`),
@@ -21,7 +21,7 @@ export function probeText({
     `${ok ? '✓ all addresses serve the same' : '✗ not all is well'}  (${uri})`,
     ...(addresses.length > 0 ? ['', ...table(addresses.map(row))] : []),
     ...(validUntil === null ? [] : ['', `  the first manifest expires at ${validUntil}`]),
-    ...(told.length > 0 ? ['', ...told] : []),
+    ...(remarks.length > 0 ? ['', ...remarks] : []),
     '',
   ].join('\n');
 }

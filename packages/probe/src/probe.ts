@@ -35,19 +35,27 @@ export async function probe(
     serviceAddresses.some((ip) => addresses.includes(ip))
       ? [...new Set([...addresses, ...nodes])]
       : addresses;
-  const web = await lookUp(new URL(uri).hostname, resolve);
-  const asked = await Promise.all(
-    withNodes(web.addresses).map((address) => askOverRrdp(address, source, client)),
+  const rrdpName = await lookUp(new URL(uri).hostname, resolve);
+  const answers = await Promise.all(
+    withNodes(rrdpName.addresses).map((address) => askOverRrdp(address, source, client)),
   );
-  const overRrdp = await compareResults(asked, (address, url) => publishedAt(address, url, client));
+  const overRrdp = await compareResults(answers, (address, url) =>
+    publishedAt(address, url, client),
+  );
   const content = await contentOf(overRrdp, client);
-  const place = rsync ?? content.sample?.uri ?? content.anyUri;
-  const files = place === undefined ? null : await lookUp(new URL(place).hostname, resolve);
-  const server = { port: place === undefined ? '' : new URL(place).port, sample: content.sample };
+  const rsyncUri = rsync ?? content.sample?.uri ?? content.anyUri;
+  const rsyncName =
+    rsyncUri === undefined ? null : await lookUp(new URL(rsyncUri).hostname, resolve);
+  const server = {
+    port: rsyncUri === undefined ? '' : new URL(rsyncUri).port,
+    sample: content.sample,
+  };
   const overRsync = await Promise.all(
-    withNodes(files?.addresses ?? []).map((address) => askOverRsync(address, server, client.stop)),
+    withNodes(rsyncName?.addresses ?? []).map((address) =>
+      askOverRsync(address, server, client.stop),
+    ),
   );
-  const names = [web, ...(files === null ? [] : [files])];
+  const names = [rrdpName, ...(rsyncName === null ? [] : [rsyncName])];
   const results = [...overRrdp, ...overRsync];
   const problems = new Set([
     ...names.flatMap((name) => [...name.problems, ...missingNodes(name, nodes)]),
@@ -66,7 +74,7 @@ export async function probe(
     /** What was not checked, and advice. */
     notes: [
       ...content.notes,
-      ...(place === undefined ? [noRsync] : []),
+      ...(rsyncUri === undefined ? [noRsync] : []),
       ...new Set(names.flatMap(missingFamilies)),
       ...natNotes(overRrdp, nodes),
     ],
@@ -91,13 +99,13 @@ function natNotes(results: readonly AddressResult[], nodes: readonly string[]): 
 }
 
 async function lookUp(name: string, resolve: typeof resolveName) {
-  const began = performance.now();
+  const startedAt = performance.now();
   const [addresses, why] = await resolve(name).then(
     (found) => [[...new Set(found)], 'no answer in time'] as const,
     (error: unknown) => [[], messageOf(error)] as const,
   );
   const problems = addresses.length > 0 ? [] : [`there is no address for ${name}: ${why}`];
-  return { name, addresses, problems, ms: Math.round(performance.now() - began) };
+  return { name, addresses, problems, ms: Math.round(performance.now() - startedAt) };
 }
 
 type LookedUp = Awaited<ReturnType<typeof lookUp>>;

@@ -5,7 +5,7 @@ import type { Notified } from './ask-over-rrdp.ts';
 import { type Client, fetchFrom } from './fetch-from-address.ts';
 
 interface Content {
-  /** When the first manifest ends that is valid now; null if the snapshot is too large to look. */
+  /** When the first manifest ends that is valid now; null if the snapshot is too large to read. */
   readonly validUntil: string | null;
   readonly isExpired: boolean;
   /** The URI of any manifest, which names the rsync server. */
@@ -33,8 +33,8 @@ export async function readContent(
     if (response.statusCode === 200) return readManifests(response, notified, maxSnapshotBytes);
     throw new Error(`HTTP status ${response.statusCode} for the snapshot`);
   };
-  const asked = { url: notified.snapshot.uri, method: 'GET' } as const;
-  const { isComplete, manifests } = (await fetchFrom(address, asked, client, read)).body;
+  const request = { url: notified.snapshot.uri, method: 'GET' } as const;
+  const { isComplete, manifests } = (await fetchFrom(address, request, client, read)).body;
   const now = Date.now() / 1000;
   const ends = manifests.map(({ nextUpdate }) => nextUpdate).filter((end) => end > now);
   const settled = manifests.filter(({ thisUpdate }) => thisUpdate < now - settledSeconds);

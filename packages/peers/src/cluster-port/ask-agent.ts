@@ -8,7 +8,7 @@ import { readIdentity } from './identity.ts';
 
 const beginTimeoutMs = 5000;
 /** If a node loses its power during an answer, the connection is given up after about 10 s. */
-const silentMs = 5000;
+const keepAliveMs = 5000;
 
 /**
  * The answer of another node's agent on the cluster port.
@@ -16,27 +16,31 @@ const silentMs = 5000;
  * @throws Error if there is none in time
  */
 export function askAgent(
-  way: Dial,
+  connection: Dial,
   path: string,
   answerMs: number = beginTimeoutMs,
   body?: string,
 ): Promise<IncomingMessage> {
   return new Promise((resolve, reject) => {
-    const asked = request({ ...dial(way), path, method: body === undefined ? 'GET' : 'POST' });
-    const giveUp = () => asked.destroy(new Error(`no answer in ${answerMs} ms`));
-    const late = setTimeout(giveUp, answerMs);
+    const outgoing = request({
+      ...dial(connection),
+      path,
+      method: body === undefined ? 'GET' : 'POST',
+    });
+    const giveUp = () => outgoing.destroy(new Error(`no answer in ${answerMs} ms`));
+    const timer = setTimeout(giveUp, answerMs);
     // The answer to a POST may take long to begin.
-    if (body !== undefined) asked.setSocketKeepAlive(true, silentMs);
-    asked.once('response', (answer) => {
+    if (body !== undefined) outgoing.setSocketKeepAlive(true, keepAliveMs);
+    outgoing.once('response', (answer) => {
       // From now on there is no time limit, as long as the other machine is up.
-      clearTimeout(late);
-      answer.socket.setKeepAlive(true, silentMs);
-      asked.on('error', () => undefined);
+      clearTimeout(timer);
+      answer.socket.setKeepAlive(true, keepAliveMs);
+      outgoing.on('error', () => undefined);
       resolve(answer);
     });
-    asked
+    outgoing
       .once('error', reject)
-      .once('close', () => clearTimeout(late))
+      .once('close', () => clearTimeout(timer))
       .end(body);
   });
 }

@@ -31,10 +31,10 @@ export const heartbeatProtocol = 'krillmanager-heartbeat';
 export const noPlainHeader = 'krillmanager-no-plain';
 /** Connections that have not proven a node yet. Each of up to 64 nodes may open two at once. */
 const maxStrangers = 128;
-const abandonedMs = 30_000;
+const idleTimeoutMs = 30_000;
 
-/** TLS with certificates on both sides. The cluster's own authority signs each node's address. */
-const secured = ({ key, certificate, tlsCa }: Identity) => ({
+/** TLS with certificates on both sides. The cluster's own TLS CA signs each node's address. */
+const tlsOptionsOf = ({ key, certificate, tlsCa }: Identity) => ({
   key: key.reveal(),
   cert: certificate,
   ca: tlsCa,
@@ -46,7 +46,7 @@ export type ClusterPort = Awaited<ReturnType<typeof openClusterPort>>;
 /** The port between agents: for heartbeats, and for requests of commands on other nodes. */
 export async function openClusterPort(options: ClusterPortOptions) {
   const server = createServer(
-    { ...secured(options.identity), requestCert: true, handshakeTimeout: 5000 },
+    { ...tlsOptionsOf(options.identity), requestCert: true, handshakeTimeout: 5000 },
     (request, response) => void answer(options, request, response),
   );
   const admit = limitStrangers(server);
@@ -69,7 +69,7 @@ export async function openClusterPort(options: ClusterPortOptions) {
   return {
     port: (server.address() as AddressInfo).port,
     /** Applies to new connections. */
-    setIdentity: (identity: Identity) => server.setSecureContext(secured(identity)),
+    setIdentity: (identity: Identity) => server.setSecureContext(tlsOptionsOf(identity)),
     close: () => {
       server.close();
       for (const socket of sockets) socket.destroy();
@@ -123,7 +123,7 @@ function upgrade(options: ClusterPortOptions, request: IncomingMessage, socket: 
       : Object.hasOwn(protocols, protocol) && protocols[protocol]?.(socket);
   if (!read) return void socket.destroy();
   // The caller replaces a silent connection. Over a failing link, its end would never be noticed.
-  (socket as TLSSocket).setNoDelay(true).setTimeout(abandonedMs, () => socket.destroy());
+  (socket as TLSSocket).setNoDelay(true).setTimeout(idleTimeoutMs, () => socket.destroy());
   socket.write(
     `HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: ${protocol}\r\n\r\n`,
   );
@@ -141,14 +141,14 @@ async function answer(
     const membership = JSON.stringify(options.membership?.() ?? null);
     return void response.writeHead(403, { connection: 'close' }).end(membership);
   }
-  const gone = new AbortController();
-  response.once('close', () => gone.abort());
+  const disconnected = new AbortController();
+  response.once('close', () => disconnected.abort());
   try {
     const { pathname, searchParams } = new URL(request.url ?? '/', 'https://agent');
     const route =
       options.routes[request.method === 'GET' ? pathname : `${request.method} ${pathname}`];
     if (route === undefined) return void response.writeHead(404, { [noPlainHeader]: '1' }).end();
-    await route(searchParams, response, gone.signal);
+    await route(searchParams, response, disconnected.signal);
   } catch (error) {
     if (!response.headersSent) response.writeHead(500);
     response.end(messageOf(error));
@@ -170,7 +170,7 @@ export const dial = (
   { self, peer, port, identity }: Dial,
   contextOf: ContextOf = createSecureContext,
 ): SecuredRequest => ({
-  secureContext: contextOf(secured(identity)),
+  secureContext: contextOf(tlsOptionsOf(identity)),
   host: peer,
   port,
   // The other nodes accept only this address, even if another route leads to them.
@@ -182,10 +182,10 @@ export const dial = (
       : new Error(`what answers at ${peer} is not the agent of that node`),
 });
 
-/** id-kp-clientAuth (RFC 5280, 4.2.1.12). The authority's public server certificates lack it. */
+/** id-kp-clientAuth (RFC 5280, 4.2.1.12). The TLS CA's public server certificates lack it. */
 const clientAuth = '1.3.6.1.5.5.7.3.2';
 
-/** Whether a certificate of the checked authority belongs to the agent at this address. */
+/** Whether a certificate from the cluster's TLS CA belongs to the agent at this address. */
 const isAgentOf = (certificate: X509Certificate, ip: Ip): boolean =>
   certificate.keyUsage?.includes(clientAuth) === true &&
   inspectCertificate(certificate.toString()).names.includes(ip);

@@ -16,7 +16,7 @@ import { inspectCertificate, isSignedBy } from '@krillmanager/tls/certificates/c
 import { isPair } from '@krillmanager/tls/certificates/compare-certificates';
 import type { NodeCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
 
-/** The agent's key and certificate, and the authority that it trusts; on the local disk. */
+/** The agent's key and certificate, and the TLS CA that it trusts; on the local disk. */
 export interface Identity extends KeyPair {
   readonly tlsCa: string;
 }
@@ -45,7 +45,7 @@ export async function readIdentity(local: HostFiles): Promise<Identity | null> {
   return { key, certificate, tlsCa };
 }
 
-/** Whether the certificate fits this node, its key and authority, and need not be renewed yet. */
+/** Whether the certificate fits this node, its key and TLS CA, and need not be renewed yet. */
 export function isGood({ key, certificate, tlsCa }: Identity, ip: Ip, nowMs: number): boolean {
   // In this order, because only a valid pair can be inspected.
   if (!isPair(certificate, key.reveal()) || !isSignedBy(tlsCa, certificate)) return false;
@@ -74,7 +74,7 @@ export async function keepIdentity(ports: IdentityPorts, ip: Ip): Promise<Identi
   const tlsCaKey = await volume.read(onVolume.tlsCaKey);
   // `replace-keys` may be between the two files.
   if (tlsCaKey === null || !isPair(tlsCa, tlsCaKey)) return identity;
-  // An authority is replaced if a stranger may have read the keys.
+  // The TLS CA is replaced if a stranger may have read the keys.
   const keepsKey = identity !== null && isSignedBy(tlsCa, identity.certificate);
   const key = keepsKey ? identity.key : await nodeCertificates.newKey();
   const signer = { certificate: tlsCa, key: new Secret(tlsCaKey) };
