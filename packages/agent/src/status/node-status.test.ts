@@ -252,3 +252,13 @@ test.each([
     expect(faults?.map(({ code }) => code)).toEqual(codes);
   },
 );
+
+test.each([
+  ['has just been started', 0, 1, true],
+  ['has just been restarted after a crash', 1, 1, false],
+  ['has run for a while since its crash', 1, 11, true],
+])('a container that %s', (_what, restarts, seconds, healthy) => {
+  const nginx = { name: 'nginx', running: true, health: 'starting', startedAtMs: 1000, restarts };
+  const view = { containers: [nginx], nowMs: 1000 + 1000 * seconds } as unknown as View;
+  expect(statusOf(view, {}).parts).toMatchObject([{ running: true, healthy }]);
+});

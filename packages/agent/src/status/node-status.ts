@@ -4,6 +4,7 @@ import {
   certificateDays,
   dayMs,
   describeFault,
+  isFresh,
   type NodeStatus,
   type SwarmMembership,
   type SwarmStanding,
@@ -119,12 +120,21 @@ const followsPeers = (view: View): boolean => findFollowerContainer(view)?.runni
 /** Whether NGINX uses the present files, and not those before them. */
 const hasLoaded = ({ localState, files }: View): boolean => localState.loaded === files.hash;
 
-function partsOf({ containers }: View, krillAnswers: boolean): readonly ComponentStatus[] {
-  return (containers ?? []).map(({ name, id, running, health, startedAtMs }) => ({
+/** In a crash loop, each run lasts some seconds. Docker, too, counts a start as good after this time. */
+const crashLoopRunMs = 10_000;
+
+function partsOf({ containers, nowMs }: View, krillAnswers: boolean): readonly ComponentStatus[] {
+  const hasJustCrashed = (restarts: number, startedAtMs: number): boolean =>
+    restarts > 0 && isFresh(nowMs - startedAtMs, crashLoopRunMs);
+  return (containers ?? []).map(({ name, id, running, health, startedAtMs, restarts }) => ({
     name,
     id,
     running,
-    healthy: name === 'krill' ? running && krillAnswers : running && health !== 'unhealthy',
+    healthy:
+      running &&
+      (name === 'krill'
+        ? krillAnswers
+        : health !== 'unhealthy' && !hasJustCrashed(restarts, startedAtMs)),
     ...(startedAtMs > 0 && { startedAt: new Date(startedAtMs).toISOString() }),
   }));
 }
