@@ -81,7 +81,7 @@ export async function auditCas({ data, own, shell, progress, ...input }: AuditIn
   const validatorMs = await validator.run();
 
   const suspensionByKeyId = new Map(cas.flatMap(describeSuspendedChildren));
-  const evaluateKey = keyEvaluator(submitted, suspensionByKeyId, input.now());
+  const evaluateKey = keyEvaluator(submitted, suspensionByKeyId, input.now(), own?.anchor?.uri);
   // Our repository is read from its rsync tree. If that lags behind RRDP, it does not show what
   // most relying parties get.
   const whyTreeLags = own?.outdated;

@@ -210,6 +210,23 @@ test('a lagging repository has missing and extra ROAs once they are no longer pe
   });
 });
 
+test("a certificate that this Krill has yet to publish is not taken for the parent's withdrawal", async () => {
+  // Before the parent has published anything, and before the trust anchor has.
+  for (const [unpublished, child] of [
+    ['testbed', ca],
+    ['*.{cer,mft,crl}', 'testbed'],
+  ]) {
+    const tree = bed.copyOf(bed.published);
+    for (const path of globSync(`${tree}/${unpublished}`)) rmSync(path, { recursive: true });
+    const cas = await bed.audit({ ...later, ...own(tree) });
+    expect(cas.find(({ handle }) => handle === child)).toMatchObject({
+      reasons: [{ reason: 'unpublished', why: expect.stringContaining('Krill has not published') }],
+      lostCertificate: false,
+    });
+    expect(JSON.stringify(auditFaults(cas))).not.toContain('parents remove');
+  }
+});
+
 /** Leaves what a Krill without our patches does if it is stopped: the objects, and no command. */
 async function interrupt(change: string, roa: string, valid: number): Promise<void> {
   const before = bed.copyOf(join(bed.data, 'cas', ca));

@@ -53,7 +53,9 @@ export function pendingChangeTest({
 
   /** @param changedAtMs when the payload (a ROA prefix, ASPA or router key) was last changed */
   const isPending = (key: CertifiedKey, reason: AuditReason, changedAtMs = 0): boolean => {
-    const { issuer } = resultOf(key);
+    const { issuer, rejected } = resultOf(key);
+    // A parent in this Krill has yet to publish the key's certificate.
+    if (rejected?.reason === 'unpublished') return hasRecentKeyChange(key);
     switch (reason) {
       // The parent does not publish the key's certificate.
       case 'withdrawn':

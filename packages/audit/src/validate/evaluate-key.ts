@@ -36,11 +36,15 @@ export interface KeyResult {
   readonly issuer: CertifiedKey | undefined;
 }
 
-/** @returns a memoised function that gives the result for a key */
+/**
+ * @param ownAnchorUri of a test bed, whose trust anchor is a part of this Krill
+ * @returns a memoised function that gives the result for a key
+ */
 export function keyEvaluator(
   submitted: ReadonlyMap<CertifiedKey, SubmittedKey>,
   suspensionByKeyId: ReadonlyMap<string, string>,
   nowMs: number,
+  ownAnchorUri: string | undefined,
 ) {
   const keyById = new Map([...submitted].map(([key, { krillCert }]) => [krillCert.id, key]));
   const results = new Map<CertifiedKey, KeyResult>();
@@ -71,6 +75,14 @@ export function keyEvaluator(
     const payloads = attempt(() => evaluatePayloads(submission, isChainValid));
     const outcomes = [certificateError, issuerError, chainError, parentError, payloads];
     const rejected = outcomes.find((outcome) => outcome instanceof Rejected);
+    // A parent in this Krill revokes what it withdraws. Otherwise Krill is late, e.g. for lack of CPU time.
+    const isOwnParentLate = issuer
+      ? submitted.get(issuer)?.isLatestManifestPublished === false
+      : ownAnchorUri !== undefined && submission.krillCert.issuerUri === ownAnchorUri;
+    if (rejected?.reason === 'withdrawn' && isOwnParentLate) {
+      const why = `Krill has not published its certificate ${key.certificateUri} yet`;
+      return { ...rejectedResult(new Rejected('unpublished', why)), issuer };
+    }
     if (rejected) return { ...rejectedResult(rejected), issuer };
     const unchecked = outcomes.find((outcome) => outcome instanceof Unverifiable)?.message ?? null;
     return {
