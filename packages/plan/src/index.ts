@@ -13,7 +13,7 @@ export * from './observe/own-brick.ts';
 export * from './observe/read-volume-contents.ts';
 export * from './observe/readable-volume.ts';
 export { lacksHealOptions } from './plans/plan-fast-heal.ts';
-export type { ChangedKey } from './review/changed-keys.ts';
+export { type ChangedKey, changedKeys } from './review/changed-keys.ts';
 export * from './review/review-plan.ts';
 export * from './scopes/command-scope.ts';
 export * from './scopes/plan-defaults.ts';

@@ -16,7 +16,8 @@ test.each([
   ['says it at length', `${file}krill: { ca: ca }\nlog: { level: warn }\n`, []],
   ['names the nodes in another order', `${file}nodes: [10.0.0.3, 10.0.0.1, 10.0.0.2]\n`, []],
   ['wants others', `${file}nodes: [10.0.0.1, 10.0.0.2, 10.0.0.4]\n`, ['nodes']],
-  ['wants more', `${file}log: { level: debug }\nmanagers: 3\n`, ['log', 'managers']],
+  ['wants more', `${file}log: { level: debug }\nmanagers: 3\n`, ['log.level', 'managers']],
+  ['has another CA', `${file}krill: { ca: other }\n`, ['krill.ca']],
   ['is not valid', `${file}tls: {}\n`, null],
 ])('the file on this server %s', (_what, text, keys) => {
   expect(driftedKeys(text, applied)).toEqual(keys);

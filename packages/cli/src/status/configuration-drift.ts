@@ -1,12 +1,12 @@
 import {
   type ClusterSettings,
   decodeText,
-  isSameJson,
   paths,
   serviceSettings,
   servicesOf,
 } from '@krillmanager/core';
 import { localStore } from '@krillmanager/host';
+import { changedKeys } from '@krillmanager/plan';
 import { parseIfValid } from '../configuration/applied-text.ts';
 import type { CommandMachine } from '../run/machine.ts';
 
@@ -33,18 +33,12 @@ export async function configurationDrift({
   return keys?.length === 0 ? null : { file, keys };
 }
 
-type Settings = Readonly<Record<string, unknown>>;
-
-/** The top-level keys that differ from the applied settings; null if the file is not valid. */
+/** The keys that differ from the applied settings; null if the file is not valid. */
 export function driftedKeys(text: string, applied: ClusterSettings): readonly string[] | null {
   const configuration = parseIfValid(text);
   if (configuration === null) return null;
-  const appliedValues: Settings = servicesOf(applied);
-  const fileValues: Settings = serviceSettings(configuration);
-  const keys = [...new Set([...Object.keys(appliedValues), ...Object.keys(fileValues)])];
-  const differing = keys.filter((key) => !isSameJson(appliedValues[key], fileValues[key]));
-  const { nodes } = configuration;
-  const hasSameNodes =
-    nodes === undefined || nodes.toSorted().join() === applied.nodes.toSorted().join();
-  return hasSameNodes ? differing : ['nodes', ...differing];
+  return changedKeys(
+    { ...servicesOf(applied), nodes: applied.nodes },
+    { ...serviceSettings(configuration), nodes: configuration.nodes ?? applied.nodes },
+  ).map(({ key }) => key);
 }

@@ -10,10 +10,9 @@ export interface ChangedKey {
   readonly new: unknown;
 }
 
-export function changedKeys(
-  before: ClusterSettings,
-  after: ClusterSettings,
-): readonly ChangedKey[] {
+type Settings = Omit<ClusterSettings, 'release'>;
+
+export function changedKeys(before: Settings, after: Settings): readonly ChangedKey[] {
   const [oldValues, newValues] = [valuesByKey(before), valuesByKey(after)];
   return [...new Set([...newValues.keys(), ...oldValues.keys()])]
     .toSorted()
@@ -23,7 +22,7 @@ export function changedKeys(
 }
 
 /** The restart counters are not a setting, and the order of the nodes depends on who runs the command. */
-const valuesByKey = ({ restarts: _, nodes, ...settings }: ClusterSettings) =>
+const valuesByKey = ({ restarts: _, nodes, ...settings }: Settings) =>
   new Map(flatten({ ...settings, nodes: nodes.toSorted() }, []));
 
 /** A list of plain values is one value. A list of tables, such as Krill's signers, has numbered keys. */
