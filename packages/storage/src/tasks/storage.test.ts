@@ -350,3 +350,21 @@ test.each([
     expect(renewFullHeals).toHaveBeenCalledTimes(times);
   },
 );
+
+test('a disconnected peer that is no node is noted, until it is detached', async () => {
+  const peerAt = (ip: string, connected = false) => ({
+    uuid: ip,
+    hosts: [hostName(parseIp(ip))],
+    state: 'member' as const,
+    connected,
+  });
+  // A node that is down, and a server that is just joining.
+  const others = [peerAt('10.55.0.1'), peerAt('10.55.0.3', true)];
+  let peers = [...others, peerAt('10.55.0.9')];
+  const pool = { volume: async () => null, peers: async () => peers };
+  const tried = storageWatch({ brick, pool } as unknown as StorageTaskPorts);
+  const detach = `"gluster peer detach ${hostName(parseIp('10.55.0.9'))} force"`;
+  expect((await tried.after(0)).notes).toEqual([expect.stringContaining(detach)]);
+  peers = others;
+  expect((await tried.after(storagePollMs)).notes).toEqual([]);
+});

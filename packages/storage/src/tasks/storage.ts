@@ -2,9 +2,12 @@ import {
   type Fault,
   fault,
   healProgress,
+  hourMs,
   type Ip,
+  isPeer,
   membersOnly,
   minuteMs,
+  type PoolPeer,
 } from '@krillmanager/core';
 import type { NodeView, SharedState, Task, Writes } from '@krillmanager/tasks';
 import { volumeFault } from '@krillmanager/tasks';
@@ -77,8 +80,38 @@ export function storageTasks(
     timeoutMs: minuteMs,
     run: async (view) => ({ faults: unfinishedInit(view, allowedIps) }),
   };
-  return [pollTask, checkAdmitted];
+
+  let hasLeftovers = false;
+  const checkLeftoverPeers: Task = {
+    name: 'leftover-peers',
+    roles: membersOnly,
+    // The question starts a process.
+    everyMs: () => (hasLeftovers ? storagePollMs : hourMs),
+    retryMs: 5 * minuteMs,
+    timeoutMs: 15 * minuteMs,
+    isNeeded: ({ volume }) => volume?.settings != null,
+    dependsOn: (view) => knownServers(view).join(),
+    run: async (view) => {
+      const leftovers = (await ports.pool.peers()).filter(
+        (peer) => !peer.connected && !knownServers(view).some((ip) => isPeer(peer, ip)),
+      );
+      hasLeftovers = leftovers.length > 0;
+      return { notes: leftovers.map(leftoverNote) };
+    },
+    // Other tasks report a glusterd that does not answer.
+    explain: () => ({}),
+  };
+  return [pollTask, checkAdmitted, checkLeftoverPeers];
 }
+
+/** The nodes, and those that an `init` is adding or removing. */
+const knownServers = ({ volume }: NodeView): readonly Ip[] => [
+  ...(volume?.settings?.nodes ?? []),
+  ...(volume?.admitted ?? []),
+];
+
+const leftoverNote = ({ hosts: [host] }: PoolPeer): string =>
+  `GlusterFS still lists the disconnected peer ${host}, which is no node; remove it with "gluster peer detach ${host} force"`;
 
 /**
  * The first step of `init` admits a new server to the volume, and its last one shuts a removed one out.
