@@ -4,7 +4,7 @@
  * Invariant: each component gets only those above it. What an earlier one needs from a later one is a
  * field of `state`.
  */
-import { agentPort, type Fault, paths, type ServiceName } from '@krillmanager/core';
+import { agentPort, type Fault, krillSpec, paths, type ServiceName } from '@krillmanager/core';
 import { noteRevert } from '@krillmanager/health/witnesses/krill-seen';
 import type { InstalledRelease } from '@krillmanager/host';
 import {
@@ -95,6 +95,7 @@ export async function runAgent(
     installedRelease: release,
     portFaults: () => portFaults(),
     status: () => agentStatus(agent),
+    krillSpec: krillSpec.bind(null, release),
     tryImage: (service: ServiceName) => tryImage(containers, service, release),
   };
 

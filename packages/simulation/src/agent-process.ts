@@ -22,7 +22,9 @@ import {
   tick,
 } from '@krillmanager/agent/logic';
 import {
+  type ClusterSettings,
   type Ip,
+  krillSpec,
   type NodeStatus,
   type PeerReport,
   paths,
@@ -145,6 +147,8 @@ export class AgentProcess {
       state: this.#state,
       served: this.#node.serving.files,
       brickSeed: this.#node.brickSeed,
+      krillSpec: (id: string, settings: ClusterSettings) =>
+        krillSpec(installation.present, id, settings),
       tryImage: (service: ServiceName) => this.#node.tryImage(service),
       status: () => this.status(),
       release: () => installation.present.release,

@@ -179,6 +179,19 @@ describe('upgrade --defaults', () => {
     expect(await faultsOf(world)).toEqual(['former-defaults']);
   });
 
+  test('is reported if it dies before Krill has the stored settings', async () => {
+    const world = await oldestWorld({ more: { storage: { tls: false } } });
+    const interruptedAfter = kindsOf((await dryRun(world)).json).indexOf('service.apply');
+    await expect(krillmanager(world, h1, apply, { interruptedAfter })).rejects.toThrow(
+      'interrupted',
+    );
+    expect(stored(world)?.defaultsVersion).toBe(defaultsVersion);
+    for (let minute = 0; minute < 3; minute += 1) await world.pass(minuteMs);
+    expect(await faultsOf(world)).toEqual(['init-unfinished']);
+    await krillmanager(world, h1, 'restart krill');
+    expect(await faultsOf(world)).toEqual([]);
+  });
+
   test("keeps the operator's keys", async () => {
     const more = { storage: { tls: false, fastHeal: false }, serving: { waitForKrillSeconds: 7 } };
     const world = await oldestWorld({ more });

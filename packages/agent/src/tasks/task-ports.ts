@@ -1,6 +1,12 @@
 import type { AuditTaskPorts } from '@krillmanager/audit/tasks/ports';
 import type { BackupTaskPorts } from '@krillmanager/backup/tasks/ports';
-import type { Fault, NodeStatus, ServiceName } from '@krillmanager/core';
+import type {
+  ClusterSettings,
+  Fault,
+  NodeStatus,
+  ServiceName,
+  SingletonSpec,
+} from '@krillmanager/core';
 import type { HealthTaskPorts } from '@krillmanager/health/task-ports';
 import type { LogTaskPorts } from '@krillmanager/logs/tasks';
 import type { Machine } from '@krillmanager/machine/machine';
@@ -31,6 +37,8 @@ export type TaskPorts = AuditTaskPorts &
       /** @returns why Krill cannot run on this node */
       readonly follow: (view: View) => Promise<readonly Fault[]>;
     };
+    /** As this release specifies Krill. */
+    readonly krillSpec: (clusterId: string, settings: ClusterSettings) => SingletonSpec;
     /** Starts a container from this release's image. @returns why that fails, or null */
     readonly tryImage: (service: ServiceName) => Promise<string | null>;
     /** The node's current status; null before the first observation. */
