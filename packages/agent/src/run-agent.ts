@@ -148,7 +148,14 @@ export async function runAgent(
       if (result.view === null) return void agent.status().catch(() => undefined);
       link.announce(result.view);
       // The view is from before the action. With it, tasks would write the deleted records again.
-      if (result.action.do !== 'leave') void tasks.poll(result.view);
+      if (result.action.do === 'leave') return;
+      void tasks.poll(result.view).then(async () => {
+        const hasLeft = result.view.localState.cluster && view()?.localState.cluster === null;
+        if (hasLeft)
+          await localStore(machine.local)
+            .removeLateFiles()
+            .catch(() => undefined);
+      });
     },
   });
 }

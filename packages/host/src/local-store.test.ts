@@ -37,3 +37,24 @@ test.each([1, 2, 3, 4])(
     expect([...found.keys()]).toEqual([]);
   },
 );
+
+test('what a task writes after the departure is deleted, and nothing of a member', async () => {
+  const found = new Map<string, string>();
+  const store = localStore({
+    read: async (path: string) => found.get(path) ?? null,
+    write: async (path: string, text: string) => void found.set(path, text),
+    remove: async (path: string) => void found.delete(path),
+  } as unknown as HostFiles);
+  const cache = `${paths.local}/audit-cache`;
+  const cluster = { id: 'c1', epoch: 1 };
+  await store.save(cluster, {} as ClusterSettings);
+  found.set(cache, '');
+  await store.suspend({ cluster, nodes: [] });
+  await store.removeLateFiles();
+  expect(found.has(cache)).toBe(true);
+  await store.forget();
+  await store.enrol([]);
+  found.set(cache, '');
+  await store.removeLateFiles();
+  expect([...found.keys()]).toEqual([`${paths.local}/enrolled.json`]);
+});

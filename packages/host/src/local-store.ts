@@ -72,13 +72,16 @@ export function localStore(files: HostFiles) {
     loadRecord(files, pathOf(name), schema);
   const write = (name: string, value: unknown): Promise<void> =>
     files.write(pathOf(name), JSON.stringify(value), rootOnly);
-  const forgetCluster = async (): Promise<void> => {
-    const taskFiles = ['history', 'compared', 'kept-backup', 'known-nodes', 'actions'];
-    for (const name of ['serving', 'settings', 'cluster', 'loaded', 'enrolled', ...taskFiles]) {
+  const removeTaskFiles = async (): Promise<void> => {
+    for (const name of ['history', 'compared', 'kept-backup', 'known-nodes', 'actions'])
       await files.remove(pathOf(`${name}.json`));
-    }
     for (const name of ['audit-cache', 'backup-history', 'docker-root'])
       await files.remove(pathOf(name));
+  };
+  const forgetCluster = async (): Promise<void> => {
+    for (const name of ['serving', 'settings', 'cluster', 'loaded', 'enrolled'])
+      await files.remove(pathOf(`${name}.json`));
+    await removeTaskFiles();
     for (const path of [paths.restartDue, paths.identity]) await files.remove(path);
   };
   return {
@@ -122,6 +125,10 @@ export function localStore(files: HostFiles) {
     forget: async (): Promise<void> => {
       await forgetCluster();
       await files.remove(pathOf('left.json'));
+    },
+    /** A task may end after the node has left. This does nothing on a member, or on a suspended one. */
+    removeLateFiles: async (): Promise<void> => {
+      if ((await files.read(pathOf('cluster.json'))) === null) await removeTaskFiles();
     },
     adopt: (wanted: WantedServing): Promise<void> => write('serving.json', wanted),
     loaded: (hash: string): Promise<void> => write('loaded.json', { hash }),
