@@ -4,8 +4,9 @@
  * too, so any node can resume an interrupted order.
  */
 
-import type { AcmeFailure } from '@krillmanager/core';
+import type { AcmeFailure, Issued } from '@krillmanager/core';
 import {
+  chainExpiryMs,
   hourMs,
   type KeyPair,
   messageOf,
@@ -33,7 +34,7 @@ import {
 } from './acme-state.ts';
 import { checkChallenges } from './challenge-check.ts';
 import { certificateId } from './renewal-info.ts';
-import { nextTry, suggestedRenewal, usualRenewal } from './renewal-time.ts';
+import { nextTry, renewalForIssuer, suggestedRenewal, usualRenewal } from './renewal-time.ts';
 
 const askRenewalEveryMs = 6 * hourMs;
 /** NGINX takes its new configuration within seconds of `init`. */
@@ -52,17 +53,20 @@ export async function fetchRenewalSuggestion(
   acme: AcmeContext,
   served: ServedCertificate,
   ports: AcmePorts,
-  knownWindow?: string,
+  planned: Pick<Issued, 'renewAtMs' | 'window'>,
 ) {
   // Without an answer, the renewal stays as it is.
   const request = served.id === null ? null : clientOf(acme, ports).renewal(served.id);
   const renewalInfo = await request?.catch(() => null);
   const nowMs = ports.clock.now();
   const askAgainMs = Math.max(renewalInfo?.askAgainMs ?? nowMs + askRenewalEveryMs, nowMs + 60_000);
-  if (!renewalInfo) return { askAgainMs };
-  const window = `${renewalInfo.startMs}-${renewalInfo.endMs}`;
-  const renewAtMs = suggestedRenewal(served, renewalInfo, Math.random());
-  return window === knownWindow ? { askAgainMs } : { askAgainMs, window, renewAtMs };
+  const window = renewalInfo && `${renewalInfo.startMs}-${renewalInfo.endMs}`;
+  const wantedMs =
+    renewalInfo && window !== planned.window
+      ? suggestedRenewal(served, renewalInfo, Math.random())
+      : planned.renewAtMs;
+  const renewAtMs = Math.min(wantedMs, renewalForIssuer(served, planned.renewAtMs, nowMs));
+  return { askAgainMs, renewAtMs, ...(window && { window }) };
 }
 
 const clientOf = (
@@ -129,7 +133,7 @@ function failureOf(
 ): AcmeFailure {
   const times = (state.failure?.times ?? 0) + 1;
   const notBeforeMs = error instanceof AcmeProblem ? error.notBeforeMs : 0;
-  const leftMs = served === null ? 0 : served.notAfterMs - nowMs;
+  const leftMs = served === null ? 0 : chainExpiryMs(served) - nowMs;
   const againMs = nextTry({ times, notBeforeMs }, nowMs, leftMs, Math.random());
   const because = [messageOf(error), ...challengeProblems].join('; ');
   return {
@@ -205,11 +209,9 @@ async function installPair(pair: KeyPair, acme: AcmeContext, ports: AcmePorts): 
   await publishCertificate(pair, ports);
   const facts = await ports.certificates.inspect(pair.certificate);
   const served = { id: certificateId(pair.certificate), ...facts };
-  const defaultRenewAtMs = usualRenewal(served, Math.random());
-  const suggestion = await fetchRenewalSuggestion(acme, served, ports);
+  const renewAtMs = usualRenewal(served, Math.random());
+  const suggestion = await fetchRenewalSuggestion(acme, served, ports, { renewAtMs });
   const { directory } = acme.tls;
-  await writeAcmeState(ports, {
-    issued: { directory, id: served.id, renewAtMs: defaultRenewAtMs, ...suggestion },
-  });
+  await writeAcmeState(ports, { issued: { directory, id: served.id, ...suggestion } });
   await files.remove(onVolume.acmeNextKey);
 }

@@ -76,7 +76,7 @@ async function askWhenToRenew(
   if (!acme?.served || !renewal || renewal.askAgainMs > ports.clock.now()) return acme;
   const issued = {
     ...renewal,
-    ...(await fetchRenewalSuggestion(acme, acme.served, ports, renewal.window)),
+    ...(await fetchRenewalSuggestion(acme, acme.served, ports, renewal)),
   };
   const state = { ...acme.state, issued };
   await writeAcmeState(ports, state);

@@ -1,5 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { dayMs, hourMs, minuteMs } from '@krillmanager/core';
+import type { AcmeContext, AcmePorts } from './acme-state.ts';
+import { fetchRenewalSuggestion } from './order-certificate.ts';
 import { nextTry, suggestedRenewal, usualRenewal } from './renewal-time.ts';
 
 describe('a renewal', () => {
@@ -26,6 +28,34 @@ describe('a renewal', () => {
     const late = { startMs: 95 * dayMs, endMs: 99 * dayMs };
     expect(suggestedRenewal(lifetime, late, 0.5)).toBe(81 * dayMs);
   });
+});
+
+describe('if an issuer expires first, on day 30', () => {
+  const renewalOf = async (notBeforeMs: number, nowMs: number, renewAtMs: number) => {
+    const lifetime = { notBeforeMs, notAfterMs: notBeforeMs + 90 * dayMs };
+    const served = { ...lifetime, id: null, names: [], issuerNotAfterMs: 30 * dayMs };
+    const ports = { clock: { now: () => nowMs } } as AcmePorts;
+    return (await fetchRenewalSuggestion({} as AcmeContext, served, ports, { renewAtMs }))
+      .renewAtMs;
+  };
+
+  test('a stored renewal comes forward, and a later check does not put it off', async () => {
+    expect(await renewalOf(0, dayMs, 60 * dayMs)).toBe(20 * dayMs);
+    expect(await renewalOf(0, 20 * dayMs - hourMs, 20 * dayMs)).toBe(20 * dayMs);
+  });
+
+  test.each([0, dayMs])(
+    'an ACME server that keeps this issuer, and backdates by %i ms, gets no orders in a loop',
+    async (backdatedMs) => {
+      const orders = [0];
+      for (let nowMs = 0; nowMs < 30 * dayMs && orders.length < 100; orders.push(nowMs))
+        nowMs = await renewalOf(nowMs - backdatedMs, nowMs, nowMs + 60 * dayMs);
+      const pauses = orders.slice(1).map((atMs, at) => atMs - (orders[at] as number));
+      expect(Math.min(...pauses)).toBeGreaterThanOrEqual(6 * hourMs);
+      expect(orders.length).toBeLessThan(10);
+      expect(orders.at(-2)).toBeGreaterThan(29 * dayMs);
+    },
+  );
 });
 
 describe('after a failure, the next try', () => {

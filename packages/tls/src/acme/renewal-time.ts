@@ -23,6 +23,24 @@ export function suggestedRenewal(
   return Math.round(Math.min(startMs + random * (endMs - startMs), latestMs));
 }
 
+/** The ACME server may return the same issuer again, and limits orders for the same names. */
+const leastOrderPauseMs = 6 * hourMs;
+
+/**
+ * The latest renewal if an issuer expires before the certificate: when a third of the chain's lifetime is
+ * left. So orders come sooner and sooner while the issuer stays, but never in a loop.
+ * @param plannedMs the renewal so far. It may be sooner than the pause allows, because that has begun earlier
+ */
+export function renewalForIssuer(
+  { notBeforeMs, issuerNotAfterMs }: Lifetime,
+  plannedMs: number,
+  nowMs: number,
+): number {
+  if (issuerNotAfterMs === undefined) return Number.POSITIVE_INFINITY;
+  const dueMs = usualRenewal({ notBeforeMs, notAfterMs: issuerNotAfterMs }, 0);
+  return Math.max(dueMs, Math.min(plannedMs, nowMs + leastOrderPauseMs));
+}
+
 interface AcmeFailure {
   /** Failures in a row, from 1. */
   readonly times: number;
