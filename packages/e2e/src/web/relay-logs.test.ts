@@ -33,6 +33,28 @@ test('a rotated log needs no signal', async () => {
   expect([read('old'), read('log')]).toEqual(['a\n', 'b\n']);
 });
 
+test('a log that takes no lines is named once, and the lost lines are counted', async () => {
+  const { child, ended, errors, read } = relay(
+    'mkdir log; seq 3 >fifo; read _; rmdir log; touch log; echo kept >fifo',
+  );
+  await waitUntil(() => errors.length > 0, 'the failure is reported').finally(() =>
+    child.stdin.end(),
+  );
+  await ended;
+  expect(read('log')).toBe('kept\n');
+  expect(errors.join('').split('\n')).toEqual([
+    'relay-logs: cannot write log: Is a directory. Its lines are dropped',
+    'relay-logs: 3 lines were dropped, because log took no writes',
+    '',
+  ]);
+});
+
+test('a full disk is reported', async () => {
+  const { ended, errors } = relay('ln -s /dev/full log; echo a >fifo');
+  await ended;
+  expect(errors.join('')).toContain('cannot write log: No space left on device');
+});
+
 test.each(['HUP', 'QUIT', 'TERM'] as const)('the program gets SIG%s', async (signal) => {
   const { child, ended } = relay(
     `trap 'exit 7' ${signal}; echo ready >&2; while :; do sleep 0.05; done`,
