@@ -10,9 +10,11 @@ import {
   UserError,
   usageError,
   type VolumeFiles,
+  withStoredUsers,
 } from '@krillmanager/core';
-import { readGivenFile } from '@krillmanager/host';
+import { orWhenMissing, readGivenFile, readText } from '@krillmanager/host';
 import { type KrillConf, readKrillConf } from '@krillmanager/krill-data';
+import { operatorKeys, readStoredUsers, usersAsToml } from '@krillmanager/trial/applied-logins';
 import { refuseNewRisks } from '@krillmanager/trial/refuse-risks';
 import { appliedSecrets } from '@krillmanager/trial/settings-risks';
 import type { RestorePorts } from './ports.ts';
@@ -129,4 +131,27 @@ export async function checkKrillConf(
     `Krill does not work with this krill.conf: ${refusal}`,
     'nothing was changed; correct or remove that key in a copy of the file, and name the copy with --krill-conf',
   );
+}
+
+/**
+ * Lets a real Krill read the users that a backup brings. It may be built without logins, or lack their roles.
+ * @param secrets the text of `krill.secretsFile`
+ * @throws UserError
+ */
+export async function checkUsers(
+  backup: OpenedBackup,
+  settings: ClusterSettings,
+  secrets: string,
+  { tryKrillOffline }: Pick<RestorePorts, 'tryKrillOffline'>,
+): Promise<void> {
+  const read = (path: string) => orWhenMissing(null, readText(join(backup.secrets, path)));
+  const keys = operatorKeys(settings, secrets);
+  const keysWithUsers = withStoredUsers(keys, await readStoredUsers({ read }));
+  if (keysWithUsers === keys) return;
+  const { settings: _, ...krill } = settings.krill;
+  const refusal = await tryKrillOffline({ ...settings, krill }, usersAsToml(keysWithUsers));
+  if (refusal === null) return;
+  throw new UserError(`Krill cannot have the users of this backup: ${refusal}`, {
+    hint: 'nothing was changed; see docs/logins.md',
+  });
 }

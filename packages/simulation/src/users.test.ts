@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals';
 import type { CommandMachine } from '@krillmanager/cli';
 import { type ClusterSettings, type Ip, minuteMs, onVolume, rootOnly } from '@krillmanager/core';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
-import { addresses, crashAnywhere, formedWorld, release } from './crash-scenarios.ts';
+import { addresses, crashAnywhere, formedWorld, freshWorld, release } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { initWith, krillmanager } from './run-command.ts';
 
@@ -218,6 +218,23 @@ test('a restore gives a new cluster the users, and brings back no removed user o
   await rm(directory, { recursive: true });
   expect([await listed(world), await listed(newWorld)]).toMatchObject([[], [{ name: 'ci' }]]);
   expect(await tokens()).toEqual([newToken, backedUpToken]);
+});
+
+test('a build without logins refuses a backup with users before it changes anything', async () => {
+  const [world, newWorld] = [await cluster(), await cluster()];
+  const directory = temporaryDirectory();
+  await krillmanager(world, h1, `backup ${directory}/plain.tgz`);
+  await krillmanager(world, h1, addCi);
+  await krillmanager(world, h1, `backup ${directory}/users.tgz`);
+  const replace = () => ({ tryKrillOffline: async () => 'it has no logins' });
+  const restore = (name: string, into = newWorld, option = '--yes') =>
+    krillmanager(into, h1, `restore ${option} ${directory}/${name}.tgz`, { replace });
+  await expect(restore('users')).rejects.toThrow('it has no logins');
+  await expect(restore('users', freshWorld({ nodes: 1 }), '--dry-run')).rejects.toThrow(
+    'no logins',
+  );
+  expect(await onTheVolume(newWorld, onVolume.restore)).toBeNull();
+  expect((await restore('plain')).code).toBe(0);
 });
 
 test('a rollback to a release without the command waits until it would lose nothing', async () => {

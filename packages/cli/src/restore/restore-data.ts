@@ -35,6 +35,7 @@ import {
 } from '@krillmanager/plan';
 import {
   checkKrillConf,
+  checkUsers,
   describeKrillConf,
   describeLeftBehind,
   openKrillConf,
@@ -47,6 +48,7 @@ import {
   refuseOtherNames,
 } from '@krillmanager/restore/compare-data';
 import { describeOthers, originalMustBeOff } from '@krillmanager/restore/describe-others';
+import { appliedSecrets } from '@krillmanager/trial/settings-risks';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
 import { currentCluster } from '../run/current-cluster.ts';
@@ -123,6 +125,9 @@ async function assessBackup(
   const cluster = await readRecord(machine.files, onVolume.cluster, clusterSchema);
   const isForeign = backup.cluster !== cluster?.id;
   const inherits = isForeign && (await orWhenMissing([], filesBelow(backup.secrets))).length > 0;
+  // A cluster with users of its own takes none.
+  if (inherits && (await machine.files.read(onVolume.krillUsers)) === null)
+    await checkUsers(backup, target, (await appliedSecrets(target, machine.files)) ?? '', machine);
   const isLive = others.withParents.length > 0 || settings.krill.mode === 'third-party';
   const former = await readFormerSettings(backup);
   const losses = [

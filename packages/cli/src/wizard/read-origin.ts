@@ -23,6 +23,7 @@ import {
 } from '@krillmanager/krill-data';
 import {
   checkKrillConf,
+  checkUsers,
   describeKrillConf,
   openKrillConf,
   secretsFile,
@@ -75,6 +76,7 @@ export async function readOrigin(
       : await ownOrigin(file, openSettings(JSON.parse(settings)), read);
   const trialSettings = { ...serviceSettings(origin.configuration), release: '', nodes: [] };
   if (conf !== null) await checkKrillConf(conf, trialSettings, null, machine);
+  await checkUsers(backup, trialSettings, (await read(onVolume.krillSecrets)) ?? '', machine);
   const { others, warnings } = await machine.dryRunData(backup, work, trialSettings);
   return {
     ...origin,
