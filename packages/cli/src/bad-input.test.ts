@@ -135,6 +135,10 @@ test('each command has examples in its help', async () => {
   for (const name of names) expect(await output(['help', name])).toContain('Examples:\n');
 });
 
+test('"aspas history" names the command that has it', async () => {
+  expect(await output(['aspas', 'history'])).toMatch(/^exit 2\n.*"krillmanager roas history"/s);
+});
+
 test('no command: usage, then the reason', async () => {
   const answer = await output(['--slave=1', '--json']);
   expect(answer).toContain('exit 2\nUsage: krillmanager');

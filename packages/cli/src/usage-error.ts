@@ -17,6 +17,8 @@ export function explainUsage(
       'list addresses in one word: --slave-ips=10.0.0.2,10.0.0.3',
     );
   }
+  if (command === 'aspas' && message.includes("unknown command 'history'"))
+    return usageError(oneLine(message), '"krillmanager roas history" shows changes of ASPAs, too');
   const suggestion = code === 'commander.unknownOption' ? suggestOption(program, argv) : null;
   if (suggestion !== null) return usageError(oneLine(message), `did you mean ${suggestion}?`);
   return usageError(oneLine(message), `see "krillmanager help${command ? ` ${command}` : ''}"`);

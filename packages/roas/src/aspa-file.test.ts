@@ -54,7 +54,10 @@ test.each([
 ])('from %j to %s, the plan warns %s', (before, after, warnings) => {
   const current = before ? [{ ca: 'a', customer: 1, providers: before }] : [];
   const observed = new Map([['a', { current, holds: () => true }]]);
-  const steps = planAspas(parse(`${header}a,1,${after}`), observed, '');
+  const steps = planAspas(parse(`${header}a,1,${after}`), observed, {
+    unknownCa: '',
+    unheldResource: String,
+  });
   expect(steps).toHaveLength(1);
   expect(steps.flatMap(warnOfProviders)).toEqual(
     warnings.map((each) => expect.stringMatching(each)),

@@ -75,7 +75,7 @@ export function roaChange(target: ApplyTarget, file: RoaFile): FileChange<Roa, R
     commentLines: file.commentLines,
     read: target.roas,
     plan: (observed) => {
-      const steps = planRoas(file, observed, target.remedies.unknownCa);
+      const steps = planRoas(file, observed, target.remedies);
       for (const step of steps) {
         requireOneCall(step, target);
         target.requireReadable?.(step.ca, rowsByCa.get(step.ca) ?? []);
@@ -120,7 +120,7 @@ export function aspaChange(target: ApplyTarget, file: AspaFile): FileChange<CaAs
     cas: new Set(file.cas.keys()),
     commentLines: file.commentLines,
     read: target.aspas,
-    plan: (observed) => planAspas(file, observed, target.remedies.unknownCa),
+    plan: (observed) => planAspas(file, observed, target.remedies),
     wanted: (observed) => ({
       rows: file.aspas.map((aspa) => ({
         ca: aspa.ca,

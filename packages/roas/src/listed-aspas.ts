@@ -2,7 +2,7 @@
 import type { AspaDefinition as Aspa } from '@krillmanager/krill-api';
 import { asnsText } from './aspa.ts';
 import type { ObservedCas } from './plan-roas.ts';
-import type { RoaSource } from './ports.ts';
+import type { ApplyTarget } from './ports.ts';
 
 /** NaN for anything else, so no text of the file reaches a command that we print. */
 const asNumber = (value: unknown): number => Number(/^(?:AS)?(\d{1,10})$/i.exec(`${value}`)?.[1]);
@@ -25,13 +25,13 @@ export function readAspas(json: unknown): readonly Aspa[] {
 export async function warnOfAspas(
   aspas: readonly Aspa[],
   observed: ObservedCas,
-  source: Pick<RoaSource, 'aspas'>,
+  target: Pick<ApplyTarget, 'aspas' | 'remedies'>,
 ): Promise<readonly string[]> {
   if (aspas.length === 0) return [];
   const warnings: string[] = [];
   for (const [ca, { holds }] of observed) {
     const current = new Map(
-      (await source.aspas(ca)).map(({ customer, providers }) => [customer, new Set(providers)]),
+      (await target.aspas(ca)).map(({ customer, providers }) => [customer, new Set(providers)]),
     );
     for (const { customer, providers } of aspas.filter((each) => holds(`AS${each.customer}`))) {
       // An AS without providers has only AS0.
@@ -39,7 +39,7 @@ export async function warnOfAspas(
       if (current.get(customer)?.symmetricDifference(wanted).size === 0) continue;
       const aspa = `AS${customer} => ${asnsText([...wanted])}`;
       warnings.push(
-        `the file's ASPA for AS${customer} is not applied. To publish it, run: krillc aspas add --ca ${ca} --aspa "${aspa}"`,
+        `the file's ASPA for AS${customer} is not applied. To publish it, ${target.remedies.unappliedAspa(ca, aspa)}`,
       );
     }
   }

@@ -65,6 +65,8 @@ export async function openNodeTarget(
     remedies: {
       silentKrill: 'see "krillmanager status", then run the same command again',
       unknownCa: 'see "krillc list"',
+      unheldResource: (ca) => `see "krillc show --ca ${ca}"`,
+      unappliedAspa: (ca, aspa) => `run: krillc aspas add --ca ${ca} --aspa "${aspa}"`,
     },
     warnOfOwnAddresses: (steps) => warnOfOwnAddresses(steps, settings, machine.network.resolve),
     awaitServed: async (wanted, { surplus: agreed }, progress) => {

@@ -9,7 +9,7 @@ import {
   sortAsns,
 } from './aspa.ts';
 import type { AspaFile } from './aspa-file.ts';
-import { type ObservedCas, wrongRows } from './plan-roas.ts';
+import { type ObservedCas, type RowRemedies, wrongRows } from './plan-roas.ts';
 
 /** One call of Krill, which applies all of it or nothing. */
 export interface AspaStep {
@@ -22,7 +22,7 @@ export interface AspaStep {
 export function planAspas(
   file: AspaFile,
   observed: ObservedCas<CaAspa>,
-  unknownCaHint: string,
+  remedies: RowRemedies,
 ): readonly AspaStep[] {
   const wrong = [...file.wrong];
   const steps: AspaStep[] = [];
@@ -30,7 +30,10 @@ export function planAspas(
   for (const [ca, firstLine] of file.cas) {
     const observedCa = observed.get(ca);
     if (observedCa === undefined) {
-      wrong.push({ line: firstLine, why: `Krill has no CA ${printable(ca)}: ${unknownCaHint}` });
+      wrong.push({
+        line: firstLine,
+        why: `Krill has no CA ${printable(ca)}: ${remedies.unknownCa}`,
+      });
       continue;
     }
     const current = new Map(
@@ -44,7 +47,7 @@ export function planAspas(
       if (row && !observedCa.holds(`AS${customer}`))
         wrong.push({
           line: row.line,
-          why: `CA ${ca} does not hold AS${customer}: see "krillc show --ca ${ca}"`,
+          why: `CA ${ca} does not hold AS${customer}: ${remedies.unheldResource(ca)}`,
         });
       // Without an ASPA, a route is "unknown", and no longer invalid.
       const removedProviders = after === null ? [] : missingFrom(after, before).filter(Boolean);

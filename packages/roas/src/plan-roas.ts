@@ -33,20 +33,26 @@ export interface RoaStep {
   readonly commented: readonly Roa[];
 }
 
+/** What to do about a wrong row of a file. */
+export interface RowRemedies {
+  readonly unknownCa: string;
+  readonly unheldResource: (ca: string) => string;
+}
+
 const maxFindings = 100;
 
 /** @throws NodeErrors (usage) with the first wrong rows, also those that only Krill would refuse */
 export function planRoas(
   file: RoaFile,
   observed: ObservedCas,
-  unknownCaHint = 'see "krillc list"',
+  remedies: RowRemedies,
 ): readonly RoaStep[] {
   const wrong = [...file.wrong];
   const steps: RoaStep[] = [];
   for (const [ca, rows] of Map.groupBy(file.rows, (row) => row.ca)) {
     const observedCa = observed.get(ca);
     if (observedCa === undefined) {
-      const why = `Krill has no CA ${printable(ca)}: ${unknownCaHint}`;
+      const why = `Krill has no CA ${printable(ca)}: ${remedies.unknownCa}`;
       for (const { line } of rows) wrong.push({ line, why });
       continue;
     }
@@ -60,7 +66,7 @@ export function planRoas(
       else
         wrong.push({
           line,
-          why: `CA ${ca} does not hold ${roa.prefix}: see "krillc show --ca ${ca}"`,
+          why: `CA ${ca} does not hold ${roa.prefix}: ${remedies.unheldResource(ca)}`,
         });
     }
     if (added.length + unmatched.size + commented.length === 0) continue;

@@ -1,7 +1,7 @@
 import type { Clock, Ports } from '@krillmanager/core';
 import type { CaInfo, KrillApi, PayloadOrder } from '@krillmanager/krill-api';
 import type { CaAspa } from './aspa.ts';
-import type { RoaStep } from './plan-roas.ts';
+import type { RoaStep, RowRemedies } from './plan-roas.ts';
 import type { Roa } from './roa.ts';
 import type { HoldRule, Served, WantedPayloads } from './served-payloads.ts';
 
@@ -46,7 +46,7 @@ export interface ApplyTarget extends Pick<RoaSource, 'roas' | 'aspas'> {
   /** The most that Krill takes in one call, if that is known. */
   readonly maxCallBytes?: number;
   readonly comparesWithBgp: boolean;
-  readonly remedies: Readonly<Record<'silentKrill' | 'unknownCa', string>>;
+  readonly remedies: Remedies;
   /** @throws UserError if the CA could no longer be read once it has these ROAs */
   readonly requireReadable?: (ca: string, roas: readonly Roa[]) => void;
   /** What relying parties get from Krill's own repository. */
@@ -68,4 +68,10 @@ export interface ApplyTarget extends Pick<RoaSource, 'roas' | 'aspas'> {
   ) => Promise<void>;
   /** @param elsewhere the CAs that publish in another repository */
   readonly describeServed: (noun: string, elsewhere: readonly string[]) => string;
+}
+
+/** What to do next. Only a node has `krillc`. */
+interface Remedies extends RowRemedies {
+  readonly silentKrill: string;
+  readonly unappliedAspa: (ca: string, aspa: string) => string;
 }

@@ -292,7 +292,12 @@ test.each([
 });
 
 test('only the first wrong rows are listed, and the others are counted', () => {
-  expect(() => planRoas(read(header + 'a,x,,,\n'.repeat(250)), new Map())).toThrow(
+  expect(() =>
+    planRoas(read(header + 'a,x,,,\n'.repeat(250)), new Map(), {
+      unknownCa: '',
+      unheldResource: String,
+    }),
+  ).toThrow(
     expect.objectContaining({
       message: expect.stringContaining('these rows and 150 others'),
       findings: Array(100).fill(expect.any(UserError)),

@@ -67,7 +67,9 @@ export function messageOf(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   // If no address of a host answers, Node's error has no message, but holds one for each address.
   const parts = 'errors' in error && Array.isArray(error.errors) ? error.errors : [];
-  return error.message || parts.map(messageOf).join('; ');
+  // After a TLS error, Node advises an option that only its own command line has.
+  const message = error.message.replace(/; if the root CA is installed .*--use-system-ca/, '');
+  return message || parts.map(messageOf).join('; ');
 }
 
 /** A handler for `catch`, which says what has failed and keeps the cause's message. */

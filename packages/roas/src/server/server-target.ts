@@ -62,6 +62,9 @@ export function serverTarget(
     remedies: {
       silentKrill: serverRemedy,
       unknownCa: 'check its name, and the role of this login',
+      unheldResource: () => "Krill's web interface lists its resources",
+      unappliedAspa: (ca, aspa) =>
+        `add ${aspa} for CA ${ca} to the file of "krillmanager aspas apply"`,
     },
     holdWarning: `a cluster holds such a removal. ${whoAccepts}`,
     warnOfOwnAddresses: async (steps) => {
