@@ -41,7 +41,7 @@ import { examples, examplesOf } from './render/examples.ts';
 import { groupHelp } from './render/group-help.ts';
 import { asksForJson } from './render/report-error.ts';
 import { risksOf } from './render/risks.ts';
-import { addTicker, withTicker } from './render/ticker.ts';
+import { withTicker } from './render/ticker.ts';
 import { addRoaCommands } from './roas/add-commands.ts';
 import { roaContextOf } from './roas/node-access.ts';
 import { type Context, contextOf } from './run/context.ts';
@@ -95,6 +95,10 @@ const initOptions = [
 ];
 const clusterOptions = [...initOptions, dryRun, yes, noInput, json];
 
+/** These answer at once, or use the terminal themselves: for a prompt, a child process or a live view. */
+const withoutTicker =
+  /^(help|version|completion|man-page|explain|config .*|init|edit|upgrade|stop|users add|krillc|status|logs|probe|(roas|aspas) .*)$/;
+
 type Run = (context: Context, ...words: string[]) => Promise<number>;
 
 /** Adds a command that is run with the options before and after it. */
@@ -135,7 +139,10 @@ export async function runProgram(
     return command.action(async () => {
       requireRole(machine, roles, nameOf(command));
       const context = contextOf(machine, givenOptions(command));
-      code = await withEvents(context, nameOf(command), argv, () => run(context, ...command.args));
+      const runRecorded = (given: Context) =>
+        withEvents(given, nameOf(command), argv, () => run(given, ...command.args));
+      const hasTicker = !context.options.follow && !withoutTicker.test(nameOf(command));
+      code = await (hasTicker ? withTicker(context, runRecorded) : runRecorded(context));
     });
   };
   addCommands(program, add);
@@ -237,10 +244,10 @@ function addCommands(program: Command, add: Add): void {
   add(program, 'reissue', membersOnly, [dryRun, yes, noInput, json], reissueCommand).description(
     'reissue all manifests and rejoin parents, after a revert to a snapshot or a wrong clock',
   );
-  add(program, 'audit', membersOnly, [json], addTicker(auditCommand)).description(
+  add(program, 'audit', membersOnly, [json], auditCommand).description(
     'check that relying parties get exactly the ROAs that are configured',
   );
-  add(program, 'publishers', membersOnly, [json], addTicker(publishersCommand))
+  add(program, 'publishers', membersOnly, [json], publishersCommand)
     .description("list the repository's publishers and their states, those with problems first")
     .argument('[name]', 'show only this publisher, and what to do');
   const fromBrick = new Option(
@@ -252,7 +259,7 @@ function addCommands(program: Command, add: Add): void {
     'compare-copies',
     membersOnly,
     [fromBrick, dryRun, yes, noInput, json],
-    addTicker(compareCopiesCommand),
+    compareCopiesCommand,
   ).description('find files in which the bricks differ, and repair them from the other replicas');
   const lastCopy = new Option(
     '--last-copy',
@@ -289,7 +296,7 @@ function addCommands(program: Command, add: Add): void {
       '[file]',
       'archive of the release; leave it out to finish an upgrade by apt or by hand',
     );
-  add(program, 'report', allRoles, [yes, noInput, json], addTicker(reportCommand))
+  add(program, 'report', allRoles, [yes, noInput, json], reportCommand)
     .description('collect status, versions and logs in one archive for support, without secrets')
     .argument('[file]', 'file or directory (default: /var/backups/krillmanager)');
   add(program, 'certs', allRoles, [json], certsCommand).description(
@@ -346,9 +353,9 @@ function addEvents(program: Command, add: Add): void {
     new Option('-f, --follow', 'keep printing new events'),
     json,
   ];
-  add(program, 'events', allRoles, eventOptions, (context) =>
-    context.options.follow ? eventsCommand(context) : withTicker(context, eventsCommand),
-  ).description('timeline of all nodes: faults, failovers, automatic actions and commands');
+  add(program, 'events', allRoles, eventOptions, eventsCommand).description(
+    'timeline of all nodes: faults, failovers, automatic actions and commands',
+  );
   const duration = new Option(
     '--for <duration>',
     'when it expires: 30m, 1d, up to 7d (default: 2h)',

@@ -13,7 +13,6 @@ import {
 } from '@krillmanager/core';
 import { localStore, remoteAdvice } from '@krillmanager/host';
 import { newestSettings } from '../configuration/current-settings.ts';
-import { withTicker } from '../render/ticker.ts';
 import type { Context } from '../run/context.ts';
 
 interface ListedBackup extends StoredBackup {
@@ -31,33 +30,31 @@ interface Listing {
 }
 
 /** Lists the backups of all nodes and of `backup.remote`. Exits with 1 if one of them gives no list. */
-export function backupListCommand(baseContext: Context, onlyRemote?: string): Promise<number> {
+export async function backupListCommand(context: Context, onlyRemote?: string): Promise<number> {
   if (onlyRemote !== undefined && !isRemotePath(onlyRemote))
     throw usageError(`"${onlyRemote}" is no remote of rclone`, 'a remote has a colon: vault:');
-  baseContext.machine.requireRoot('krillmanager backup list');
-  return withTicker(baseContext, async (context) => {
-    const { machine, log, print } = context;
-    const settings = await newestSettings(machine);
-    const nodes = onlyRemote === undefined ? (settings?.nodes ?? [null]) : [];
-    const remote = onlyRemote ?? settings?.backup.remote;
-    const listings = await Promise.all([
-      ...nodes.map((node) => listNode(node, context)),
-      ...(remote === undefined ? [] : [listRemote(remote, settings?.proxy)]),
-    ]);
-    const backups = listings.flatMap((each) => each.backups).toSorted(oldestFirst);
-    const notListed = listings.flatMap((each) => each.notListed);
-    const notes = listings.flatMap((each) => each.notes);
-    if (settings !== null && remote === undefined)
-      notes.push('backup.remote is not set, so no backup is copied off site');
-    const ok = notListed.length === 0;
-    const { cluster } = await localStore(machine.local).load();
-    const noRows = ok ? 'There is no backup.\n' : '';
-    print({ ok, backups, notListed, notes }, tableText(backups, cluster?.id) || noRows);
-    for (const note of notes) log(`! ${note}`);
-    for (const { place, reason } of notListed)
-      log(`✗ the backups on ${place} are not known: ${reason}`);
-    return ok ? exitCodes.ok : exitCodes.failed;
-  });
+  context.machine.requireRoot('krillmanager backup list');
+  const { machine, log, print } = context;
+  const settings = await newestSettings(machine);
+  const nodes = onlyRemote === undefined ? (settings?.nodes ?? [null]) : [];
+  const remote = onlyRemote ?? settings?.backup.remote;
+  const listings = await Promise.all([
+    ...nodes.map((node) => listNode(node, context)),
+    ...(remote === undefined ? [] : [listRemote(remote, settings?.proxy)]),
+  ]);
+  const backups = listings.flatMap((each) => each.backups).toSorted(oldestFirst);
+  const notListed = listings.flatMap((each) => each.notListed);
+  const notes = listings.flatMap((each) => each.notes);
+  if (settings !== null && remote === undefined)
+    notes.push('backup.remote is not set, so no backup is copied off site');
+  const ok = notListed.length === 0;
+  const { cluster } = await localStore(machine.local).load();
+  const noRows = ok ? 'There is no backup.\n' : '';
+  print({ ok, backups, notListed, notes }, tableText(backups, cluster?.id) || noRows);
+  for (const note of notes) log(`! ${note}`);
+  for (const { place, reason } of notListed)
+    log(`✗ the backups on ${place} are not known: ${reason}`);
+  return ok ? exitCodes.ok : exitCodes.failed;
 }
 
 export const oldestFirst = (one: StoredBackup, other: StoredBackup): number =>

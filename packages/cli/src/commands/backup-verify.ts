@@ -12,29 +12,26 @@ import {
 } from '@krillmanager/core';
 import { remoteAdvice } from '@krillmanager/host';
 import { newestSettings } from '../configuration/current-settings.ts';
-import { withTicker } from '../render/ticker.ts';
 import type { Context } from '../run/context.ts';
 import { oldestFirst } from './backup-list.ts';
 
 /** Checks one backup, and changes nothing. Exits with 1 unless it is intact and has all keys. */
-export function backupVerifyCommand(baseContext: Context, name?: string): Promise<number> {
-  baseContext.machine.requireRoot('krillmanager backup verify');
-  return withTicker(baseContext, async (context) => {
-    const { machine, log, print } = context;
-    const proxy = (await newestSettings(machine))?.proxy;
-    const file = await chooseBackup(name, proxy, context);
-    log(`Checking ${file} …`);
-    const { missingKeys, ...details } = await machine.withWorkDirectory((work) =>
-      verifyBackup(file, work, { checkData: machine.checkData, proxy }),
-    );
-    const ok = missingKeys.length === 0;
-    const verdict = ok
-      ? `✓ ${file} is intact, and has all keys`
-      : `✗ ${file} is incomplete: it lacks ${describeKeys(missingKeys)}`;
-    const origin = `It is from ${timeText(Date.parse(details.madeAt))}, and has ${count(details.objects, 'object')}.`;
-    print({ ok, file, ...details, missingKeys }, `${verdict}\n  ${origin}\n`);
-    return ok ? exitCodes.ok : exitCodes.failed;
-  });
+export async function backupVerifyCommand(context: Context, name?: string): Promise<number> {
+  context.machine.requireRoot('krillmanager backup verify');
+  const { machine, log, print } = context;
+  const proxy = (await newestSettings(machine))?.proxy;
+  const file = await chooseBackup(name, proxy, context);
+  log(`Checking ${file} …`);
+  const { missingKeys, ...details } = await machine.withWorkDirectory((work) =>
+    verifyBackup(file, work, { checkData: machine.checkData, proxy }),
+  );
+  const ok = missingKeys.length === 0;
+  const verdict = ok
+    ? `✓ ${file} is intact, and has all keys`
+    : `✗ ${file} is incomplete: it lacks ${describeKeys(missingKeys)}`;
+  const origin = `It is from ${timeText(Date.parse(details.madeAt))}, and has ${count(details.objects, 'object')}.`;
+  print({ ok, file, ...details, missingKeys }, `${verdict}\n  ${origin}\n`);
+  return ok ? exitCodes.ok : exitCodes.failed;
 }
 
 /**

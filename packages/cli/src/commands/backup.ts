@@ -25,7 +25,6 @@ import {
 } from '@krillmanager/core';
 import { allAddressesOf, loadMembership, remoteAdvice } from '@krillmanager/host';
 import { newestSettings } from '../configuration/current-settings.ts';
-import { withTicker } from '../render/ticker.ts';
 import { confirmReplacing } from '../run/confirm-replacing.ts';
 import type { Context } from '../run/context.ts';
 
@@ -33,10 +32,6 @@ import type { Context } from '../run/context.ts';
 export async function backupCommand(context: Context, destination?: string): Promise<number> {
   if (destination !== undefined) await refuseBareWord(destination);
   context.machine.requireRoot('krillmanager backup');
-  return withTicker(context, (tickerContext) => makeAndCopy(tickerContext, destination));
-}
-
-async function makeAndCopy(context: Context, destination: string | undefined): Promise<number> {
   const { machine, options, log, print } = context;
   const now = new Date(machine.clock.now());
   const name = backupName(now);

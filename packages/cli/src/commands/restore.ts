@@ -1,7 +1,6 @@
 import { withRestoreLease } from '@krillmanager/audit/hold/restore-lease';
 import { notAMember, usageError } from '@krillmanager/core';
 import { currentSettings } from '../configuration/current-settings.ts';
-import { withTicker } from '../render/ticker.ts';
 import { restoreData } from '../restore/restore-data.ts';
 import { tryBackup } from '../restore/try-backup.ts';
 import type { Context } from '../run/context.ts';
@@ -9,10 +8,6 @@ import type { Context } from '../run/context.ts';
 export async function restoreCommand(context: Context, file?: string): Promise<number> {
   context.machine.requireRoot('krillmanager restore');
   if (file === undefined) throw usageError('a file is missing', 'krillmanager restore FILE');
-  return withTicker(context, (tickerContext) => restoreOrTry(tickerContext, file));
-}
-
-async function restoreOrTry(context: Context, file: string): Promise<number> {
   if ((await currentSettings(context.machine)).settings === null) {
     if (context.options.dryRun) return tryBackup(context, file);
     throw notAMember(

@@ -4,11 +4,13 @@ import { Writable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, test } from '@jest/globals';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
+import { waitUntil } from '@krillmanager/testkit/until';
+import { runProgram } from '../program.ts';
 import { contextOf } from '../run/context.ts';
 import { openCommandMachine } from '../run/machine.ts';
 import { withTicker } from './ticker.ts';
 
-test('a terminal shows progress while the event loop is blocked, but not during a question', async () => {
+function openTerminal() {
   const file = join(temporaryDirectory(), 'terminal');
   const fd = openSync(file, 'a');
   const shown = () => readFileSync(file, 'utf8');
@@ -17,6 +19,32 @@ test('a terminal shows progress while the event loop is blocked, but not during 
     done();
   };
   const stderr = Object.assign(new Writable({ write }), { fd, isTTY: true });
+  return { fd, stderr, shown };
+}
+
+test.each(['drain', 'undrain', 'restart krill', 'reissue'])(
+  '%s shows progress from its start',
+  async (line) => {
+    const { fd, stderr, shown } = openTerminal();
+    // A command asks for this first, so it gets no further.
+    const login = async (): Promise<never> => {
+      await waitUntil(async () => shown().includes('working'), 'progress is shown');
+      throw new Error('it was shown');
+    };
+    const machine = {
+      ...openCommandMachine(),
+      role: 'member' as const,
+      isRoot: true,
+      stderr,
+      login,
+    };
+    await expect(runProgram(line.split(' '), machine)).rejects.toThrow('it was shown');
+    closeSync(fd);
+  },
+);
+
+test('a terminal shows progress while the event loop is blocked, but not during a question', async () => {
+  const { fd, stderr, shown } = openTerminal();
   const confirm = async () => {
     const before = shown();
     await sleep(1500);

@@ -62,9 +62,3 @@ export async function withTicker<T>(
     stderr.write(eraseLine);
   }
 }
-
-/** The same for a whole command. */
-export const addTicker =
-  (run: (context: Context, ...words: string[]) => Promise<number>) =>
-  (context: Context, ...words: string[]): Promise<number> =>
-    withTicker(context, (tickerContext) => run(tickerContext, ...words));

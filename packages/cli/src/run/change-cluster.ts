@@ -15,6 +15,7 @@ import {
 } from '@krillmanager/plan';
 import { requireOwnAddress } from '../configuration/current-settings.ts';
 import { planText, stepsText, withoutSecrets } from '../render/plan-text.ts';
+import { withTicker } from '../render/ticker.ts';
 import { awaitLeader } from './await-leader.ts';
 import type { Context } from './context.ts';
 import { askJoinSecrets, knownJoinSecrets } from './join-secrets.ts';
@@ -128,24 +129,19 @@ async function observeWithSecrets(
   return hasAsked ? observeCluster(context, desired, scope) : observed;
 }
 
-const noticeDelayMs = 2000;
-
-/** Observes the whole cluster. Prints a notice if that takes long, e.g. if a server is down. */
-async function observeCluster(
-  context: Context,
+/** Observes the whole cluster. That takes long if a server is down, also in a command without a ticker. */
+const observeCluster = (
+  baseContext: Context,
   { self, nodes, settings }: Desired,
   { lost, observesFinish, needsAgentsExcept }: CommandScope,
-): Promise<Observed> {
-  const { machine, log } = context;
-  const joinSecrets = await knownJoinSecrets(context);
-  const notice = setTimeout(() => {
-    if (machine.stderr.isTTY) log('looking at the servers …');
-  }, noticeDelayMs);
-  try {
+): Promise<Observed> =>
+  withTicker(baseContext, async (context) => {
+    const { machine, log } = context;
+    const joinSecrets = await knownJoinSecrets(context);
     // `recover` is the remedy for a Swarm that can never elect a leader.
     const refuseHopeless = async () => (lost ? undefined : refuseReinstalled(machine));
     if (machine.role === 'member') await awaitLeader(machine, log, refuseHopeless);
-    return await observe({
+    return observe({
       ports: machine,
       self,
       nodes,
@@ -155,10 +151,7 @@ async function observeCluster(
       ...(needsAgentsExcept && { needsAgentsExcept }),
       ownFacts: () => machine.facts(settings.release),
     });
-  } finally {
-    clearTimeout(notice);
-  }
-}
+  });
 
 export function refuse(findings: readonly UserError[]): void {
   if (findings.length === 0) return;
