@@ -14,7 +14,7 @@ import type { TaskPorts } from './task-ports.ts';
 
 /** A running agent, as its routes and timers see it: the machine, and the agent's own components. */
 export type Agent = Machine &
-  Pick<TaskPorts, 'state' | 'actions' | 'status' | 'tryImage' | 'warn'> & {
+  Pick<TaskPorts, 'state' | 'actions' | 'status' | 'krillSpec' | 'tryImage' | 'warn'> & {
     readonly installedRelease: InstalledRelease;
     readonly wakeUp: WakeUp;
     readonly link: ClusterLink;
