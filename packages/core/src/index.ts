@@ -109,6 +109,7 @@ export * from './status/path-problems.ts';
 export { withPlainErrors } from './status/plain-errors.ts';
 export * from './status/publishers.ts';
 export * from './status/release-change.ts';
+export type { RepositoryVersion } from './status/repository-version.ts';
 export * from './status/server-checks.ts';
 export * from './status/server-faults.ts';
 export * from './status/storage-trust.ts';

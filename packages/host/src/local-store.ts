@@ -60,7 +60,7 @@ export interface FormerCluster {
 type Departure = RecordOf<typeof departureSchema>;
 const departureSchema = recordOf(() => ({
   cluster: field.text,
-  outlived: field.extra<true>(),
+  outlived: field.flag.optional().catch(true),
   former: field.object({ cluster: field.record(clusterSchema), nodes: field.ips }).optional(),
 }));
 

@@ -5,7 +5,7 @@ import { failsAs } from '@krillmanager/tasks';
 import { uploadLogsJob } from './jobs.ts';
 import type { logRotation } from './log-rotation.ts';
 import type { RequestCounts } from './request-counts.ts';
-import { type LastUpload, loadLastUpload } from './upload/last-upload.ts';
+import { loadLastUpload } from './upload/last-upload.ts';
 
 export interface LogTaskPorts extends TaskPorts {
   readonly logs: {
@@ -36,7 +36,7 @@ const graceMs = hourMs;
 
 /** Copies logs to `log.remote`. A new remote is tried at once, so the operator sees whether it works. */
 export function copyLogs({ jobs, clock, local }: LogTaskPorts): Task {
-  let lastUpload: LastUpload['uploaded'];
+  let lastUpload: Awaited<ReturnType<typeof loadLastUpload>>;
   const remoteOf = ({ localState }: NodeView): string => localState.settings?.log.remote ?? '';
   return {
     name: 'log-upload',

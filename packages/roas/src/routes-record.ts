@@ -13,9 +13,7 @@ export type RoutesRecord = RecordOf<typeof routesSchema>;
 export const routesSchema = recordOf(() => ({
   atMs: field.number,
   /** The own routes that a CA's ROAs make invalid, also the ignored ones. */
-  invalid: field
-    .partOf<Route & { ca: string }>({ ca: field.text, asn: field.number, prefix: field.text })
-    .array(),
+  invalid: field.list({ ca: field.text, asn: field.number, prefix: field.text }),
   /** A null `ca` means all CAs. */
   notChecked: field.list({ ca: field.textOrNull, why: field.text }),
 }));

@@ -24,7 +24,8 @@ afterEach(() => mock.reset());
 
 test.each([
   ['of a later release', { more: 1, storage: 'new word' }, true],
-  ['of an earlier release', { faults: undefined, brick: undefined, audit: undefined }, true],
+  ['without its optional fields', { brick: undefined, audit: undefined }, true],
+  ['without its faults', { faults: undefined }, false],
   ['without its parts', { parts: undefined }, false],
   ['with a fault that is none', { faults: [null] }, false],
 ])('a status %s', async (_what, change, isTaken) => {

@@ -40,8 +40,8 @@ export const lastActions = ({ paths }: Actor): readonly SupervisorAction[] =>
 
 export const actionsOf = (actor: Actor): Actions => ({
   permits: (name) => {
-    const pause = readJson(actor.paths.pause);
-    if (pauseSchema(pause) && isPaused(name, pause, Date.now())) return false;
+    const pause = pauseSchema.parse(readJson(actor.paths.pause));
+    if (isPaused(name, pause, Date.now())) return false;
     return !isOverBudget(name, lastActions(actor), Date.now());
   },
   record: (code, text) => {

@@ -6,11 +6,13 @@ import {
   describeFault,
   type Fault,
   fault,
+  field,
   hourMs,
   type KrillRefusal,
   otherFault,
   parseOrNull,
   type RecordSchema,
+  recordOf,
 } from '@krillmanager/core';
 import { orWhenMissing, readText } from '@krillmanager/host';
 import type { KrillPaths } from './paths.ts';
@@ -22,11 +24,11 @@ import { StartRefusal } from './refusal.ts';
  */
 export async function readVolumeRecord<T>(
   path: string,
-  isRecord: RecordSchema<T>,
+  schema: RecordSchema<T>,
 ): Promise<T | null> {
   const text = await orWhenMissing(null, readText(path));
   if (text === null) return null;
-  const record = parseOrNull(text, isRecord);
+  const record = parseOrNull(text, schema);
   if (record !== null) return record;
   throw new StartRefusal('krill-record-damaged', `${path} is damaged`, {
     todo: `if krill/data on the volume is complete, remove krill/guard/${basename(path)} there: the next message says how to get a new one`,
@@ -52,7 +54,7 @@ export function reportKilled({ killed }: KrillPaths, because: string): void {
   renameSync(`${killed}.new`, killed);
 }
 
-/** An agent of an earlier release reads only the texts. */
+/** The agent shows the texts if it cannot read a fault. */
 const withTexts = (faults: readonly Fault[]) => ({
   faults,
   problems: faults.map(describeFault),
@@ -84,12 +86,12 @@ export async function reportFaults(
 }
 
 /** How often Krill has exited by itself on this node since it last ran for a while. */
-interface Exits {
-  readonly times: number;
+const exitsSchema = recordOf(() => ({
+  times: field.number,
   /** How it exited the last time. */
-  readonly how: string;
-  readonly atMs: number;
-}
+  how: field.text,
+  atMs: field.number,
+}));
 
 /**
  * Older crashes are forgotten. The limit is generous, because reading large data takes a quarter of an hour.
@@ -113,8 +115,7 @@ export async function crashFaults(paths: KrillPaths): Promise<readonly Fault[]> 
   return [fault('krill-ends', what, `see "krillmanager logs krill"${memoryHint}`)];
 }
 
-async function readExits({ ends }: KrillPaths): Promise<Exits> {
-  const text = await readFile(ends, 'utf8').catch(() => '{"atMs":0}');
-  const exits = JSON.parse(text) as Exits;
-  return Date.now() - exits.atMs < forgetAfterMs ? exits : { times: 0, how: '', atMs: 0 };
+async function readExits({ ends }: KrillPaths) {
+  const exits = parseOrNull(await readFile(ends, 'utf8').catch(() => null), exitsSchema);
+  return exits && Date.now() - exits.atMs < forgetAfterMs ? exits : { times: 0, how: '', atMs: 0 };
 }

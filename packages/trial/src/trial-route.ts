@@ -12,6 +12,7 @@ import {
   messageOf,
   minuteMs,
   onVolume,
+  openSettings,
   operatorsFiles,
   paths,
   type Release,
@@ -36,8 +37,9 @@ export const trialPath = '/krill-trial';
 export const trialRoute =
   (ports: TrialPorts & Pick<Ports, 'files'>, release: Release): Route =>
   async (_query, to) => {
-    const trial = await readRecord(ports.files, onVolume.trialOrder, trialSchema);
-    if (trial === null) throw new Error('the volume has nothing to try');
+    const order = await readRecord(ports.files, onVolume.trialOrder, trialSchema);
+    if (order === null) throw new Error('the volume has nothing to try');
+    const trial = { ...order, settings: openSettings(order.settings) };
     const missing = await missingFiles(trial.settings.krill.files ?? []);
     const refusal =
       missing.length > 0

@@ -32,7 +32,6 @@ import {
   recordOf,
   rootOnly,
   single,
-  type TakenAction,
 } from '@krillmanager/core';
 import { readPause } from '@krillmanager/host';
 import { eventLog } from '@krillmanager/logs/events/event-log';
@@ -47,7 +46,7 @@ interface AutomationPorts {
 const stateSchema = recordOf(() => ({
   pause: field.record(pauseSchema).nullable(),
   /** The last ones of each action that has a budget. */
-  taken: field.partOf<TakenAction>({ atMs: field.number, code: field.text }).array(),
+  taken: field.list({ atMs: field.number, code: field.text }),
 }));
 
 const peersTimeoutMs = 15_000;

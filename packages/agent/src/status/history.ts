@@ -6,7 +6,6 @@
  */
 import {
   type FaultCode,
-  faultsOf,
   field,
   foldFaults,
   hasComponent,
@@ -20,12 +19,9 @@ import {
   refusalFault,
 } from '@krillmanager/core';
 import type { SeenByHeartbeats } from '@krillmanager/tasks';
-import { endEvent, type State, startEvent } from './timeline-states.ts';
+import { endEvent, type State, startEvent, stateFields } from './timeline-states.ts';
 
-export interface HistoryEvent extends State {
-  /** Null while it lasts. */
-  readonly toMs: number | null;
-}
+export type HistoryEvent = History['events'][number];
 
 /** What this node saw of itself, and which other nodes did not answer it or were behind. */
 export type History = RecordOf<typeof historySchema>;
@@ -33,21 +29,25 @@ export const historySchema = recordOf(() => ({
   cluster: field.text,
   sinceMs: field.number,
   /** When it was first seen with content. Absent until then, and before 1.3.0. */
-  servingSinceMs: field.extra<number>(),
+  servingSinceMs: field.number.optional(),
   /** The node is new, and its services have not been healthy yet. */
-  isStarting: field.extra<boolean>(),
-  /** The last serial in each `slotMs` of a day, the newest last. */
-  serials: field.trusted<readonly [slot: number, serial: number]>(field.number.array()).array(),
-  events: field.partOf<HistoryEvent>({ text: field.text, fromMs: field.number }).array(),
+  isStarting: field.orUnknown(field.flag),
+  /** The last serial in each `slotMs` of a day, as [slot, serial], the newest last. */
+  serials: field.tuple([field.number, field.number]).array(),
+  /** `toMs` is null while one lasts. */
+  events: field.list({ ...stateFields(), toMs: field.numberOrNull }),
   /** The last known values whose change is an event. */
-  values: field.partOf<Values>(),
+  values: field.object({
+    certificate: field.orUnknown(field.text),
+    release: field.orUnknown(field.text),
+  }),
   /** The last known names of the other nodes, for the time when they are silent. Absent in 1.1.0. */
-  hostnames: field.trusted<Hostnames>(field.map(field.text)).optional(),
+  hostnames: field.orUnknown(field.map(field.text)),
 }));
 
-type Hostnames = Readonly<Partial<Record<Ip, string>>>;
+type Hostnames = NonNullable<History['hostnames']>;
 
-type Values = Readonly<Partial<Record<'certificate' | 'release', string>>>;
+type Values = History['values'];
 
 export const slotMs = 600_000;
 export const daySlots = 144;
@@ -125,7 +125,7 @@ export function recordObservation(
  * @param syncHealth krillsync's health.json
  */
 export const servingSinceMsOf = (
-  { servingSinceMs = 0 }: Pick<NodeStatus, 'servingSinceMs'>,
+  { servingSinceMs }: Pick<NodeStatus, 'servingSinceMs'>,
   syncHealth: Readonly<Record<string, unknown>>,
 ): number => Math.max(servingSinceMs, Date.parse(String(syncHealth['emptyAt'])) || 0);
 
@@ -165,7 +165,7 @@ function statesOf(
   const krill = hasComponent(status, 'krill') && parts.find(({ name }) => name === 'krill');
   const startOfKrill = (at = '') => state('krill', at, Date.parse(at) || nowMs);
   const openPeriods = periods.filter(({ toMs }) => toMs === null);
-  const faults = faultsOf(status).filter(({ what }) => what !== lockWaitText);
+  const faults = status.faults.filter(({ what }) => what !== lockWaitText);
   // A consequence that was seen before its cause has not ended.
   const visibleFaults = [
     ...foldFaults(faults.map((each) => ({ ...each, node: ip }))),
@@ -209,7 +209,7 @@ const mayBeBehind = (node: Ip, status: NodeStatus): boolean =>
   status.storage === 'down' ||
   status.brick?.aheadOf === null ||
   (status.brick?.isLeadBrief && status.brick.aheadOf.includes(node)) ||
-  faultsOf(status).some(({ about }) => about?.includes(node));
+  status.faults.some(({ about }) => about?.includes(node));
 
 /** A node that is cut off from the majority blames no further one. */
 function silentPeers({ majority, nodes }: SeenByHeartbeats, periods: History['events']) {

@@ -37,13 +37,20 @@ function statusOf(seen: Partial<View>, change: Partial<StatusSources>): NodeStat
     standing: { is: 'unchanged' },
     ...seen,
   } as unknown as View;
-  const known = { release: 'r', krillAnswers: false, held: null, krillRefusal: null };
+  const known = {
+    hostname: 'h',
+    release: 'r',
+    rsync: null,
+    krillAnswers: false,
+    held: null,
+    krillRefusal: null,
+  };
   return nodeStatus({ ...known, view, content, storage: 'ok', doing: 'nothing to do', ...change });
 }
 
 /** What is wrong, without what to do. */
 const problems = (seen: Partial<View>, doing: string, stuck = false): readonly string[] =>
-  (statusOf(seen, { doing, stuck }).faults ?? []).map(({ what }) => what);
+  statusOf(seen, { doing, stuck }).faults.map(({ what }) => what);
 
 test.each([
   ['nothing of ours runs', [], true],
@@ -124,7 +131,7 @@ test('each failure is a problem, and is reported once', () => {
   expect(problems({ mount }, unmounted, true)).toEqual([`the volume is not mounted, ${unmounted}`]);
 });
 
-test('earlier releases get each fault as a text, and one that two parts find only once', () => {
+test('each fault is a text, too, and one that two parts find is there once', () => {
   const full = fault('disk-full', 'the disk is full', 'free disk space there');
   expect(statusOf({}, { faults: [full, full] })).toMatchObject({
     faults: [full],

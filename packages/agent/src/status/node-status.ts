@@ -40,6 +40,7 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
       isReached(sources);
   return {
     ip: selfOf(view),
+    hostname: sources.hostname,
     release,
     cluster: localState.cluster,
     nodes: localState.settings?.nodes ?? [],
@@ -63,6 +64,8 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
     ...(swarmDrained.length > 0 && { swarmDrained }),
     session: content.session,
     serial: content.serial,
+    rsync: sources.rsync,
+    servingSinceMs: view.nowMs,
     ...(validUntil !== undefined && { validUntil }),
     serving: { hash: localState.serving?.hash ?? null, healthy, ready: isReady(sources) },
     parts,
@@ -84,7 +87,8 @@ const tlsFields = ({ storageTls, localState: { settings } }: View): Partial<Node
   storageTls === null || settings?.publication ? {} : { storageTls: storageTls.isOn };
 
 const settingsFields = (settings: ClusterSettings): Partial<NodeStatus> => ({
-  uris: settings.uris,
+  // Its optional keys may be undefined, which JSON leaves out.
+  uris: settings.uris as NonNullable<NodeStatus['uris']>,
   ...(settings.publication && { origins: [settings.publication.origin].flat() }),
 });
 

@@ -76,6 +76,8 @@ export async function statusNow(machine: Machine, findings: AgentFindings): Prom
     failure: failureOf(findings.tick),
     view: { ...view, containers },
     ...serving,
+    hostname: hostname(),
+    rsync,
     krillRefusal,
     krillStart,
     held: held && { ...held, ...findings.hold },
@@ -86,8 +88,6 @@ export async function statusNow(machine: Machine, findings: AgentFindings): Prom
   const { ca, publishers } = caReport;
   return {
     ...status,
-    hostname: hostname(),
-    rsync,
     ...parseServedRanges(syncHealth),
     servingSinceMs: servingSinceMsOf(status, syncHealth),
     ...(containers !== null && { leadsSwarm: isLeader }),

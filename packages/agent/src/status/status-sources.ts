@@ -13,6 +13,7 @@ import type { ServedContent } from './served-content.ts';
 
 export interface StatusSources {
   readonly release: string;
+  readonly hostname: string;
   readonly view: View;
   readonly storage: StorageHealth;
   readonly copies?: readonly string[] | undefined;
@@ -20,6 +21,7 @@ export interface StatusSources {
   readonly copyCount?: number | undefined;
   readonly swarmDrained?: readonly Ip[];
   readonly content: ServedContent;
+  readonly rsync: NodeStatus['rsync'];
   /** When the agents renew an ACME certificate, milliseconds since the epoch. */
   readonly renewAtMs?: number | null;
   readonly krillAnswers: boolean;

@@ -1,16 +1,19 @@
-import type { Ip, NewEvent } from '@krillmanager/core';
+import { type FieldsOf, field, type NewEvent } from '@krillmanager/core';
 
 /** All times are in milliseconds since the epoch. */
-export interface State {
-  readonly node: Ip;
-  readonly kind: 'problem' | 'away' | 'stopped' | 'healing' | 'krill' | 'certificate' | 'release';
-  readonly text: string;
-  /** The problem is a held update. That is no `kind`, because 1.1.0 could not show another one. */
-  readonly isHold?: true;
-  /** Of a problem. Absent before 1.3.0. */
-  readonly code?: string;
-  readonly fromMs: number;
-}
+export type State = FieldsOf<typeof stateFields>;
+export const stateFields = () => ({
+  node: field.ip,
+  kind: field.word<
+    'problem' | 'away' | 'stopped' | 'healing' | 'krill' | 'certificate' | 'release'
+  >(),
+  text: field.text,
+  /** The problem is a held update. */
+  isHold: field.orUnknown(field.flag),
+  /** Of a problem. Histories from before 1.3.0 lack it. */
+  code: field.orUnknown(field.text),
+  fromMs: field.number,
+});
 
 type EventText = Omit<NewEvent, 'atMs'>;
 

@@ -29,7 +29,7 @@ export function isPublishedByPeers(
   self: Ip,
   statusByNode: Answers,
 ): boolean {
-  const joinedDuringHold = ({ servingSinceMs = 0 }: NodeStatus): boolean =>
+  const joinedDuringHold = ({ servingSinceMs }: NodeStatus): boolean =>
     held.since !== undefined && servingSinceMs > Date.parse(held.since) - toleranceMs;
   const voters = [...statusByNode].filter(([ip, node]) => ip !== self && !joinedDuringHold(node));
   const supporters = voters.flatMap(([, node]) => (servesAtLeast(node, held) ? [node] : []));

@@ -9,7 +9,7 @@
 import {
   field,
   type HeldUpdate,
-  type HoldReview,
+  holdReviewSchema,
   type RecordOf,
   type RepositoryVersion,
   recordOf,
@@ -20,7 +20,7 @@ export type HoldRecord = RecordOf<typeof holdSchema>;
 export const holdSchema = recordOf(() => ({
   session: field.text,
   serial: field.number,
-  review: field.partOf<HoldReview>({ losses: field.list({}), points: field.texts }),
+  review: field.record(holdReviewSchema),
   atMs: field.number,
   /** Since when a new or repaired payload may have waited. Null if none has. */
   waitingSinceMs: field.numberOrNull,

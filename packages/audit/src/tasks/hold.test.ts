@@ -225,7 +225,7 @@ test('a hold and its end are one event each', async () => {
 test.each([
   ['has skipped what the first one serves', 5, 6],
   ['has served it, too', 6, 7],
-  ['is of an earlier release', undefined, 6],
+  ['does not tell what it has served', undefined, 6],
 ])('one node is silent, and the one with the update %s', async (_what, to, serial) => {
   const { nodes, pass } = holdingCluster();
   nodes[1].isUp = false;

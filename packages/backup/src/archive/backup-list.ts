@@ -33,7 +33,10 @@ const backupListSchema = recordOf(() => ({
 }));
 
 /** A later format may have other fields, so its number is read first. */
-const formatSchema = recordOf(() => ({ format: field.number, release: field.extra<string>() }));
+const formatSchema = recordOf(() => ({
+  format: field.number,
+  release: field.orUnknown(field.text),
+}));
 
 /**
  * @param text null if the archive has no list

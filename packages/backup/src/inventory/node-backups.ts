@@ -71,6 +71,7 @@ export async function findBackupsOn(
       throw error.cause === 404 ? new Error('its release is older than 2.0.0') : error;
     },
   );
-  if (listSchema(list)) return list.backups;
+  const backups = listSchema.parse(list)?.backups;
+  if (backups) return backups;
   throw new Error('it has sent no list of backups');
 }

@@ -44,8 +44,8 @@ export function removalPorts(
   return {
     fetchKeys,
     listOn: async (node) => {
-      const backups = await json(await request(node, path, hourMs));
-      if (ownBackupsSchema(backups)) return backups;
+      const backups = ownBackupsSchema.parse(await json(await request(node, path, hourMs)));
+      if (backups) return backups;
       throw new Error('it has sent no list of backups');
     },
     deleteOn: async (node, files) =>

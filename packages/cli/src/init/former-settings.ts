@@ -1,6 +1,7 @@
 import {
   formerKrillSchema,
   onVolume,
+  openSettings,
   readRecord,
   Secret,
   UserError,
@@ -32,7 +33,7 @@ export async function rollBackKrillSettings(
     desired: async () => ({
       // If only the secrets differ, nothing else would start Krill again.
       ...(await currentCluster(machine, (current) =>
-        withRestarted({ ...current, ...settings }, ['krill']),
+        withRestarted(openSettings({ ...current, ...settings }), ['krill']),
       )),
       ...(secrets !== null && { krillSecrets: new Secret(secrets) }),
     }),

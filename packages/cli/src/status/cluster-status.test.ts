@@ -6,6 +6,7 @@ import {
   fault,
   type Ip,
   type NodeStatus,
+  otherFault,
   parseIp,
   refusalFault,
   servingNames,
@@ -20,18 +21,23 @@ const stack = servingNames(true).map(part);
 
 const node = (ip: Ip, change: Partial<NodeStatus> = {}): NodeStatus => ({
   ip,
+  hostname: ip,
   release: '1.0.0-0',
   cluster: { id: 'c1', epoch: 1 },
   nodes: ips,
   domains: { krill: 'krill.lab', rrdp: 'rrdp.lab', rsync: 'rsync.lab' },
   mode: 'own',
   storage: 'ok',
+  brick: { complete: true, aheadOf: [] },
   swarm: 'manager',
   session: 's',
   serial: 4,
+  rsync: null,
+  servingSinceMs: 0,
   serving: { hash: 'h', healthy: true, ready: true },
   parts: ip === ips[1] ? [...stack, part('krill')] : stack,
   problems: [],
+  faults: (change.problems ?? []).map(otherFault),
   doing: 'nothing to do',
   ...change,
 });
@@ -104,6 +110,11 @@ describe('the status of a cluster', () => {
     expect(summarise(own, all({ 1: { storage: 'client' } })).copiesWhole).toBe(true);
   });
 
+  test('does not call a brick whole while its disk does not answer', () => {
+    const { brick: _, ...stalled } = node(ips[2] as Ip);
+    expect(summarise(own, all().set(ips[2] as Ip, stalled)).copiesWhole).toBe(false);
+  });
+
   test('calls the brick of an agent that has just started neither absent nor healing', () => {
     const text = statusText(summarise(own, all({ 1: { storage: 'absent' } })));
     expect(text).toMatch(/^✓ all is served, and a brick is not checked yet: stop no other/);
@@ -112,7 +123,7 @@ describe('the status of a cluster', () => {
     expect(statusText(summarise(own, joining))).toContain('storage absent');
   });
 
-  test('has no raw error and no internal path, also from an older agent', () => {
+  test('has no raw error and no internal path, also from an agent of 1.6.0', () => {
     const raw = "ENOTCONN: socket is not connected, stat '/proc/7877/fd/26/krill/data'";
     const status = summarise(own, all({ 0: { notes: [raw] }, 1: { problems: [raw] } }));
     expect(JSON.stringify(status)).not.toMatch(/ENOTCONN|\/proc\//);
@@ -131,7 +142,7 @@ describe('the status of a cluster', () => {
       summarise(own, all({ 0: follower, 1: follower, 2: last })).faults;
     expect(faultsWith(follower)).toMatchObject([{ code: 'swarm-no-leader' }]);
     expect(faultsWith({ leadsSwarm: true })).toEqual([]);
-    // An agent of an earlier release.
+    // Its Docker does not answer.
     expect(faultsWith({})).toEqual([]);
   });
 
@@ -147,7 +158,7 @@ describe('the status of a cluster', () => {
     const healing = (aheadOf: readonly Ip[], files: number): Partial<NodeStatus> => ({
       storage: 'healing',
       brick: { complete: true, aheadOf },
-      notes: [`a copy of the volume is being filled: ${files} known files to go`],
+      notes: [`a brick is healing: ${files} known files to go`],
     });
     const behind = ips.slice(2);
     const status = summarise(
@@ -157,7 +168,7 @@ describe('the status of a cluster', () => {
     const text = statusText(status);
     expect(text.match(/(?<=storage )\w+/g)).toEqual(['ok', 'ok', 'healing']);
     expect(text.match(/.*known files.*/g)).toEqual([
-      '  ! 10.0.0.3: a copy of the volume is being filled: 7 known files to go',
+      '  ! 10.0.0.3: a brick is healing: 7 known files to go',
     ]);
     expect(status.nodes.map(({ storage }) => storage)).toEqual(['healing', 'healing', 'healing']);
   });
@@ -322,16 +333,6 @@ describe('the faults of a cluster', () => {
       'Docker does not answer',
       { 0: { parts: [], ...having(fault('docker-down', 'Docker does not answer', 'see it')) } },
       [{ code: 'docker-down' }],
-    ],
-    [
-      'an earlier agent has a problem',
-      { 2: { problems: ['old words'] } },
-      [{ code: 'other', node: '10.0.0.3', what: 'old words' }],
-    ],
-    [
-      'an earlier agent says why Krill is not started',
-      { 1: { parts: stack, krillRefusal, problems: ['Krill is not started: of this; do that'] } },
-      [{ code: 'krill-refused', what: 'Krill is not started: of this', todo: 'do that' }],
     ],
     ['a refusal is over', { 0: { krillRefusal, ...having(refusalFault(krillRefusal)) } }, []],
   ])('when %s', (_what, change, faults) => {

@@ -2,70 +2,86 @@
  * A record is JSON that is stored, or sent to another node. Its schema is its only declaration, and
  * `RecordOf` gives its type.
  *
- * Invariant: a schema accepts what every other release writes. So a field that was added later is
- * optional, a `word` takes any text, and unknown fields stay.
+ * Invariant: a schema accepts what every release has stored, and what the previous and the next one
+ * send. So a stored field that was added later is optional, a `word` takes any text, and unknown
+ * fields stay.
+ *
+ * An invalid optional field never reads as healthy, or as a permission:
+ * - `orUnknown(x)` drops it. Use it where readers take an absent field for "not known".
+ * - `x.optional().catch(value)` replaces it by the cautious value.
+ * - `x.optional()` voids the record. Use it where an absent field means "nothing is wrong".
  */
 import { z } from 'zod';
-import type { Ip } from './ip.ts';
 
-/** Whether a value is such a record. The value stays as it is, with all that other releases add. */
-export type RecordSchema<T> = (value: unknown) => value is T;
+export interface RecordSchema<T> {
+  /** Null if the value is no such record. Unknown fields, and the order of all fields, stay. */
+  readonly parse: (value: unknown) => T | null;
+  /** For use in another schema. Its own result has only the known fields. */
+  readonly zod: () => z.ZodType<T>;
+}
 
 export type RecordOf<Schema> = Schema extends RecordSchema<infer T> ? T : never;
 
-/** The type of a part of a record, from the function that makes its schema. */
-export type ValueOf<Make extends () => z.ZodType> = Stored<z.infer<ReturnType<Make>>>;
-
-/** Marks a field whose type is declared elsewhere, and stays as it is. */
-interface Declared<T> {
-  readonly declaredAs: T;
-}
+/** The type of an object, from the function that makes its fields. */
+export type FieldsOf<Make extends () => z.ZodRawShape> = Stored<
+  z.infer<z.ZodObject<ReturnType<Make>>>
+>;
 
 /** As JSON has it: nothing is `undefined`. Records are cached, so nobody may change one. */
-export type Stored<T> =
-  T extends Declared<infer Type>
-    ? Type
-    : T extends object
-      ? { readonly [Key in keyof T]: Stored<Exclude<T[Key], undefined>> }
-      : T;
+type Stored<T> = T extends string
+  ? T
+  : T extends object
+    ? { readonly [Key in keyof T]: Stored<Exclude<T[Key], undefined>> }
+    : T;
 
 /** @param make is called at the first use, because most processes read few kinds of record */
 export function schemaOf<T>(make: () => z.ZodType<T>): RecordSchema<Stored<T>> {
   let schema: z.ZodType | undefined;
-  return (value): value is Stored<T> => {
+  const zod = () => {
     schema ??= make();
-    return schema.safeParse(value).success;
+    return schema as z.ZodType<Stored<T>>;
   };
+  const parse = (value: unknown) => {
+    const { success, data } = zod().safeParse(value);
+    return success ? (withUnknownFields(data, value) as Stored<T>) : null;
+  };
+  return { parse, zod };
+}
+
+function withUnknownFields(checked: unknown, given: unknown): unknown {
+  if (typeof checked !== 'object' || checked === null) return checked;
+  if (Array.isArray(checked))
+    return checked.map((item, at) => withUnknownFields(item, Object(given)[at]));
+  const fields = Object.entries(Object(given)).map(([key, value]) => [
+    key,
+    Object.hasOwn(checked, key) ? withUnknownFields(Reflect.get(checked, key), value) : value,
+  ]);
+  return Object.fromEntries(fields.filter(([, value]) => value !== undefined));
 }
 
 export const recordOf = <Shape extends z.ZodRawShape>(fields: () => Shape) =>
   schemaOf(() => z.object(fields()));
 
 const text = z.string();
-const anything = z.unknown().optional();
-const trusted = <T>(schema: z.ZodType) => schema as z.ZodType<Declared<T>>;
+const ip = text.brand<'Ip'>();
 
 /** The usual kinds of field. */
 export const field = {
   text,
   textOrNull: text.nullable(),
   texts: z.array(text),
-  ip: trusted<Ip>(text),
-  ips: trusted<readonly Ip[]>(z.array(text)),
+  ip,
+  ips: z.array(ip),
   number: z.number(),
   numberOrNull: z.number().nullable(),
   flag: z.boolean(),
+  literal: z.literal,
+  tuple: z.tuple,
   object: <Shape extends z.ZodRawShape>(fields: Shape) => z.object(fields),
   list: <Shape extends z.ZodRawShape>(fields: Shape) => z.array(z.object(fields)),
   map: <Value extends z.ZodType>(values: Value) => z.record(text, values),
-  record: <T>(schema: RecordSchema<T>) => trusted<T>(z.custom(schema)),
-  /** Gives a schema a narrower type than it checks. */
-  trusted,
-  /** One of a few words. Any text passes, because another release may know more of them. */
-  word: <Word extends string>() => trusted<Word>(text),
-  /** An object whose type is declared elsewhere. Only these of its fields are checked. */
-  partOf: <T>(fields: { readonly [Key in keyof T]?: z.ZodType } = {}) =>
-    trusted<T>(z.object(fields as z.ZodRawShape)),
-  /** An optional field that is not checked, so that another form of it does not void the record. */
-  extra: <T>() => trusted<T>(anything).optional(),
+  record: <T>(schema: RecordSchema<T>) => schema.zod(),
+  /** One of a few words. Any text passes, because a later release may know more of them. */
+  word: <Word extends string>() => text as z.ZodType as z.ZodType<Word>,
+  orUnknown: <T>(schema: z.ZodType<T>) => schema.optional().catch(undefined),
 };

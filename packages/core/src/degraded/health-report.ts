@@ -1,7 +1,6 @@
 import type { Ip } from '../base/ip.ts';
-import { field, type RecordOf, recordOf, type ValueOf } from '../base/record-schema.ts';
-import type { BrickReport } from '../status/copy-state.ts';
-import type { ShutOut } from '../status/node-status.ts';
+import { field, type RecordOf, recordOf, schemaOf } from '../base/record-schema.ts';
+import { brickReportFields, type ShutOut, shutOutSchema } from '../status/node-status.ts';
 
 /**
  * About the seconds for which a probe has lately been overdue. It rises by one each second, and
@@ -9,29 +8,10 @@ import type { ShutOut } from '../status/node-status.ts';
  */
 export type DegradationScore = number;
 
-export interface BrickHealth extends BrickReport {
-  /** Its process accepts connections. */
-  readonly runs: boolean;
-  readonly strain: DegradationScore;
-  /** Where the other nodes can ping it. */
-  readonly port?: number | undefined;
-}
-
-/** One degraded component. A link has two nodes, in the order of the cluster's list. */
-export type Cause = {
-  readonly nodes: readonly Ip[];
-  /** It is only remembered: the node's agent has stopped reporting. */
-  readonly isSilent?: boolean;
-} & (
-  | { readonly kind: 'disk'; readonly disk: DiskHealth }
-  | { readonly kind: 'brick' | 'unresponsive' | 'flapping' }
-  | { readonly kind: 'link'; readonly loses: 'all' | 'large' | 'some' }
-);
-
 export const isSameShutOut = (one: ShutOut | null, other: ShutOut | null): boolean =>
   one?.kind === other?.kind && one?.nodes.join() === other?.nodes.join();
 
-const { flag, ip, ips, list, number, numberOrNull, object, partOf, text, trusted, word } = field;
+const { flag, ip, ips, list, literal, number, numberOrNull, object, record, text, word } = field;
 
 const disk = () =>
   object({
@@ -43,24 +23,34 @@ const disk = () =>
     /** The median of the recent synced writes; null before there are enough. */
     usualMs: numberOrNull,
   });
-const shutOut = () => partOf<ShutOut>({ kind: text, nodes: ips });
 /** The end of a shut-out. `times`: how often in a row these nodes had been shut out. */
 const readmission = () => object({ nodes: ips, times: number, atMs: number });
-const cause = () =>
-  trusted<Cause>(
-    object({ kind: text, nodes: ips, isSilent: flag.optional(), disk: disk().optional() }),
-  );
+const hasNoDetails = (kind: string): boolean => kind !== 'disk' && kind !== 'link';
+
+/** One degraded part. A link has two nodes, in the order of the cluster's list. */
+export type Cause = RecordOf<typeof causeSchema>;
+const causeSchema = schemaOf(() =>
+  object({
+    nodes: ips,
+    /** It is only remembered: the node's agent has stopped reporting. */
+    isSilent: flag.optional(),
+  }).and(
+    object({ kind: literal('disk'), disk: disk() })
+      .or(object({ kind: literal('link'), loses: word<'all' | 'large' | 'some'>() }))
+      .or(object({ kind: word<'brick' | 'unresponsive' | 'flapping'>().refine(hasNoDetails) })),
+  ),
+);
 
 /** All that an agent remembers between two decisions. Times are monotonic milliseconds. */
 const memory = () =>
   object({
     /** What is shut out, and when it was last known or suspected to fail. */
-    held: object({ shutOut: shutOut(), failedAtMs: number }).nullable(),
-    /** The newest of `readmissions`, for agents of 1.3.0. They know only this one. */
+    held: object({ shutOut: record(shutOutSchema), failedAtMs: number }).nullable(),
+    /** The newest of `readmissions`. 1.6.0 refuses a report without it. */
     last: readmission(),
     /** The last one of each node and each link. */
-    readmissions: readmission().array().optional(),
-    causes: cause().array(),
+    readmissions: readmission().array(),
+    causes: record(causeSchema).array(),
     /** A shut-out has had to end, and something has failed ever since. */
     isInterrupted: flag.optional(),
   });
@@ -70,11 +60,12 @@ export type HealthReport = RecordOf<typeof healthReportSchema>;
 export const healthReportSchema = recordOf(() => ({
   disks: disk().array(),
   /** Null if the node has none. */
-  brick: partOf<BrickHealth>({
-    complete: flag,
-    aheadOf: ips.nullable(),
+  brick: object({
+    ...brickReportFields(),
+    /** Its process accepts connections. */
     runs: flag,
     strain: number,
+    /** Where the other nodes can ping it. */
     port: number.optional(),
   }).nullable(),
   /** Its links with any strain. A link to a node whose heartbeats reach nobody has none: that node is down. */
@@ -90,8 +81,8 @@ export const healthReportSchema = recordOf(() => ({
   /** A container of Krill runs or waits here. Only known while a link fails. */
   hasKrill: flag,
   /** What it would shut out. Nothing happens until the others propose the same. */
-  proposal: shutOut().nullable(),
-  /** What it has measured of others. Agents of 1.2.0 send neither this nor the following. */
+  proposal: record(shutOutSchema).nullable(),
+  /** What it has measured of others. */
   suspicions: list({
     ip,
     /**
@@ -100,22 +91,22 @@ export const healthReportSchema = recordOf(() => ({
      * - `flapping`: it drops off the network again and again.
      */
     is: word<'late' | 'unresponsive' | 'flapping'>(),
-  }).optional(),
+  }),
   /** For an agent that starts. Its times count from this report. */
   memory: memory().optional(),
   /** For a node that is shut out, and so cannot read the settings. */
-  drained: ips.optional(),
+  drained: ips,
 }));
 
-export type DiskHealth = ValueOf<typeof disk>;
-export type Suspicion = NonNullable<HealthReport['suspicions']>[number];
+export type DiskHealth = HealthReport['disks'][number];
+export type Suspicion = HealthReport['suspicions'][number];
 export type ShutOutHistory = NonNullable<HealthReport['memory']>;
 export type Readmission = ShutOutHistory['last'];
 
 /** The cluster as one agent sees it. */
 export interface HealthPicture {
   readonly nodes: readonly Ip[];
-  /** Only recent ones. A node that is down or has an earlier release is missing. */
+  /** Only recent ones. A node that is down is missing. */
   readonly reports: ReadonlyMap<Ip, HealthReport>;
   readonly drained: readonly Ip[];
   /** How many Swarm managers the cluster should have. */

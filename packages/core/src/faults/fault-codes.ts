@@ -694,7 +694,7 @@ const table = {
     explains: ['krill-not-running'],
   },
   'krill-refused': {
-    means: 'A supervisor from before 1.1.0 does not start Krill',
+    means: 'The supervisor does not start Krill, and its report has no valid code',
     manual: 'runbooks/krill-down.md',
     explains: ['krill-not-running'],
   },
@@ -748,7 +748,7 @@ const table = {
   // Without a code of its own.
   other: {
     means:
-      'An agent from before 1.1.0 has sent only a text, or Krill has too many problems to list',
+      'Krill has too many problems to list, or its supervisor has reported one without a valid code',
     manual: 'runbooks/other.md',
     explains: ['service-missing'],
   },

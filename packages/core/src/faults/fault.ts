@@ -1,16 +1,17 @@
-import type { Ip } from '../base/ip.ts';
+import { field, type RecordOf, recordOf } from '../base/record-schema.ts';
 import type { FaultCode } from './fault-codes.ts';
 
 /** A problem as a value. Agents and supervisors of other releases read and write it, too. */
-export interface Fault {
+export type Fault = RecordOf<typeof faultSchema>;
+export const faultSchema = recordOf(() => ({
   /** A {@link FaultCode}, or a code of a later release. */
-  readonly code: string;
+  code: field.text,
   /** What is wrong. It has no full stop at its end, and nor has `todo`. */
-  readonly what: string;
-  readonly todo: string;
+  what: field.text,
+  todo: field.text,
   /** The nodes that have it, if other nodes report it, too. */
-  readonly about?: readonly Ip[];
-}
+  about: field.ips.optional(),
+}));
 
 export const fault = (code: FaultCode, what: string, remedy: string): Fault => ({
   code,
@@ -22,6 +23,6 @@ export const fault = (code: FaultCode, what: string, remedy: string): Fault => (
 export const otherFault = (text: string): Fault =>
   fault('other', text, 'see "krillmanager logs agent" and "krillmanager logs krill"');
 
-/** The text of a fault, as in `problems`. A text of an earlier release stays as it is. */
+/** The text of a fault, as in `problems`. The remedy of `other` says nothing new. */
 export const describeFault = ({ code, what, todo: remedy }: Fault): string =>
   code === 'other' ? what : `${what}; ${remedy}`;

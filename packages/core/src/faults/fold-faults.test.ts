@@ -1,7 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Ip } from '../base/ip.ts';
 import { h1, h2 } from '../testing/three-nodes.ts';
-import { otherFault } from './fault.ts';
 import { type FaultAt, foldFaults } from './fold-faults.ts';
 
 const at = (node: Ip | null, code: string, what = code): FaultAt => ({
@@ -49,16 +48,6 @@ test.each(['hsm-away', 'constructor'])('the unknown code %s is shown', (code) =>
     { ...at(h1, code), nodes: [h1], manual: 'docs/runbooks/other.md' },
   ]);
 });
-
-test.each(['held', 'held; act'])(
-  'the text "%s" of an earlier agent joins the same fault',
-  (text) => {
-    const earlier = { ...otherFault(text), node: h1 };
-    expect(shown(earlier, at(h2, 'update-held', 'held'))).toEqual([
-      ['update-held', null, [h1, h2]],
-    ]);
-  },
-);
 
 test('a hold hides no fault of the audit', () => {
   const codes = ['update-held', 'roas-invalid', 'ca-cannot-sign', 'audit-fails'];

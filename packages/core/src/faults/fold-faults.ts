@@ -1,5 +1,5 @@
 import type { Ip } from '../base/ip.ts';
-import { describeFault, type Fault } from './fault.ts';
+import type { Fault } from './fault.ts';
 import { rowOf } from './fault-codes.ts';
 
 /** A fault, and the node that has it. Null: the whole cluster has it. */
@@ -19,8 +19,7 @@ export interface ClusterFault extends Fault {
 
 /** Leaves out consequences, and makes one of the same fault on several nodes. The order stays. */
 export function foldFaults(found: readonly FaultAt[]): readonly ClusterFault[] {
-  const all = found.map((each) => recognise(each, found));
-  const causes = all.filter((effect) => !all.some((cause) => explains(cause, effect)));
+  const causes = found.filter((effect) => !found.some((cause) => explains(cause, effect)));
   return [...Map.groupBy(causes, keyOf).values()].map((same) => {
     const { code, what, todo, about } = same[0] as FaultAt;
     const { manual, ofCluster } = rowOf(code);
@@ -28,15 +27,6 @@ export function foldFaults(found: readonly FaultAt[]): readonly ClusterFault[] {
     const node = ofCluster || nodes.length > 1 ? null : (nodes[0] ?? null);
     return { code, node, nodes, what, todo, manual: `docs/${manual}` };
   });
-}
-
-/** During an upgrade, one node may send as a text what another one sends as a value. */
-function recognise(given: FaultAt, all: readonly FaultAt[]): FaultAt {
-  if (given.code !== 'other') return given;
-  const twin = all.find(
-    (each) => each.code !== 'other' && [each.what, describeFault(each)].includes(given.what),
-  );
-  return twin === undefined ? given : { ...twin, node: given.node };
 }
 
 function explains(cause: FaultAt, effect: FaultAt): boolean {

@@ -1,30 +1,28 @@
 import { hostName, type Ip, type IpFamily, ipOfHost } from '../base/ip.ts';
+import { field, type RecordOf, recordOf } from '../base/record-schema.ts';
 import type { PoolRecord } from '../status/enrolment.ts';
 import type { StorageTrust } from '../status/storage-trust.ts';
 
 /** A directory on a node that holds one replica of the volume. */
-export interface Brick {
-  readonly host: string;
-  readonly path: string;
-}
+export type Brick = RecordOf<typeof brickSchema>;
+export const brickSchema = recordOf(() => ({ host: field.text, path: field.text }));
 
 export const formatBrick = ({ host, path }: Brick): string => `${host}:${path}`;
 
-export interface VolumeSpec {
-  readonly name: string;
-  readonly bricks: readonly Brick[];
-  /** The number of replicas, which is the number of bricks, because all volumes are replicated. */
-  readonly replica: number;
-  /** The last brick keeps names and attributes only. */
-  readonly arbiter?: true;
-  readonly options: Readonly<Record<string, string>>;
-}
+export type VolumeSpec = Omit<VolumeState, 'status'>;
 
-export interface VolumeState extends VolumeSpec {
-  readonly status: 'created' | 'started' | 'stopped';
+export type VolumeState = RecordOf<typeof volumeStateSchema>;
+export const volumeStateSchema = recordOf(() => ({
+  name: field.text,
+  bricks: field.record(brickSchema).array(),
+  /** The number of bricks, because all volumes are replicated. */
+  replica: field.number,
+  /** The last brick keeps names and attributes only. */
+  arbiter: field.flag.optional(),
+  status: field.word<'created' | 'started' | 'stopped'>(),
   /** Options that differ from GlusterFS's defaults, as its --xml prints them. */
-  readonly options: Readonly<Record<string, string>>;
-}
+  options: field.map(field.text),
+}));
 
 export interface PoolPeer {
   readonly uuid: string;

@@ -25,7 +25,7 @@ export const acmeStateSchema = recordOf(() => ({
       id: field.textOrNull,
       renewAtMs: field.number,
       /** The window that the ACME server suggested; absent without one. */
-      window: field.extra<string>(),
+      window: field.orUnknown(field.text),
       askAgainMs: field.number,
     })
     .optional(),

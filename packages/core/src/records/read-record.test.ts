@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { field, recordOf } from '../base/record-schema.ts';
 import { clusterSchema } from '../status/cluster-record.ts';
 import { damagedRecord, readRecord } from './read-record.ts';
 
@@ -9,6 +10,18 @@ test('a record stays as it is, with the fields of a later release', async () => 
   const text = '{"later":[1],"epoch":1,"id":"c"}';
   expect(JSON.stringify(await read(text))).toBe(text);
   expect(await read(null)).toBeNull();
+});
+
+test('an invalid optional field is dropped or replaced at any depth, and unknown fields stay', () => {
+  const part = recordOf(() => ({
+    age: field.orUnknown(field.number),
+    isDue: field.flag.optional().catch(true),
+  }));
+  const { parse } = recordOf(() => ({ parts: field.record(part).array() }));
+  const parts = [{ later: { a: 1 }, age: '3', isDue: 'no' }, { isDue: false, age: 3 }, {}];
+  expect(parse({ parts })).toStrictEqual({
+    parts: [{ later: { a: 1 }, isDue: true }, { isDue: false, age: 3 }, {}],
+  });
 });
 
 test.each(['', '{"id":', 'null', '[]', '{"id":"c"}', '{"id":"c","epoch":"1"}'])(

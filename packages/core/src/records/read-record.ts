@@ -31,25 +31,24 @@ const cacheBySchema = new WeakMap<object, { readonly text: string; readonly valu
  */
 export function parseRecord<T>(
   text: string | null,
-  isRecord: RecordSchema<T>,
+  schema: RecordSchema<T>,
   path: string,
   hint: string,
 ): T | null {
   if (text === null) return null;
-  const last = cacheBySchema.get(isRecord);
+  const last = cacheBySchema.get(schema);
   if (last?.text === text) return last.value as T;
   // The parser's message is not passed on: it would quote the text, which may be a secret.
-  const value = parseOrNull(text, isRecord);
+  const value = parseOrNull(text, schema);
   if (value === null) throw new DamagedRecordError(path, { hint });
-  cacheBySchema.set(isRecord, { text, value });
+  cacheBySchema.set(schema, { text, value });
   return value;
 }
 
 /** For a record whose loss does no harm: null if the text is missing or damaged. */
-export function parseOrNull<T>(text: string | null, isRecord: RecordSchema<T>): T | null {
+export function parseOrNull<T>(text: string | null, schema: RecordSchema<T>): T | null {
   try {
-    const value: unknown = JSON.parse(text ?? 'null');
-    return isRecord(value) ? value : null;
+    return schema.parse(JSON.parse(text ?? 'null'));
   } catch {
     return null;
   }

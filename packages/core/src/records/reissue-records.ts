@@ -45,9 +45,9 @@ export const reissueSchema = recordOf(() => ({
   /** The id of the last order that has begun. */
   order: field.textOrNull,
   /** Krill's data may have been reverted, and no RRDP session has begun since. */
-  needsSession: field.extra<boolean>(),
-  /** What events give as the reason for `boot`. Since 1.5.0. */
-  doubt: field.extra<string | undefined>(),
+  needsSession: field.flag.optional().catch(true),
+  /** What events give as the reason for `boot`. */
+  doubt: field.orUnknown(field.text),
 }));
 
 /** The id of the last order that has begun. The supervisor replaces a damaged record. */

@@ -16,5 +16,5 @@ export const seedProgressSchema = recordOf(() => ({
   id: field.text,
   /** The source is `done` once it has checked, after the unpacking, that the heal will add all later changes. */
   state: field.word<'working' | 'packed' | 'done' | 'failed'>(),
-  why: field.extra<string>(),
+  why: field.orUnknown(field.text),
 }));

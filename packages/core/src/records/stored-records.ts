@@ -6,7 +6,7 @@ import {
   schemaOf,
 } from '../base/record-schema.ts';
 import type { ClusterSettings } from '../config/settings.ts';
-import type { ServingSpec } from '../services/serving-spec.ts';
+import { servingSpecSchema } from '../services/serving-spec.ts';
 
 const services = () => ({
   domains: field.object({ krill: field.text, rrdp: field.text, rsync: field.text }),
@@ -40,11 +40,7 @@ export const memberSchema = recordOf(() => ({ ip: field.ip, swarmNodeId: field.t
 export type WantedServing = RecordOf<typeof servingSchema>;
 export const servingSchema = recordOf(() => ({
   hash: field.text,
-  spec: field.partOf<ServingSpec>({
-    files: field.list({ path: field.text, content: field.text }),
-    follows: field.list({ from: field.text, to: field.text, mode: field.number }),
-    containers: field.list({ name: field.text, image: field.text }),
-  }),
+  spec: field.record(servingSpecSchema),
   /** The author's release, whose programs the containers run. Since 1.5.0. */
   release: field.text.optional(),
 }));
@@ -64,22 +60,20 @@ export type KrillState = 'absent' | 'initialising' | 'initialised';
 
 export const krillStateSchema = recordOf(() => ({
   state: field.word<KrillState>(),
-  mode: field.extra<string>(),
+  mode: field.text.optional(),
 }));
 
 /** The settings with which Krill last worked, while it has not started with newer ones. A secret. */
-export type FormerKrill = RecordOf<typeof formerKrillSchema>;
 export const formerKrillSchema = recordOf(() => ({
-  settings: field.partOf<Pick<ClusterSettings, 'krill' | 'proxy' | 'limits' | 'defaultsVersion'>>({
-    krill: field.partOf(),
-  }),
+  /** Some sections of the settings. `openSettings` completes them. */
+  settings: field.object({ krill: field.object({ mode: field.text }) }),
   secrets: field.textOrNull,
 }));
 
 /** What an agent starts a second Krill with, on empty data. A secret. */
-export type KrillTrial = RecordOf<typeof trialSchema>;
+export type KrillTrial = RecordOf<typeof trialSchema> & { readonly settings: ClusterSettings };
 export const trialSchema = recordOf(() => ({
-  settings: field.record(settingsSchema as RecordSchema<ClusterSettings>),
+  settings: field.record(settingsSchema),
   secrets: field.textOrNull,
   /** The first node may make a key in an HSM. The others have to find that key. */
   isFirst: field.flag,

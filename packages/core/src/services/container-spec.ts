@@ -1,20 +1,23 @@
 import { contentHash } from '../base/canonical-json.ts';
+import { field, type RecordOf, recordOf } from '../base/record-schema.ts';
 import { limits } from '../config/limits.ts';
 
-export interface BindMount {
-  readonly type: 'bind';
-  readonly source: string;
-  readonly target: string;
-  readonly readOnly: boolean;
-}
+export type BindMount = RecordOf<typeof bindMountSchema>;
+const bindMountSchema = recordOf(() => ({
+  type: field.literal('bind'),
+  source: field.text,
+  target: field.text,
+  readOnly: field.flag,
+}));
 
-export interface TmpfsMount {
-  readonly type: 'tmpfs';
-  readonly target: string;
-  readonly sizeBytes: number;
+export type TmpfsMount = RecordOf<typeof tmpfsMountSchema>;
+const tmpfsMountSchema = recordOf(() => ({
+  type: field.literal('tmpfs'),
+  target: field.text,
+  sizeBytes: field.number,
   /** Octal permissions as a number, e.g. 0o1777. */
-  readonly mode: number;
-}
+  mode: field.number,
+}));
 
 export const readable = (source: string, target = source): BindMount => {
   return { type: 'bind', source, target, readOnly: true };
@@ -30,42 +33,44 @@ export const tmpfs = (
   mode = 0o1777,
 ): TmpfsMount => ({ type: 'tmpfs', target, sizeBytes, mode });
 
-export interface HealthCheck {
-  readonly argv: readonly string[];
-  readonly intervalSeconds: number;
-  readonly timeoutSeconds: number;
-  readonly startSeconds: number;
-  readonly retries: number;
-}
+export type HealthCheck = RecordOf<typeof healthCheckSchema>;
+const healthCheckSchema = recordOf(() => ({
+  argv: field.texts,
+  intervalSeconds: field.number,
+  timeoutSeconds: field.number,
+  startSeconds: field.number,
+  retries: field.number,
+}));
 
 /** One program in a container on the host's network. Swarm and plain Docker can both run it. */
-export interface ContainerSpec {
-  readonly name: string;
-  readonly image: string;
+export type ContainerSpec = RecordOf<typeof containerSpecSchema>;
+export const containerSpecSchema = recordOf(() => ({
+  name: field.text,
+  image: field.text,
   /** The whole command line under Docker's init. Empty: the image's own. */
-  readonly argv: readonly string[];
+  argv: field.texts,
   /** The working directory; the image's own if absent. */
-  readonly directory?: string;
+  directory: field.text.optional(),
   /** Never a secret. */
-  readonly env: Readonly<Record<string, string>>;
+  env: field.map(field.text),
   /** "uid:gid", or null for the image's own. */
-  readonly user: string | null;
+  user: field.textOrNull,
   /** All other capabilities are dropped. */
-  readonly capabilities: readonly string[];
-  readonly mounts: readonly (BindMount | TmpfsMount)[];
-  readonly memoryBytes: number;
-  readonly pids: number;
-  readonly nofile: number;
-  readonly stopSignal: string;
-  readonly stopGraceSeconds: number;
-  readonly health: HealthCheck | null;
+  capabilities: field.texts,
+  mounts: field.record(bindMountSchema).or(field.record(tmpfsMountSchema)).array(),
+  memoryBytes: field.number,
+  pids: field.number,
+  nofile: field.number,
+  stopSignal: field.text,
+  stopGraceSeconds: field.number,
+  health: field.record(healthCheckSchema).nullable(),
   /** It has no network but its own loopback. Others use that of the host. */
-  readonly isOffline?: true;
+  isOffline: field.flag.optional(),
   /** The container shares its ports with its successor, which takes over first (docs/adr/0016). */
-  readonly handsOver?: true;
+  handsOver: field.flag.optional(),
   /** Increases with each restart by the operator, because a changed specification restarts it. */
-  readonly restarts?: number;
-}
+  restarts: field.number.optional(),
+}));
 
 /** A container that Swarm runs once, on a node that has all of the labels. */
 export interface SingletonSpec extends ContainerSpec {

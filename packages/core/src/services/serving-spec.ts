@@ -1,33 +1,35 @@
 import { contentHash } from '../base/canonical-json.ts';
 import type { FileEncoding } from '../base/decode-text.ts';
+import { field, type RecordOf, recordOf } from '../base/record-schema.ts';
 import { staysCurrent } from '../config/changed-defaults.ts';
 import { onVolume } from '../config/paths.ts';
 import { type Release, servingNames } from '../config/services.ts';
 import type { ClusterSettings } from '../config/settings.ts';
-import type { ContainerSpec } from './container-spec.ts';
+import { containerSpecSchema } from './container-spec.ts';
 import { originCaFile } from './mirror.ts';
 import { followerSpec, servingContainers } from './serving-containers.ts';
 import { servingView } from './serving-view.ts';
 
-/** A file on the volume that every node copies to its own disk and keeps up to date. */
-export interface FollowedFile {
-  readonly from: string;
-  readonly to: string;
-  readonly mode: number;
-  /** How the file on the volume encodes the content of the copy. */
-  readonly encoding?: FileEncoding;
-}
-
 /** The serving stack of one node. It is the same on every node, and runs without the cluster. */
-export interface ServingSpec {
+export type ServingSpec = RecordOf<typeof servingSpecSchema>;
+export const servingSpecSchema = recordOf(() => ({
   /** Rendered files below the serving directory. */
-  readonly files: readonly { readonly path: string; readonly content: string }[];
-  readonly follows: readonly FollowedFile[];
+  files: field.list({ path: field.text, content: field.text }),
+  /** Files on the volume that every node copies to its own disk and keeps up to date. */
+  follows: field.list({
+    from: field.text,
+    to: field.text,
+    mode: field.number,
+    /** How the file on the volume encodes the content of the copy. */
+    encoding: field.word<FileEncoding>().optional(),
+  }),
   /** In the order in which they start. */
-  readonly containers: readonly ContainerSpec[];
-  /** Runs in place of krillsync while the node lacks the volume. Earlier releases ignore it. */
-  readonly follower?: ContainerSpec;
-}
+  containers: field.record(containerSpecSchema).array(),
+  /** Runs in place of krillsync while the node lacks the volume. */
+  follower: field.record(containerSpecSchema).optional(),
+}));
+
+export type FollowedFile = ServingSpec['follows'][number];
 
 export const servingHash = (spec: ServingSpec): string => contentHash(spec);
 

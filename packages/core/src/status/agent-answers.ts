@@ -1,31 +1,30 @@
 import { field, type RecordOf, recordOf } from '../base/record-schema.ts';
 import { pauseSchema } from '../events/pause.ts';
 import { clusterSchema } from './cluster-record.ts';
+import { versionSchema } from './repository-version.ts';
 
-const version = { session: field.text, serial: field.number };
-
-/** What an agent reports to the others at `/heartbeats`. The first build of 1.0.0 leaves it out. */
+/** What an agent reports to the others at `/heartbeats`. A former member gets only `cluster`. */
 export type PeerReport = RecordOf<typeof peerReportSchema>;
 export const peerReportSchema = recordOf(() => ({
   cluster: field.record(clusterSchema).nullish(),
-  serves: field.object(version).nullish(),
-  hostname: field.text.optional(),
+  serves: field.record(versionSchema).nullish(),
+  hostname: field.orUnknown(field.text),
   /** The floating addresses that it holds. */
   floating: field.texts.optional(),
   /** The name of its marker, while its krillsync is at the barrier. */
   barrierName: field.text.optional(),
   pause: field.record(pauseSchema).nullish(),
   /** Krill has answered since this node's boot. */
-  hasSeenKrill: field.extra<boolean>(),
-  /** It has stayed up, but has lost the volume for so long that it counts as booted. Since 1.5.0. */
-  hasLostKrill: field.extra<boolean>(),
-  /** It has found a reverted brick, and has not seen Krill since. Since 1.5.0. */
-  hasFoundRevert: field.extra<boolean>(),
+  hasSeenKrill: field.flag.optional().catch(false),
+  /** It has stayed up, but has lost the volume for so long that it counts as booted. */
+  hasLostKrill: field.flag.optional().catch(true),
+  /** It has found a reverted brick, and has not seen Krill since. */
+  hasFoundRevert: field.flag.optional().catch(true),
   /**
    * The time at which this agent saw Krill, plus the monotonic time since. After a revert with memory
-   * it stays behind, even if the clock is corrected. Since 1.5.0.
+   * it stays behind, even if the clock is corrected.
    */
-  witnessClockMs: field.number.optional(),
+  witnessClockMs: field.orUnknown(field.number),
 }));
 
 /** The part of a status that says who is in the cluster. A former member gets only this. */
@@ -45,5 +44,5 @@ export type ServingReport = RecordOf<typeof servingReportSchema>;
 export const servingReportSchema = recordOf(() => ({
   /** It can take the clients of a node that steps aside. */
   isSubstitute: field.flag,
-  version: field.object(version).nullable(),
+  version: field.record(versionSchema).nullable(),
 }));

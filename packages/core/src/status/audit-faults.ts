@@ -1,4 +1,5 @@
 import { count } from '../base/count.ts';
+import { field, type RecordOf, recordOf } from '../base/record-schema.ts';
 import { type Fault, fault } from '../faults/fault.ts';
 import {
   type AuditDifference,
@@ -10,12 +11,13 @@ import {
 } from './ca-audit.ts';
 
 /** What an alert tells apart. */
-export interface AuditProblem {
-  readonly ca: string;
-  readonly reason: AuditReason;
+export type AuditProblem = RecordOf<typeof auditProblemSchema>;
+export const auditProblemSchema = recordOf(() => ({
+  ca: field.text,
+  reason: field.word<AuditReason>(),
   /** How many ROAs, ASPAs and router keys it concerns. */
-  readonly payloads: number;
-}
+  payloads: field.number,
+}));
 
 /** Each is a time series on each node, and one broken parent may have a thousand children. */
 const maxPerReason = 50;

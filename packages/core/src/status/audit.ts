@@ -1,44 +1,51 @@
 import { count } from '../base/count.ts';
 import { field, type RecordOf, recordOf } from '../base/record-schema.ts';
 import { durationText, hourMs, minuteMs, timeText } from '../base/units.ts';
-import { type Fault, fault } from '../faults/fault.ts';
-import { type AuditProblem, auditFaults, auditProblems } from './audit-faults.ts';
+import { fault, faultSchema } from '../faults/fault.ts';
+import { auditFaults, auditProblemSchema, auditProblems } from './audit-faults.ts';
 import type { CaAudit, Comparison } from './ca-audit.ts';
-import type { RepositoryVersion } from './node-status.ts';
+import { versionSchema } from './repository-version.ts';
 
-type Totals = Readonly<Record<'configured' | 'valid' | 'missing' | 'extra' | 'pending', number>>;
+const totalFields = () => ({
+  configured: field.number,
+  valid: field.number,
+  missing: field.number,
+  extra: field.number,
+  pending: field.number,
+});
+type Totals = NonNullable<AuditSummary['aspas']>;
 
 /**
  * The last audit, as `status` shows it. Times are in ISO 8601. The numbers at the top are of ROAs.
- * Earlier releases do not write the optional fields.
+ * Earlier releases have not stored the optional fields.
  */
-export interface AuditSummary extends Totals {
-  readonly at: string;
+export type AuditSummary = RecordOf<typeof auditSummarySchema>;
+export const auditSummarySchema = recordOf(() => ({
+  at: field.text,
+  ...totalFields(),
   /** Since when some CA could not be checked; null if all were. */
-  readonly uncheckedSince: string | null;
+  uncheckedSince: field.textOrNull,
   /** Beside `uncheckedSince`: when an audit last checked all CAs, or else when the first one began. */
-  readonly checkedAt?: string;
+  checkedAt: field.text.optional(),
   /** The version of the repository that the numbers are about; null if the node served none. */
-  readonly served?: RepositoryVersion | null;
+  served: field.orUnknown(field.record(versionSchema).nullable()),
   /** Only in `status`: a node serves a later version, so the numbers may no longer be true. */
-  readonly outdated?: true;
-  readonly aspas?: Totals;
-  readonly routerKeys?: Totals;
-  readonly problems?: readonly AuditProblem[];
+  outdated: field.flag.optional().catch(true),
+  aspas: field.object(totalFields()).optional(),
+  routerKeys: field.object(totalFields()).optional(),
+  problems: field.record(auditProblemSchema).array().optional(),
   /** The CAs that should ask their parents now. */
-  readonly resourcesChanged?: readonly string[];
+  resourcesChanged: field.orUnknown(field.texts),
   /** Krill is a repository alone. It cannot know which ROAs its publishers intend. */
-  readonly hasNoCa?: true;
-}
+  hasNoCa: field.orUnknown(field.flag),
+}));
 
 /** On the volume. Any node may write it, and all agents report it. */
 export type AuditRecord = RecordOf<typeof auditSchema>;
 export const auditSchema = recordOf(() => ({
   /** Null until an audit has come to its end. */
-  summary: field
-    .partOf<AuditSummary>({ at: field.text, configured: field.number, valid: field.number })
-    .nullable(),
-  faults: field.partOf<Fault>({ code: field.text, what: field.text, todo: field.text }).array(),
+  summary: field.record(auditSummarySchema).nullable(),
+  faults: field.record(faultSchema).array(),
   unchecked: field.textOrNull,
   /** Set while the audit itself fails. The other fields then are of the last one that did not. */
   failure: field.object({ sinceMs: field.number, why: field.text }).nullable(),
@@ -47,7 +54,7 @@ export const auditSchema = recordOf(() => ({
   cpuMs: field.number,
   state: field.text,
   /** When an audit last bypassed its node's cache. What any node has fetched before is outdated. */
-  fetchedAtMs: field.extra<number>(),
+  fetchedAtMs: field.orUnknown(field.number),
   /** A hash of the ids of all keys, and when it was first seen; 0 if it never was another one. */
   keys: field.text,
   keysSinceMs: field.number,

@@ -165,8 +165,7 @@ function damagedData(answers: Answers): Fault | null {
 
 /**
  * Reports that no server has the operator's certificate files, from which the certificate is
- * renewed. Nothing is reported if a server does not answer or has an older agent, because it may
- * have them.
+ * renewed. Nothing is reported if a server does not answer, because it may have them.
  */
 function lostCertificateFiles({ nodes }: NodeStatus, answers: Answers): Fault | null {
   const sources = nodes.map((ip) => answers.get(ip)?.certificateSource);

@@ -9,13 +9,7 @@ import { markIfOutdated } from './audit.ts';
 import { clusterFaults, serviceFaults } from './cluster-faults.ts';
 import type { SetupProgress } from './next-steps.ts';
 import { answersOfCluster, isSpared, nodeRows } from './node-rows.ts';
-import {
-  type Answers,
-  describeRefusal,
-  faultsOf,
-  hasComponent,
-  type NodeStatus,
-} from './node-status.ts';
+import { type Answers, hasComponent, type NodeStatus, refusalFault } from './node-status.ts';
 import { withPlainErrors } from './plain-errors.ts';
 
 export type ClusterSummary = ReturnType<typeof summarise>;
@@ -41,11 +35,11 @@ export function summarise(own: NodeStatus, given: Answers, agent: Ip | null = nu
   const stopped = own.stopped === true;
   const faults = foldFaults([
     ...faultsAt(null, stopped ? [clusterStopped] : []),
-    ...faultsAt(null, nodes.length > 0 ? [] : [noCluster, ...faultsOf(own)]),
+    ...faultsAt(null, nodes.length > 0 ? [] : [noCluster, ...own.faults]),
     // Without its address, this server is in none of the rows.
     ...faultsAt(
       null,
-      faultsOf(own).filter(({ code }) => code === 'address-lost'),
+      own.faults.filter(({ code }) => code === 'address-lost'),
     ),
     ...faultsAt(null, ofCluster),
     ...rows.flatMap((row) => faultsAt(row.ip, row.faults)),
@@ -53,13 +47,9 @@ export function summarise(own: NodeStatus, given: Answers, agent: Ip | null = nu
       serviceFaults(service, answers, mayRunKrill(own, all, ofCluster)),
     ),
   ]).toSorted(formerDefaultsLast);
-  // A node without a copy has nothing to heal.
-  // An agent of an earlier release tells only `storage`.
-  const isKnown = [...answers.values()].every(({ brick }) => brick !== undefined);
+  // A node without a brick has nothing to heal.
   const isWhole = nodes.every(
-    ({ storage, copy }) =>
-      storage === 'client' ||
-      (storage === 'ok' && (copy === 'good' || (copy === 'unknown' && !isKnown))),
+    ({ storage, copy }) => storage === 'client' || (storage === 'ok' && copy === 'good'),
   );
   return {
     ok: faults.length === 0,
@@ -143,15 +133,15 @@ function withoutOldRefusals(own: NodeStatus, found: Answers): Answers {
   if (!isRunning) return found;
   return new Map(
     [...found].map(([ip, status]) => {
-      const refused = status.krillRefusal && describeRefusal(status.krillRefusal);
+      const refused = status.krillRefusal && describeFault(refusalFault(status.krillRefusal));
       const problems = status.problems.filter((each) => each !== refused);
-      const faults = faultsOf(status).filter((each) => describeFault(each) !== refused);
+      const faults = status.faults.filter((each) => describeFault(each) !== refused);
       return [ip, { ...status, problems, faults }];
     }),
   );
 }
 
-/** Here, and not in the agent, it also covers the texts of older releases. */
+/** Here, and not in the agent, it also covers the texts of 1.6.0. */
 const inPlainWords = (answers: Answers): Answers =>
   new Map(
     [...answers].map(([ip, status]) => [
@@ -159,7 +149,7 @@ const inPlainWords = (answers: Answers): Answers =>
       {
         ...status,
         problems: status.problems.map(withPlainErrors),
-        faults: faultsOf(status).map((each) => ({ ...each, what: withPlainErrors(each.what) })),
+        faults: status.faults.map((each) => ({ ...each, what: withPlainErrors(each.what) })),
         notes: (status.notes ?? []).map(withPlainErrors),
       },
     ]),

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { parseIp } from '../base/ip.ts';
-import { type BrickReport, replicaState } from './copy-state.ts';
-import type { NodeStatus } from './node-status.ts';
+import { replicaState } from './copy-state.ts';
+import type { BrickReport, NodeStatus } from './node-status.ts';
 
 const [a, b] = [parseIp('10.0.0.1'), parseIp('10.0.0.2')];
 const even: BrickReport = { complete: true, aheadOf: [] };

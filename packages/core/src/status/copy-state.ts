@@ -1,16 +1,6 @@
 import type { Ip } from '../base/ip.ts';
 import type { NodeStatus, StorageHealth } from './node-status.ts';
 
-/** What a node reads from its own copy of the volume, on its own disk. */
-export interface BrickReport {
-  /** It was filled to the end once. Since then, the other copies record all that it misses. */
-  readonly complete: boolean;
-  /** The nodes whose copies lack changes that this one has. Null if that cannot be read. */
-  readonly aheadOf: readonly Ip[] | null;
-  /** They lack only a few files, for seconds so far. For display: no decision may read it. */
-  readonly isLeadBrief?: boolean;
-}
-
 /**
  * - `good`: it has every change that the volume has accepted.
  * - `behind`: it was complete, and lacks later changes.
@@ -21,7 +11,7 @@ export type ReplicaState = 'good' | 'behind' | 'incomplete' | 'unknown';
 
 /** The barred node itself may not know it. */
 export const hasBarredBrick = (node: Ip, answers: ReadonlyMap<Ip, NodeStatus>): boolean =>
-  [...answers.values()].some(({ faults = [] }) =>
+  [...answers.values()].some(({ faults }) =>
     faults.some(({ code, about }) => code === 'brick-barred' && about?.includes(node)),
   );
 
@@ -59,9 +49,7 @@ export const brickHealth = (node: {
 /** Every node with a brick has this note, whichever brick heals. */
 export const healingNote = 'a brick is healing';
 
-/** Agents of 1.0.0 send the second text. */
-const isHealingNote = (note: string): boolean =>
-  note.startsWith(healingNote) || note.startsWith('a copy of the volume is being filled');
+const isHealingNote = (note: string): boolean => note.startsWith(healingNote);
 
 interface NodeWithNotes {
   readonly ip: Ip;

@@ -3,17 +3,17 @@
  * (docs/adr/0014). Both travel in cleartext, and carry a seal: an HMAC with that secret.
  */
 import { canonicalJson } from '../base/canonical-json.ts';
-import type { Ip } from '../base/ip.ts';
 import { field, type RecordOf, recordOf } from '../base/record-schema.ts';
 import type { NodeFacts } from './node-facts.ts';
 import { trustSchema } from './storage-trust.ts';
 
 /** What each member of a pool records about the others, and the identity of the lost one. */
-export interface PoolRecord {
+export type PoolRecord = RecordOf<typeof poolSchema>;
+const poolSchema = recordOf(() => ({
   /** The version of the pool's protocol; null if it is not recorded. */
-  readonly opVersion: number | null;
-  readonly members: readonly { readonly ip: Ip; readonly uuid: string }[];
-}
+  opVersion: field.numberOrNull,
+  members: field.list({ ip: field.ip, uuid: field.text }),
+}));
 
 /** What a master asks of a slave. It can be repeated. */
 export type Enrolment = RecordOf<typeof enrolmentSchema>;
@@ -25,7 +25,7 @@ export const enrolmentSchema = recordOf(() => ({
   /** Whom its GlusterFS trusts from now on. */
   trust: field.record(trustSchema).optional(),
   /** It takes the place of the lost member of this pool that had its address. */
-  pool: field.partOf<PoolRecord>().optional(),
+  pool: field.record(poolSchema).optional(),
 }));
 
 export interface SealedEnrolment {

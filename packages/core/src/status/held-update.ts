@@ -1,49 +1,56 @@
 import { count } from '../base/count.ts';
+import { field, type RecordOf, recordOf } from '../base/record-schema.ts';
 import { hasIndependentPublishers } from '../config/changed-defaults.ts';
 import type { ClusterSettings } from '../config/settings.ts';
 import { type Fault, fault } from '../faults/fault.ts';
 import { listNames } from './publishers.ts';
 
-/** An update that krillsync holds until it is accepted. It removes many objects. */
-export interface HeldUpdate {
-  readonly session: string;
-  readonly serial: number;
-  /** The number of objects served now. */
-  readonly of: number;
-  readonly removed: number;
-  /** Publication points, by URI, that would lose all objects, or all VRPs. At most 100. */
-  readonly points: readonly string[];
-  /** What relying parties would lose; absent if an earlier krillsync holds the update. */
-  readonly losses?: readonly HeldLoss[];
-  /** When the hold began, and when it ends by itself, ISO 8601; absent with an earlier krillsync. */
-  readonly since?: string;
-  readonly endsAt?: string;
-  /** Absent until an agent has reviewed the hold. */
-  readonly review?: HoldReview;
-  /** The path of this node's last backup from before the hold. */
-  readonly backup?: string;
-}
+const amount = () => field.number.int().nonnegative();
 
-export interface HeldLoss {
-  /** In words: "ROA payloads". */
-  readonly what: string;
-  readonly lost: number;
-  readonly of: number;
-}
+/** `what` is in words: "ROA payloads". */
+const losses = () => field.list({ what: field.text, lost: amount(), of: amount() });
+export type HeldLoss = HoldReview['losses'][number];
+
+/** What krillsync reports of a hold. */
+export const holdFields = () => ({
+  session: field.text,
+  serial: amount(),
+  /** The number of objects served now. */
+  of: amount(),
+  removed: amount(),
+  /** Publication points, by URI, that would lose all objects, or all VRPs. At most 100. */
+  points: field.texts,
+  /** What relying parties would lose. */
+  losses: field.orUnknown(losses()),
+  /** When the hold began, and when it ends by itself, ISO 8601. */
+  since: field.orUnknown(field.text),
+  endsAt: field.orUnknown(field.text),
+});
+
+/** An update that krillsync holds until it is accepted. It removes many objects. */
+export type HeldUpdate = RecordOf<typeof heldUpdateSchema>;
+export const heldUpdateSchema = recordOf(() => ({
+  ...holdFields(),
+  /** Absent until an agent has reviewed the hold. */
+  review: field.orUnknown(field.record(holdReviewSchema)),
+  /** The path of this node's last backup from before the hold. */
+  backup: field.orUnknown(field.text),
+}));
 
 /** What a held update means for routers. Payloads that are invalid or replaced are no loss. */
-export interface HoldReview {
+export type HoldReview = RecordOf<typeof holdReviewSchema>;
+export const holdReviewSchema = recordOf(() => ({
   /** The losses are within the limits of `hold`. */
-  readonly isHarmless: boolean;
-  readonly losses: readonly HeldLoss[];
-  readonly points: readonly string[];
-  /** Those that lose payloads, the largest loss first. At most 100; absent with an earlier agent. */
-  readonly publishers?: readonly string[];
+  isHarmless: field.flag,
+  losses: losses(),
+  points: field.texts,
+  /** Those that lose payloads, the largest loss first. At most 100. */
+  publishers: field.orUnknown(field.texts),
   /** One of the lost ROAs, as krillc takes it. */
-  readonly example: string | null;
+  example: field.textOrNull,
   /** The number of new or repaired payloads that relying parties do not get. */
-  readonly waiting: number;
-}
+  waiting: field.number,
+}));
 
 /** An agent has reviewed a held update within this time, unless something fails. */
 export const holdReviewSeconds = 60;

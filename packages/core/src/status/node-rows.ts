@@ -3,7 +3,7 @@
 import type { Ip } from '../base/ip.ts';
 import { describeFault, type Fault, fault } from '../faults/fault.ts';
 import { isSyncing, replicaState } from './copy-state.ts';
-import { type Answers, faultsOf, type NodeStatus } from './node-status.ts';
+import type { Answers, NodeStatus } from './node-status.ts';
 import { releaseFaults } from './release-differs.ts';
 
 /**
@@ -77,7 +77,7 @@ function nodeRow(status: NodeStatus, own: NodeStatus, answers: Answers) {
     release,
     /** Useful information that is no problem. */
     notes: [...starts, ...notes],
-    faults: [...faultsOf(status), ...compared],
+    faults: [...status.faults, ...compared],
   };
 }
 

@@ -1,4 +1,4 @@
-import type { RepositoryVersion } from './node-status.ts';
+import type { RepositoryVersion } from './repository-version.ts';
 
 /** The first tag contains the session and the serial. The deltas after it are not needed. */
 export function sessionAndSerial(notification: string): RepositoryVersion {

@@ -23,9 +23,9 @@ export const publisherListSchema = recordOf(() => ({
     name: field.text.regex(/^[-\w/\\]{1,255}$/),
     /** "local" is a CA or the trust anchor of this Krill, or was one until `caDeletedAtMs`. */
     origin: field.word<'local' | 'remote' | 'unknown'>(),
-    caDeletedAtMs: field.extra<number>(),
+    caDeletedAtMs: field.orUnknown(time()),
     /** A removed publisher stays listed for a while, because its withdrawal may still be held. */
-    removedAtMs: field.extra<number>(),
+    removedAtMs: field.orUnknown(time()),
     objects: field.number,
     bytes: field.number,
     /** Null if it has no readable manifest. */

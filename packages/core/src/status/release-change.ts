@@ -20,20 +20,21 @@ export const releaseChangeSchema = recordOf(() => ({
   /** `returning`: the new release does not work here, and the one before is installed again. */
   state: field.word<'trying' | 'returning' | 'done' | 'returned'>(),
   /** Why the new release does not work here. */
-  problem: field.extra<string>(),
+  problem: field.orUnknown(field.text),
 }));
 
 export const isUnderWay = ({ state }: ReleaseChange): boolean =>
   state === 'trying' || state === 'returning';
 
 /** How the release came to a server. */
-export interface Installation {
+export type Installation = RecordOf<typeof installationSchema>;
+export const installationSchema = recordOf(() => ({
   /** With a package, apt owns the files. */
-  readonly by: 'package' | 'archive';
+  by: field.word<'package' | 'archive'>(),
   /** The release before the present one, if the server still has it. */
-  readonly previous: string | null;
-  readonly change?: ReleaseChange;
-}
+  previous: field.textOrNull,
+  change: field.record(releaseChangeSchema).optional(),
+}));
 
 /** Whether the server came to this release by a rollback from the one that it keeps. */
 export function isRollbackTo(release: string, installation: Installation | undefined): boolean {

@@ -2,10 +2,7 @@ import { type Fault, fault } from '../faults/fault.ts';
 import type { Answers, NodeStatus } from './node-status.ts';
 import { isRollbackTo } from './release-change.ts';
 
-/**
- * The fault of a node whose release is not the usual one. The node's own agent cannot give the
- * advice, because it may be too old.
- */
+/** The fault of a node whose release is not the usual one. */
 export function releaseFaults(
   status: NodeStatus,
   own: NodeStatus,

@@ -16,16 +16,6 @@ export const trustSchema = recordOf(() => ({
   renewal: field.text.optional(),
 }));
 
-/** What a node tells of its part in this. No secrets. */
-export interface StorageTlsFacts {
-  /** glusterd speaks only TLS. */
-  readonly isOn: boolean;
-  /** Null before the agent has made the key. */
-  readonly certificate: string | null;
-  /** Of the list that the node has; null if it has none. */
-  readonly serial: number | null;
-}
-
 /** A node's next certificate. It comes over the volume, which only nodes can write. */
 export type KeyOffer = RecordOf<typeof keyOfferSchema>;
 export const keyOfferSchema = recordOf(() => ({ renewal: field.text, certificate: field.text }));

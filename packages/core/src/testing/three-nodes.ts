@@ -59,6 +59,7 @@ export const factsOf = (ip: Ip, change: Partial<NodeFacts> = {}): NodeFacts => (
 
 export const statusOf = (ip: Ip, change: Partial<NodeStatus> = {}): NodeStatus => ({
   ip,
+  hostname: `host-${ip}`,
   release: release.release,
   cluster,
   nodes,
@@ -69,9 +70,12 @@ export const statusOf = (ip: Ip, change: Partial<NodeStatus> = {}): NodeStatus =
   swarm: 'manager',
   session: 's1',
   serial: 7,
+  rsync: { session: 's1', serial: 7 },
+  servingSinceMs: 0,
   serving: { hash, healthy: true, ready: true },
   parts: [],
   problems: [],
+  faults: [],
   doing: 'nothing to do',
   ...change,
 });

@@ -3,6 +3,7 @@ import {
   healthReportSchema,
   parseOrNull,
   type RecordOf,
+  type RecordSchema,
   recordOf,
 } from '@krillmanager/core';
 
@@ -33,11 +34,11 @@ export const lineOf = (value: HealthQuestion | HealthAnswer, bytes = 0): string 
 const maxLineLength = 1_000_000;
 
 /** Cuts a stream into lines. A line that is not valid is left out, so it counts as no answer. */
-export function readLines<T>(isValid: (value: unknown) => value is T, onValue: (value: T) => void) {
+export function readLines<T>(schema: RecordSchema<T>, onValue: (value: T) => void) {
   let rest = '';
   return (chunk: Buffer): void => {
     const lines = `${rest}${chunk.toString('latin1')}`.split('\n');
     rest = (lines.pop() ?? '').slice(0, maxLineLength);
-    for (const value of lines.flatMap((line) => parseOrNull(line, isValid) ?? [])) onValue(value);
+    for (const value of lines.flatMap((line) => parseOrNull(line, schema) ?? [])) onValue(value);
   };
 }

@@ -276,9 +276,9 @@ describe('beside a node that boots, a revert with memory begins a session', () =
 });
 
 test.each<[string, (report: PeerReport) => object]>([
-  // 1.4.0 cannot tell whether it was reverted with memory.
-  ['has an earlier release', ({ hasSeenKrill }) => ({ hasSeenKrill })],
-  ['has an earlier release', () => ({})],
+  // Without its own clock, it cannot tell whether it was reverted with memory.
+  ['has restarted its agent', ({ hasSeenKrill }) => ({ hasSeenKrill })],
+  ['has restarted its agent', () => ({})],
   // After a boot, an agent answers on its plain port some seconds before its TLS port is open.
   ['does not answer', (report) => ({ unverified: report })],
 ])('a node that %s is no witness', async (fact, answer) => {
@@ -288,7 +288,7 @@ test.each<[string, (report: PeerReport) => object]>([
   expect(await doubtOn('a')).toContain(bootedAnd(`b ${fact}`));
 });
 
-test('an agent of 1.4.0 gets no hearsay either', async () => {
+test('a node that has booted passes on no hearsay', async () => {
   const { server, reboot, doubtOn } = await three();
   await reboot('a');
   expect(await doubtOn('a')).toBeNull();

@@ -85,8 +85,7 @@ async function whyNoWitness(
   if (report.hasLostKrill) return hasLostVolume;
   if (report.hasSeenKrill === false) return hasBooted;
   if (report.hasFoundRevert) return hasFoundRevert;
-  if (report.witnessClockMs === undefined)
-    return 'has an earlier release, or has restarted its agent';
+  if (report.witnessClockMs === undefined) return 'has restarted its agent';
   if (hasClockJumped(report.witnessClockMs, clock.now()))
     return 'was paused, or disagrees about the time';
   return (await answers(ip, glusterdPort)) ? null : 'runs no glusterd';

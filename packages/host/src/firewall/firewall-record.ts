@@ -1,12 +1,17 @@
 import { randomUUID } from 'node:crypto';
 import {
+  field,
   type HostFiles,
   type Ip,
   isIp,
+  loadRecord,
   parseIp,
+  parseRecord,
   paths,
   readableToAll,
+  recordOf,
   type ServedPorts,
+  textsSchema,
 } from '@krillmanager/core';
 import type { Scope } from './nft-ruleset.ts';
 
@@ -36,30 +41,33 @@ const appliedFile = `${paths.told}/firewall-applied.json`;
 
 type Files = Pick<HostFiles, 'read' | 'write'>;
 
-interface WrittenRecord extends FirewallRecord {
-  /** Absent in records of older releases. */
-  readonly call?: string;
-}
+const writtenSchema = recordOf(() => ({
+  scope: field.ips.or(field.literal('world')),
+  keepOpen: field.flag,
+  isDefault: field.literal(true).optional().catch(true),
+  call: field.orUnknown(field.text),
+}));
+
+const rewriteHint = 'move it away, and run "open-cluster-ports" again';
 
 /** The record, with the id of the call that wrote it. A new id means that the ports were opened again. */
 export async function readFirewallCall(files: Files) {
-  const text = await files.read(recordFile);
-  if (text === null) return { record: null, call: null };
-  const { call = null, ...record } = JSON.parse(text) as WrittenRecord;
+  const written = parseRecord(await files.read(recordFile), writtenSchema, recordFile, rewriteHint);
+  if (written === null) return { record: null, call: null };
+  const { call = null, ...record } = written;
   return { record, call };
 }
 
 /** Call it after applying the record. A member's agent then notices the changed ports. */
 export async function writeFirewallRecord(files: Files, record: FirewallRecord): Promise<void> {
   await addLetIn(files, peersOf(record));
-  const written: WrittenRecord = { ...record, call: randomUUID() };
+  const written = { ...record, call: randomUUID() };
   await files.write(recordFile, JSON.stringify(written), readableToAll);
 }
 
 /** Addresses that ufw or firewalld admits. They are stored, because the rules stay. */
 export async function readLetIn(files: Files): Promise<readonly Ip[]> {
-  const text = await files.read(appliedFile);
-  return text === null ? [] : (JSON.parse(text) as string[]).filter(isIp).map(parseIp);
+  return ((await loadRecord(files, appliedFile, textsSchema)) ?? []).filter(isIp).map(parseIp);
 }
 
 export const writeLetIn = (files: Files, scope: Scope): Promise<void> =>

@@ -1,17 +1,18 @@
 import { type FileHandle, mkdir, open } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { dirname } from 'node:path';
-import { hourMs } from '@krillmanager/core';
+import { field, hourMs, parseOrNull, type RecordOf, recordOf } from '@krillmanager/core';
 import { runCommand } from '../run.ts';
 
 /** The process that holds a lock, for messages to others that want it. */
-export interface LockHolder {
-  readonly host: string;
-  readonly pid: number;
-  readonly command: string;
+export type LockHolder = RecordOf<typeof holderSchema>;
+const holderSchema = recordOf(() => ({
+  host: field.text,
+  pid: field.number,
+  command: field.text,
   /** Milliseconds since the epoch. */
-  readonly sinceMs: number;
-}
+  sinceMs: field.number,
+}));
 
 export interface HeldLock {
   readonly held: true;
@@ -87,7 +88,7 @@ async function hold(file: FileHandle, holder: LockHolder): Promise<LockAttempt> 
 async function giveUp(file: FileHandle): Promise<LockAttempt> {
   const record = await readFromStart(file);
   await file.close();
-  return { held: false, holder: record.endsWith('\n') ? (JSON.parse(record) as LockHolder) : null };
+  return { held: false, holder: parseOrNull(record, holderSchema) };
 }
 
 async function readFromStart(file: FileHandle): Promise<string> {

@@ -1,19 +1,12 @@
 import { join } from 'node:path';
-import {
-  field,
-  type HostFiles,
-  loadRecord,
-  paths,
-  type RecordOf,
-  recordOf,
-} from '@krillmanager/core';
+import { field, type HostFiles, loadRecord, paths, recordOf } from '@krillmanager/core';
 
 /** The part of the upload's record that the agent reads, to outlast its own restart. */
-export type LastUpload = RecordOf<typeof schema>;
-const schema = recordOf(() => ({
+export const lastUploadFields = () => ({
   /** When lines last reached a remote, milliseconds since the epoch. */
-  uploaded: field.object({ remote: field.text, atMs: field.number }).optional(),
-}));
+  uploaded: field.orUnknown(field.object({ remote: field.text, atMs: field.number })),
+});
+const schema = recordOf(lastUploadFields);
 
 export const uploadRecord = (directory: string): string => join(directory, 'state.json');
 

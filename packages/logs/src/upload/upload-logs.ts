@@ -14,7 +14,7 @@ import {
   rootOnly,
 } from '@krillmanager/core';
 import { below, hostFiles, orWhenMissing, rclone, withoutLinks } from '@krillmanager/host';
-import { type LastUpload, uploadRecord } from './last-upload.ts';
+import { lastUploadFields, uploadRecord } from './last-upload.ts';
 import { packLogs, removeUnrecorded } from './pack-logs.ts';
 
 /** The most that is packed for one upload. The rest waits in the logs, and needs no more disk. */
@@ -24,9 +24,9 @@ type State = RecordOf<typeof stateSchema>;
 const stateSchema = recordOf(() => ({
   next: field.number,
   packed: field.map(field.number),
-  uploaded: field.extra<LastUpload['uploaded']>(),
+  ...lastUploadFields(),
   /** When Krill's messages were last copied, milliseconds since the epoch. */
-  messagesAtMs: field.extra<number>(),
+  messagesAtMs: field.orUnknown(field.number),
 }));
 
 const defaultSetup = {

@@ -1,9 +1,12 @@
 import {
   type ClusterRecord,
+  field,
   type HostFiles,
   type Ip,
   type JoinMaterial,
+  parseRecord,
   paths,
+  recordOf,
   rootOnly,
   type SealText,
   Secret,
@@ -20,15 +23,19 @@ export interface EnrolmentTerms {
 }
 
 const file = `${paths.told}/recruit.json`;
+const termsSchema = recordOf(() => ({
+  master: field.ip.nullable(),
+  secret: field.textOrNull,
+  isGenerated: field.flag.optional().catch(true),
+}));
 
 type Files = Pick<HostFiles, 'read' | 'write'>;
 
 /** Null if no master may add this server. */
 export async function readTerms(files: Pick<Files, 'read'>): Promise<EnrolmentTerms | null> {
-  const text = await files.read(file);
-  if (text === null) return null;
-  const terms = JSON.parse(text) as Omit<EnrolmentTerms, 'secret'> & { secret: string | null };
-  return { ...terms, secret: terms.secret === null ? null : new Secret(terms.secret) };
+  const hint = 'move it away. On a server that waits for a master, run "init --slave=1" again';
+  const terms = parseRecord(await files.read(file), termsSchema, file, hint);
+  return terms && { ...terms, secret: terms.secret === null ? null : new Secret(terms.secret) };
 }
 
 /** Readable to root only, and only on this disk, never on the volume. */

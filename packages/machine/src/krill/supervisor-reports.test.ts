@@ -49,17 +49,9 @@ test('of many problems, some are listed', async () => {
   expect(faults.map(({ what }) => what)).toEqual([...'abcde', 'and 2 more problems of Krill']);
 });
 
-test('an agent of an earlier release finds the texts', async () => {
+test('each fault is reported as a text, too', async () => {
   await report('it ends');
   expect(JSON.parse(await readFile(file(), 'utf8')).problems).toEqual(['it ends; see its log']);
-});
-
-test('a supervisor of an earlier release has only texts, and adds notes', async () => {
-  await writeFile(file(), '{"problems":["a problem"],"notes":["a note"],"atMs":0}');
-  expect(await read(0)).toMatchObject({
-    faults: [{ code: 'other', what: 'a problem' }],
-    notes: ['a note'],
-  });
 });
 
 test.each([

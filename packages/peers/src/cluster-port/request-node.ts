@@ -18,7 +18,7 @@ const namesSchema = schemaOf(() => field.texts);
 
 /** The body of a request or an answer. @throws Error if it is something else */
 export async function readNames(body: NodeJS.ReadableStream): Promise<readonly string[]> {
-  const names = await json(body);
-  if (!namesSchema(names)) throw new Error('a list of names is needed');
+  const names = namesSchema.parse(await json(body));
+  if (names === null) throw new Error('a list of names is needed');
   return names;
 }

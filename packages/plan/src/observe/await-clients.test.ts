@@ -68,7 +68,6 @@ test('asks krillsync to switch rsync, and waits until all nodes serve the versio
 test.each([
   ['does not answer', null],
   ['cannot read the volume', { session, serial: 1 }],
-  ['has an earlier release, which does not report rsync', { ...wanted, copies: [] }],
 ])('a node that %s is not waited for', async (_, status) => {
   const { ports } = scene(
     () => [],

@@ -139,8 +139,7 @@ function isBehind({ session, serial, rsync, copies }: NodeStatus, wanted: Reposi
     served?.session === wanted.session && (served.serial ?? 0) >= wanted.serial;
   // A status lists the connected bricks in `copies` only if the node has the volume.
   const hasVolume = copies !== undefined;
-  // An agent of an earlier release does not report its rsync tree.
-  const isRsyncUpToDate = rsync === undefined || isUpToDate(rsync);
+  const isRsyncUpToDate = isUpToDate(rsync);
   const servesVersion = isUpToDate({ session, serial }) && isRsyncUpToDate;
   return hasVolume && !servesVersion;
 }

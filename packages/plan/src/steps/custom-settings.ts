@@ -12,7 +12,6 @@
 
 import {
   accessOf,
-  type FormerKrill,
   type Ip,
   type KrillTrial,
   onVolume,
@@ -74,10 +73,7 @@ export const customSettingsHandlers: Handlers<CustomSettingsStep> = {
       const settingsWithDefaults = openSettings((await readSettings(files)) ?? {});
       const { krill, proxy, limits, defaultsVersion = 1 } = settingsWithDefaults;
       const secrets = await files.read(onVolume.krillSecrets);
-      const fallback: FormerKrill = {
-        settings: { krill, proxy, limits, defaultsVersion },
-        secrets,
-      };
+      const fallback = { settings: { krill, proxy, limits, defaultsVersion }, secrets };
       await files.write(onVolume.krillFormer, JSON.stringify(fallback), rootOnly);
     },
   },

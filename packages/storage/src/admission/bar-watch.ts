@@ -88,8 +88,8 @@ export function barWatch(machine: BarPorts, membership: () => Promise<Membership
   const swapBars = async (self: Ip, node: Ip, bars: Bars): Promise<boolean> => {
     const query = new URLSearchParams({ for: self, bars: JSON.stringify(bars) });
     const answer = await askNode(machine, node, `${barsPath}?${query}`, answerTimeoutMs);
-    const peerBars = await json(answer).catch(() => null);
-    if (barsSchema(peerBars)) return (await mergePeerBars(peerBars, node)) !== null;
+    const peerBars = barsSchema.parse(await json(answer).catch(() => null));
+    if (peerBars) return (await mergePeerBars(peerBars, node)) !== null;
     if (answer.statusCode !== 404) return false;
     // Release 1.5.0 knows no bars, but it tells whether it has a brick.
     if (!activeBars(bars).includes(node)) return true;

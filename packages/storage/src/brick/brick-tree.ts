@@ -148,10 +148,8 @@ export async function parseTree(text: Readable): Promise<BrickTree> {
   }
   if (line !== 'end' || Number.isNaN(bootMs) || !entries.has('.'))
     throw new Error('the list of its files is not complete');
-  const stored = <T>(file: string, schema: RecordSchema<T>, otherwise: T): T => {
-    const value = storedValues.get(file);
-    return schema(value) ? value : otherwise;
-  };
+  const stored = <T>(file: string, schema: RecordSchema<T>, otherwise: T): T =>
+    schema.parse(storedValues.get(file)) ?? otherwise;
   return {
     entries,
     changedPaths,

@@ -11,15 +11,15 @@ export const repairRecordSchema = recordOf(() => ({
   isReissueDue: field.flag,
   /** When the running bricks were last found equal, so that each had all accepted changes. */
   agreement: field
-    .partOf<Agreement>({ atMs: field.number, stamps: field.map(field.map(field.number)) })
+    .object({
+      atMs: field.number,
+      /** For each brick that ran, its own stamps for those that were absent (docs/adr/0035). */
+      stamps: field.map(field.map(field.number)),
+    })
     .nullable(),
 }));
 
-export interface Agreement {
-  readonly atMs: number;
-  /** For each brick that ran, its own stamps for those that were absent (docs/adr/0035). */
-  readonly stamps: Readonly<Record<string, Readonly<Record<string, number>>>>;
-}
+export type Agreement = NonNullable<RepairRecord['agreement']>;
 
 export const noRepairRecord: RepairRecord = {
   droppedGfids: [],

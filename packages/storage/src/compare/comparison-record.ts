@@ -14,7 +14,7 @@ const comparisonSchema = recordOf(() => ({
   /** Milliseconds since the epoch. */
   atMs: field.number,
   /** A brick was reverted or seeded. The next comparison follows its heal. */
-  awaitsHeal: field.extra<true>(),
+  awaitsHeal: field.flag.optional().catch(true),
   /** The share of the old history that the next daily comparison reads. */
   nextShare: field.number.optional(),
   /** The files that were repaired. */

@@ -1,7 +1,7 @@
 import type { Agents, ClusterSettings } from '@krillmanager/core';
 import {
   type Answers,
-  faultsOf,
+  hasFault,
   type Ip,
   replicaState,
   statusOfAll,
@@ -50,4 +50,4 @@ export function whyUnsettled(node: Ip, answers: Answers, mayBeBehind: boolean): 
 }
 
 export const isHealStuck = (answers: Answers): boolean =>
-  [...answers.values()].flatMap(faultsOf).some(({ code }) => code === 'copies-not-healing');
+  [...answers.values()].some((status) => hasFault(status, 'copies-not-healing'));

@@ -50,8 +50,8 @@ export function keyPorts(machine: AskingMachine, brick: string = paths.brick) {
     const copies = new Map<string, string>();
     for (let offset = 0; offset < ids.length; offset += keysPerRequest) {
       const batch = ids.slice(offset, offset + keysPerRequest);
-      const texts = await json(await ask(node, '/stored-keys', 20_000, batch));
-      if (!keysSchema(texts)) throw new Error(`${node} has sent no keys`);
+      const texts = keysSchema.parse(await json(await ask(node, '/stored-keys', 20_000, batch)));
+      if (texts === null) throw new Error(`${node} has sent no keys`);
       for (const [id, text] of Object.entries(texts)) {
         if (!isIntactKey(id, text)) throw new Error(`${node} has sent a damaged key`);
         copies.set(id, text);

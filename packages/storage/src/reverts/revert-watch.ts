@@ -73,8 +73,8 @@ export function revertWatch(
       seen: String(ours.seen),
     });
     const answer = await askNode(machine, ip, `${stampsPath}?${query}`, 3000);
-    const theirs = await json(answer).catch(() => null);
-    if (answerSchema(theirs)) return { ip, ours, theirs };
+    const theirs = answerSchema.parse(await json(answer).catch(() => null));
+    if (theirs) return { ip, ours, theirs };
     if (answer.statusCode !== 404) throw new Error(`${ip} has status ${answer.statusCode}`);
     // It has an earlier release, or an empty disk.
     return { ip, ours, theirs: { ...noStamps, isBooting: false, hasData: false, isAhead: false } };

@@ -39,12 +39,13 @@ const replacementsSchema = recordOf(() => ({
 
 /** Changes this server's brick, as a repair on any node asks. */
 export function changeBrick(
-  change: unknown,
+  request: unknown,
   { pack }: Pick<SurvivorPorts, 'pack'>,
   brick: string = paths.brick,
 ): Promise<void> {
   return withoutLinks(brick, async (view) => {
-    if (marksSchema(change)) {
+    const change = marksSchema.parse(request);
+    if (change !== null) {
       for (const { entry } of change.marks) if (entry.path !== '.') requireOnVolume(entry.path);
       const store = (file: string, value: unknown) =>
         value && hostFiles().write(file, JSON.stringify(value), rootOnly);
@@ -52,8 +53,9 @@ export function changeBrick(
       await store(repairRecordFileOf(brick), change.record);
       return changeMarks(view, change.marks);
     }
-    if (!replacementsSchema(change)) throw new Error('this is no change of a brick');
-    const { replacements, source, isForArbiter } = change;
+    const order = replacementsSchema.parse(request);
+    if (order === null) throw new Error('this is no change of a brick');
+    const { replacements, source, isForArbiter } = order;
     for (const each of replacements) requireOnVolume(each.path);
     return replaceEntries(view, replacements, {
       pack: (entryPaths) => pack(source, entryPaths),

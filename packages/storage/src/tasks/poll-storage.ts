@@ -1,5 +1,6 @@
 import {
   type Brick,
+  brickSchema,
   field,
   hostName,
   type Ip,
@@ -14,6 +15,7 @@ import {
   type StorageHealth,
   type VolumeState,
   volumeName,
+  volumeStateSchema,
 } from '@krillmanager/core';
 import type { BrickCounts, NodeView } from '@krillmanager/tasks';
 import { selfOf } from '@krillmanager/tasks';
@@ -178,11 +180,8 @@ function healthOf(report: StorageReport, view: NodeView, isComplete: boolean): S
 /** The answers of glusterd that one agent collected for all. */
 type StorageReport = RecordOf<typeof reportSchema>;
 const reportSchema = recordOf(() => ({
-  volume: field.partOf<VolumeState>({
-    bricks: field.list({ host: field.text }),
-    options: field.partOf(),
-  }),
-  online: field.partOf<Brick>({ host: field.text }).array(),
+  volume: field.record(volumeStateSchema),
+  online: field.record(brickSchema).array(),
   healPending: field.numberOrNull,
   /** The clock of the agent that asked, milliseconds since the epoch. */
   atMs: field.number,

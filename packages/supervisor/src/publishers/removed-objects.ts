@@ -97,7 +97,7 @@ export async function readRemovals(directory: string): Promise<readonly Removal[
     const text = readText(join(directory, name, recordName));
     records.push(await text.then(JSON.parse).catch(() => null));
   }
-  return records.filter(removalSchema);
+  return records.flatMap((record) => removalSchema.parse(record) ?? []);
 }
 
 /** Deletes the old copies of publishers that Krill no longer has. */

@@ -213,7 +213,8 @@ export class Reissuer {
       const dueMs = nowMs + (performance.now() - beganMs) + repeatAfterMs;
       this.#round = { remainingCas: current, isRepeat: true, dueMs };
     } else if (round.remainingCas.size + this.#failedCas.size === 0) {
-      await this.#store({ because: null, doubt: undefined });
+      const { doubt: _, ...withoutDoubt } = this.#record;
+      await this.#store({ because: null }, withoutDoubt);
       this.#round = null;
       this.#krill.log('all manifests are reissued');
     }
@@ -238,8 +239,8 @@ export class Reissuer {
     return new Set([anchor, ...(await this.#krill.api.cas())]);
   }
 
-  async #store(change: Partial<ReissueRecord>): Promise<void> {
-    const record = { ...this.#record, ...change };
+  async #store(change: Partial<ReissueRecord>, base = this.#record): Promise<void> {
+    const record = { ...base, ...change };
     if (isDeepStrictEqual(record, this.#record)) return;
     await writeReissue(this.#krill.paths, record, this.#signal);
     this.#record = record;

@@ -9,7 +9,6 @@ import {
   resourcesText,
 } from '@krillmanager/core';
 import { writeDurably } from '@krillmanager/host';
-import type { ExportedChild } from '@krillmanager/krill-api';
 import type { StaleSuspension } from '@krillmanager/krill-data';
 import { actionsOf } from '../actions.ts';
 import { readVolumeRecord } from '../records.ts';
@@ -24,7 +23,10 @@ const repairSchema = recordOf(() => ({
   child: field.text,
   /** Null if the child is suspended and unsuspended. Otherwise it is removed and imported. */
   exported: field
-    .partOf<ExportedChild>({ name: field.text, resources: field.object({}) })
+    .object({
+      name: field.text,
+      resources: field.object({ asn: field.text, ipv4: field.text, ipv6: field.text }),
+    })
     .nullable(),
 }));
 

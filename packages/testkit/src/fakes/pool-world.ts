@@ -13,7 +13,7 @@ export interface FakeVolume {
   readonly name: string;
   status: 'created' | 'started' | 'stopped';
   replica: number;
-  arbiter?: true;
+  arbiter?: boolean;
   bricks: readonly Brick[];
   options: Readonly<Record<string, string>>;
   /** Entries that a new brick lacks until it is healed. */

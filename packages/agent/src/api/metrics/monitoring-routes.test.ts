@@ -19,6 +19,7 @@ const status = {
   certificate: { notAfter: '2027-01-01T00:00:00Z', renewAt: null },
   lastBackup: null,
   problems: ['a "quoted" problem'],
+  faults: [{ code: 'other' }],
   drainedNodes: ['10.0.0.3', 'fd55::2'],
 } as unknown as NodeStatus;
 

@@ -1,4 +1,4 @@
-import { faultsOf, type Metric, type NodeStatus, single } from '@krillmanager/core';
+import { type Metric, type NodeStatus, single } from '@krillmanager/core';
 import type { DiskRoom } from '@krillmanager/host';
 import { secondsOf } from '@krillmanager/host/files/metrics-text';
 import type { BrickCounts, SeenByHeartbeats } from '@krillmanager/tasks';
@@ -41,7 +41,7 @@ export function nodeMetrics(findings: NodeFindings): readonly Metric[] {
     {
       name: 'faults',
       help: 'Problems of this node by their code. A code without a problem is left out.',
-      samples: faultsOf(status).map(({ code }) => [{ code }, 1]),
+      samples: status.faults.map(({ code }) => [{ code }, 1]),
     },
     ...contentMetrics(findings),
     ...auditMetrics(findings),

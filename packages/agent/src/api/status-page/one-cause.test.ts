@@ -35,7 +35,9 @@ async function report(ip: Ip, { view, sources, syncError, runsKrill = false }: S
   const health = { at: ago(1), validUntil, ...failure };
   const ageing = ageingOf(health, nowMs);
   return nodeStatus({
+    hostname: ip,
     release: 'r',
+    rsync: null,
     storage: 'ok',
     doing: 'nothing to do',
     held: null,
@@ -99,7 +101,9 @@ describe('a volume without its quorum', () => {
   test('two nodes were reinstalled: it advises recover, before init', async () => {
     const slaves = [second, third].map((ip) =>
       statusOf(ip, {
+        hostname: ip,
         release: 'r',
+        rsync: null,
         cluster: null,
         nodes: [],
         storage: 'absent',

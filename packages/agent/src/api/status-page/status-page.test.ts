@@ -118,6 +118,7 @@ test('nothing that a name or a log line contains becomes markup', async () => {
   answers.set(first, {
     ...own,
     problems: [`${attack}; see ${attack}`],
+    faults: [{ code: attack, what: attack, todo: `see ${attack}` }],
     notes: [attack],
     release: attack,
     hostname: attack,

@@ -25,7 +25,15 @@ const brick = (changes: object) => ({
   brick: { complete: true, aheadOf: [], runs: true, strain: 0, ...changes },
 });
 const stalled = disk({ strain: 9, waitsMs: 40_000 });
-const healthy = { ...disk({}), ...brick({}), links: [], unheard: [], isManager: true };
+const healthy = {
+  ...disk({}),
+  ...brick({}),
+  links: [],
+  unheard: [],
+  suspicions: [],
+  drained: [],
+  isManager: true,
+};
 
 /** @param changes of each node's report; null if it has none */
 function pictureOf(changes: readonly Change[], more: Partial<HealthPicture> = {}): HealthPicture {

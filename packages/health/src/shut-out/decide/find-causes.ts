@@ -27,7 +27,7 @@ export function findCauses(
 const suspicionsOf = (ip: Ip, picture: HealthPicture) =>
   [...picture.reports]
     .filter(([witness]) => witness !== ip && countsForQuorum(witness, picture))
-    .map(([, { suspicions }]) => suspicions?.find((each) => each.ip === ip)?.is);
+    .map(([, { suspicions }]) => suspicions.find((each) => each.ip === ip)?.is);
 
 function measuredCause(ip: Ip, picture: HealthPicture): Cause | null {
   const report = picture.reports.get(ip);

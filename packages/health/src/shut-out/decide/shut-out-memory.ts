@@ -15,26 +15,24 @@ const withReadmissions = (readmissions: readonly Readmission[]) => ({
   last: readmissions.at(-1) ?? { nodes: [], times: 0, atMs: 0 },
 });
 
-const readmissionsIn = ({ last, readmissions = [last] }: ShutOutHistory) => readmissions;
-
 export const noShutOuts: ShutOutHistory = { held: null, causes: [], ...withReadmissions([]) };
 
 /** Shifts all times, to convert a history to another node's monotonic clock. */
 export const shiftHistory = (history: ShutOutHistory, ms: number): ShutOutHistory => ({
   ...history,
   held: history.held && { ...history.held, failedAtMs: history.held.failedAtMs + ms },
-  ...withReadmissions(readmissionsIn(history).map((each) => ({ ...each, atMs: each.atMs + ms }))),
+  ...withReadmissions(history.readmissions.map((each) => ({ ...each, atMs: each.atMs + ms }))),
 });
 
 /** The history without this node. */
 export const forgetNode = (history: ShutOutHistory, ip: Ip): ShutOutHistory => ({
   held: history.held?.shutOut.nodes.includes(ip) ? null : history.held,
   causes: history.causes.filter(({ nodes }) => !nodes.includes(ip)),
-  ...withReadmissions(readmissionsIn(history).filter(({ nodes }) => !nodes.includes(ip))),
+  ...withReadmissions(history.readmissions.filter(({ nodes }) => !nodes.includes(ip))),
 });
 
 const recentReadmissions = (history: ShutOutHistory, nowMs: number): readonly Readmission[] =>
-  readmissionsIn(history).filter(({ atMs }) => nowMs - atMs < hourMs);
+  history.readmissions.filter(({ atMs }) => nowMs - atMs < hourMs);
 
 const lastReadmission = ({ nodes }: ShutOut, history: ShutOutHistory, nowMs: number) =>
   recentReadmissions(history, nowMs).find((each) => each.nodes.join() === nodes.join());

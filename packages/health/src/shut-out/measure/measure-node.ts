@@ -90,7 +90,7 @@ export function measureNode(brick: OwnBrick, self: Ip) {
         ...brickFacts.report,
         runs: isRunning,
         strain: pings.strain(),
-        port,
+        ...(port !== undefined && { port }),
       },
     }),
     /** How long this node's brick took for its last ping. */

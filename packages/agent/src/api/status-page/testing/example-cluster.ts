@@ -1,4 +1,11 @@
-import { hourMs, type Ip, type NodeStatus, parseIp, servingNames } from '@krillmanager/core';
+import {
+  hourMs,
+  type Ip,
+  type NodeStatus,
+  otherFault,
+  parseIp,
+  servingNames,
+} from '@krillmanager/core';
 import { type History, type HistoryEvent, slotMs } from '../../../status/history.ts';
 
 /** All that follows is invented. */
@@ -11,15 +18,19 @@ const cluster = { id: '8a9c2a2e-6a3c-4a11-9a53-2b9b6a4b8f11', epoch: 1 };
 
 export const statusOf = (ip: Ip, change: Partial<NodeStatus> = {}): NodeStatus => ({
   ip,
+  hostname: `rpki-${ips.indexOf(ip) + 1}`,
   cluster,
   nodes: ips,
   release: '1.0.0-0123456789ab',
   mode: 'own',
   domains: { krill: 'rpki.example.net', rrdp: 'rpki.example.net', rsync: 'rpki.example.net' },
   storage: 'ok',
+  brick: { complete: true, aheadOf: [] },
   swarm: 'manager',
   session: 's',
   serial: 1742,
+  rsync: { session: 's', serial: 1742 },
+  servingSinceMs: 0,
   serving: { hash: 'h', healthy: true, ready: true },
   parts: [
     ...servingNames(true).map(part),
@@ -34,6 +45,7 @@ export const statusOf = (ip: Ip, change: Partial<NodeStatus> = {}): NodeStatus =
     renewAt: '2027-01-20T10:00:00Z',
   },
   problems: [],
+  faults: (change.problems ?? []).map(otherFault),
   doing: 'nothing to do',
   ...change,
 });
