@@ -10,7 +10,7 @@ export function volumeFault(error: unknown): Fault | null {
   if (message.includes('ENOTCONN: ')) {
     return fault(
       'volume-copies-missing',
-      'this node reaches too few complete bricks (ENOTCONN)',
+      'this node reaches too few complete bricks',
       'see with "gluster volume status" which bricks are down, and whether this node reaches the others',
     );
   }

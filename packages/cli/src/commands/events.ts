@@ -2,6 +2,7 @@ import { exitCodes, type Ip, printable } from '@krillmanager/core';
 import { localStore } from '@krillmanager/host';
 import { archivedCommands, type ClusterEvent, timeline } from '../events/timeline.ts';
 import { describeLogTime, parseLogTime } from '../parse-time.ts';
+import { readableLine } from '../render/readable-line.ts';
 import { writeText } from '../render/write-text.ts';
 import type { Context } from '../run/context.ts';
 
@@ -26,7 +27,7 @@ export async function eventsCommand({ machine, options, log, print }: Context): 
     const { events, problems } = await readNewEvents();
     if (events.length > 0) await writeText(machine.stdout, events.map(textOf).join(''));
     for (const { node, problem } of problems.filter((each) => !failingNodes.includes(each.node))) {
-      log(`✗ ${node ?? 'this server'}: ${printable(problem)}; its events may be missing`);
+      log(readableLine(`✗ ${node ?? 'this server'}: ${printable(problem)}; its events may be missing`));
       print({ node, problem }, '');
     }
     failingNodes = problems.map(({ node }) => node);
@@ -45,7 +46,7 @@ function forPeople(nodes: readonly (Ip | null)[]) {
   return ({ atMs, node, kind, code, text, login }: ClusterEvent): string => {
     const time = `${new Date(atMs).toISOString().slice(0, 19)}Z`;
     const columns = [time, node?.padEnd(width), kind.padEnd(7), `${login ?? code}: ${text}`];
-    return `${printable(columns.filter(Boolean).join('  '))}\n`;
+    return `${readableLine(printable(columns.filter(Boolean).join('  ')))}\n`;
   };
 }
 

@@ -106,7 +106,7 @@ describe('the status of a cluster', () => {
   test('is ok while copies heal, and warns not to stop another server', () => {
     const status = summarise(own, all({ 1: { storage: 'healing' } }));
     expect(status).toMatchObject({ ok: true, copiesWhole: false });
-    expect(statusText(status)).toMatch(/^✓ .* healing: stop no other server yet/);
+    expect(statusText(status)).toMatch(/^✓ .* healing: do not stop another server yet/);
     expect(summarise(own, all({ 1: { storage: 'client' } })).copiesWhole).toBe(true);
   });
 
@@ -117,7 +117,7 @@ describe('the status of a cluster', () => {
 
   test('calls the brick of an agent that has just started neither absent nor healing', () => {
     const text = statusText(summarise(own, all({ 1: { storage: 'absent' } })));
-    expect(text).toMatch(/^✓ all is served, and a brick is not checked yet: stop no other/);
+    expect(text).toMatch(/^✓ clients are served, but a brick is not checked yet: do not stop/);
     expect(text).toMatch(/10\.0\.0\.2 .* storage not checked yet/);
     const joining = all({ 1: { storage: 'absent', swarm: 'absent' } });
     expect(statusText(summarise(own, joining))).toContain('storage absent');
@@ -128,6 +128,22 @@ describe('the status of a cluster', () => {
     const status = summarise(own, all({ 0: { notes: [raw] }, 1: { problems: [raw] } }));
     expect(JSON.stringify(status)).not.toMatch(/ENOTCONN|\/proc\//);
     expect(statusText(status).match(/not connected to enough bricks/g)).toHaveLength(2);
+  });
+
+  test('has no paragraph and no errno in any line, and loses no other word', () => {
+    const what = `the parent answers ${'{"error":"x"},'.repeat(60)}`;
+    const todo = `see ${'this and '.repeat(60)}that (ENOTCONN). Then run "krillmanager init"`;
+    const faults = [fault('ca-exchange-fails', what, todo)];
+    const text = statusText(summarise(own, all({ 0: { faults, notes: [todo] } })));
+    expect(Math.max(...text.split('\n').map(({ length }) => length))).toBeLessThan(250);
+    expect(text).not.toContain('ENOTCONN');
+    expect(text).toContain('\n    Then run "krillmanager init"\n    [ca-exchange-fails] ');
+    expect(text.replaceAll(/\s/g, '')).toContain(what.replaceAll(' ', ''));
+  });
+
+  test('says once that Krill is starting', () => {
+    const status = summarise(own, all({ 1: { parts: stack, krillStart: 'Krill is starting' } }));
+    expect(statusText(status)).toContain('  ! 10.0.0.2: Krill is starting\n');
   });
 
   test('finds Krill while only its Docker hangs', () => {
@@ -199,7 +215,7 @@ describe('the status of a cluster', () => {
       const status = summarise(drainer, all({ 2: null }));
       expect(status).toMatchObject({ ok: true, copiesWhole: false });
       expect(status.services).toContainEqual({ name: 'nginx', running: 2, desired: 2 });
-      expect(statusText(status)).toMatch(/^✓ all is served, and a drained server is off: stop no/);
+      expect(statusText(status)).toMatch(/^✓ clients are served, but a drained server is off: do not stop/);
       expect(statusText(status)).toContain('! 10.0.0.3: drained: it may be off');
     });
 
@@ -402,7 +418,7 @@ test('the newest backup is shown, and the newest copy off site', () => {
   const copied = { ...here, 1: { lastBackup: older, lastCopiedBackup: older } };
   const status = summarise(own, all(copied));
   expect(status.backup).toMatchObject({ copiedAt: older });
-  expect(statusText({ ...status, ca: null })).toContain('; copied off site: the backup from ');
+  expect(statusText({ ...status, ca: null })).toContain('; the newest off-site backup was made ');
   const never = { 0: { lastBackup: newer, lastCopiedBackup: null } };
   expect(summarise(own, all(never)).backup).toMatchObject({ copiedAt: null });
 });

@@ -12,6 +12,7 @@ import {
   paths,
   table,
 } from '@krillmanager/core';
+import { readableLine } from '../render/readable-line.ts';
 import type { ClusterStatus } from './cluster-status.ts';
 import type { ConfigurationDrift } from './configuration-drift.ts';
 
@@ -44,7 +45,7 @@ export function statusText(status: ClusterStatus): string {
     ...(uris === null ? [] : ['', ...table(uriRows(uris))]),
     ...nextStepLines(status),
     '',
-  ].join('\n');
+  ].map(readableLine).join('\n');
 }
 
 function faultLines(fault: ClusterFault): readonly string[] {
@@ -69,8 +70,8 @@ function lastBackup({ at, nodes, copiedAt }: NonNullable<ClusterStatus['backup']
     copiedAt === undefined
       ? ''
       : copiedAt === null
-        ? '; no copy off site is known'
-        : `; copied off site: the backup from ${ago(copiedAt)} ago`;
+        ? '; no off-site backup is known'
+        : `; the newest off-site backup was made ${ago(copiedAt)} ago`;
   return `  last backup ${ago(at)} ago, on ${nodes.join(', ')}${copy}`;
 }
 
@@ -115,12 +116,12 @@ function headline(status: ClusterStatus): string {
   if (!ok) return '✗ not all is well';
   if (copiesWhole || origins) return '✓ all is well';
   if (nodes.some(({ online }) => !online)) {
-    return '✓ all is served, and a drained server is off: stop no other server yet';
+    return '✓ clients are served, but a drained server is off: do not stop another server yet';
   }
   if (nodes.some(isStorageUnknown)) {
-    return '✓ all is served, and a brick is not checked yet: stop no other server yet';
+    return '✓ clients are served, but a brick is not checked yet: do not stop another server yet';
   }
-  return '✓ all is served, and bricks are healing: stop no other server yet';
+  return '✓ clients are served, but bricks are healing: do not stop another server yet';
 }
 
 const uriRows = (uris: NonNullable<ClusterStatus['uris']>): readonly (readonly string[])[] =>

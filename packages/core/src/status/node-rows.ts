@@ -66,7 +66,6 @@ const spared = silentRow([], ['drained: it may be off']);
 function nodeRow(status: NodeStatus, own: NodeStatus, answers: Answers) {
   const { storage, swarm, session, serial, release, krillStart, notes = [] } = status;
   const compared = compareNode(own, status, answers);
-  const starts = krillStart === undefined ? [] : [`Krill is starting here: ${krillStart}`];
   return {
     online: true,
     storage,
@@ -76,7 +75,7 @@ function nodeRow(status: NodeStatus, own: NodeStatus, answers: Answers) {
     problems: [...status.problems, ...compared.map(describeFault)],
     release,
     /** Useful information that is no problem. */
-    notes: [...starts, ...notes],
+    notes: krillStart === undefined ? notes : [krillStart, ...notes],
     faults: [...status.faults, ...compared],
   };
 }

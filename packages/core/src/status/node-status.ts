@@ -143,7 +143,7 @@ export const statusSchema = recordOf(() => ({
   krillPortTaken: flag.optional(),
   /** The empty files in the data of the Krill that runs or ran here, in words. */
   krillDamage: text.optional(),
-  /** The progress of a Krill that starts here and does not answer yet. */
+  /** The progress of a Krill that starts here and does not answer yet, as a sentence. */
   krillStart: orUnknown(text),
   /** On the node that runs Krill: its CA, and the first need that is not met, or else null. */
   ca: orUnknown(object({ handle: text, lacks: word<(typeof caNeeds)[number]>().nullable() })),

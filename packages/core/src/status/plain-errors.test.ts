@@ -21,7 +21,9 @@ test.each([
     'NGINX: connect ECONNREFUSED 127.0.0.1:443; see its log',
     'NGINX: connection refused (127.0.0.1:443); see its log',
   ],
-  ['connect ENOENT /run/docker.sock', 'no such socket (/run/docker.sock)'],
+  ['connect ENOENT /run/docker.sock', 'no such file or directory (/run/docker.sock)'],
+  ['cannot list the markers (ENOTCONN)', 'cannot list the markers (the volume is not connected to enough bricks)'],
+  ['getaddrinfo ENOTFOUND rpki.example.net', 'name not found in DNS (rpki.example.net)'],
   ['read ECONNRESET after 3 s', 'connection reset after 3 s'],
   [
     'NGINX: write EPROTO 80B8D1F3A77F0000:error:0A000458:SSL routines:ssl3_read_bytes:tlsv1 unrecognized name:../deps/openssl/openssl/ssl/record/rec_layer_s3.c:916:SSL alert number 112\n; see its log',
@@ -33,7 +35,7 @@ test.each([
 });
 
 test.each([
-  'this node reaches too few complete bricks (ENOTCONN); see which are down',
+  'rsync://rpki.example.net/repo/EIO/0/EPERM.roa is refused',
   'the publisher EXAMPLE: 3 objects, expired',
   'Krill says ERROR: bad request, try again',
   '/var/lib/krillmanager/local/settings.json is damaged',
