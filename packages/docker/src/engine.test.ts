@@ -72,7 +72,7 @@ describe('a request to dockerd', () => {
     const engine = new Engine({ socketPath: socketPath() });
     await expect(engine.ask('listing', (docker) => docker.listNodes())).rejects.toMatchObject({
       message: `listing: Docker does not answer on ${socketPath()}`,
-      hint: 'look at "systemctl status docker"',
+      hint: 'see "systemctl status docker"',
     });
   });
 

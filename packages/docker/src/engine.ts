@@ -41,7 +41,7 @@ export class Engine {
     const giveUp = () =>
       timeoutRejection.reject(
         new UserError(`${what}: Docker gave no answer within ${timeoutMs / 1000} s`, {
-          hint: 'look at "journalctl -u docker"',
+          hint: 'see "journalctl -u docker"',
         }),
       );
     const timer = setTimeout(giveUp, timeoutMs);
@@ -114,7 +114,7 @@ export function dockerFailure(what: string, socketPath: string, error: unknown):
   const status = statusOf(error);
   if (status === null) {
     return new UserError(`${what}: Docker does not answer on ${socketPath}`, {
-      hint: 'look at "systemctl status docker"',
+      hint: 'see "systemctl status docker"',
       cause: error,
     });
   }

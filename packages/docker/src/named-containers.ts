@@ -71,7 +71,7 @@ async function takeOver(engine: Engine, next: Container, spec: ContainerSpec) {
   const answers = async (): Promise<boolean> =>
     (await poll()).State.Running && (await passes(engine, next, spec));
   if (await until(handoverTimeoutMs, answers)) return;
-  throw new UserError(`the new ${name} does not answer; the old one goes on serving`, {
+  throw new UserError(`the new ${name} does not answer; the old one keeps serving`, {
     hint: `see "docker logs ${successorName(name)}"`,
   });
 }
@@ -93,7 +93,7 @@ export async function succeedsIn(container: Container, argv: readonly string[], 
 }
 
 /**
- * Creates the new container before it stops the old one. So the old one goes on serving if Docker
+ * Creates the new container before it stops the old one. So the old one keeps serving if Docker
  * refuses the new one, e.g. because an image or a bind source is missing. If both can share the
  * ports, the new one answers before the old one stops. After an interruption, the next attempt
  * continues.

@@ -80,7 +80,7 @@ test('a server that was lost and boots again stops serving, and says why', async
   await world.settle();
   expect(await world.at(h2).containers()).toEqual([]);
   expect((await world.at(h2).status())?.problems).toEqual([
-    expect.stringContaining('the cluster went on without this server'),
+    expect.stringContaining('the cluster removed this server'),
   ]);
 });
 

@@ -64,5 +64,5 @@ test('it says "Reissued" only of CAs with new manifests', async () => {
   await expect(run(2, 0)).rejects.toThrow('not reissued 2 of 2 CAs, such as c0');
   await expect(run(3, 2)).rejects.toThrow('not reissued 1 of 3 CAs, such as c2');
   await expect(run(150, 90)).rejects.toThrow('not reissued 60 of 150 CAs');
-  expect((await run(150, 99)).stdout).toMatch(/^Reissued .* 99 CAs.\nKrill goes on with 51 more/);
+  expect((await run(150, 99)).stdout).toMatch(/^Reissued .* 99 CAs.\nKrill continues with 51 more/);
 });

@@ -144,7 +144,7 @@ test('a Krill that fails its trial changes nothing, also by package', async () =
   expect(await backups(world)).toEqual([]);
 });
 
-test('the former release does not come back by itself to data that was converted', async () => {
+test('there is no automatic rollback to data that was converted', async () => {
   const world = await prepare();
   const problem = 'NGINX does not start';
   world.releases.set('newer', { ...release, release: 'newer', krillVersion: '0.17.0', problem });

@@ -24,7 +24,7 @@ const permitSchema = recordOf(() => ({}));
 export async function checkStartPermission(paths: KrillPaths): Promise<Permission> {
   // The agent creates this file while it suspects that the cluster has removed this node.
   if ((await orWhenMissing(null, stat(paths.blocked))) !== null) {
-    throw new StartRefusal('node-doubted', 'the cluster may have gone on without this server', {
+    throw new StartRefusal('node-doubted', 'this server may no longer be a member of the cluster', {
       todo: 'see "krillmanager status" here, and on the other servers',
     });
   }

@@ -31,7 +31,7 @@ describe('Krill is not started', () => {
     [
       'while the agent doubts that this server is a member',
       () => mkdir(stage.paths.blocked, { recursive: true }),
-      'may have gone on without this server',
+      'may no longer be a member',
       'node-doubted',
     ],
     ['without a sentinel', () => rm(stage.paths.sentinel), 'no sentinel', 'krill-unprepared'],

@@ -79,7 +79,7 @@ export async function supervise(supervision: Supervision): Promise<number> {
     return volumeErrorExitCode;
   } finally {
     if (signal.aborted)
-      log(signal.reason instanceof MountsDetached ? signal.reason.message : 'ended as asked');
+      log(signal.reason instanceof MountsDetached ? signal.reason.message : 'stopped on request');
   }
 }
 

@@ -238,7 +238,7 @@ const handlers: {
     },
   },
   suspend: {
-    describe: () => 'stopping all services, because the cluster went on without this node',
+    describe: () => 'stopping all services, because this node is no longer a member of the cluster',
     run: async ({ former }, ports, store) => {
       await disconnectFromCluster(ports);
       await store.suspend(former);

@@ -35,4 +35,4 @@ export async function reloadNginx(hash: string, ports: ReloadPorts): Promise<voi
 }
 
 const reloadFailure =
-  'it refuses its new configuration or certificate, and goes on with the former one until it is restarted; run "krillmanager logs nginx" to see why, and correct what it names';
+  'it refuses its new configuration or certificate, and keeps the previous one until it is restarted; run "krillmanager logs nginx" to see why, and correct the error';

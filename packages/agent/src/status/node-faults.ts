@@ -53,7 +53,7 @@ export function nodeFaults(sources: StatusSources): readonly Fault[] {
 const doubtedBy = (ip: Ip): Fault =>
   fault(
     'node-doubted',
-    `${ip} says that the cluster went on without this server, but cannot be authenticated: Krill does not start here`,
+    `${ip} says that this server is no longer a member, but cannot be authenticated: Krill does not start here`,
     `see "krillmanager status" on another node. If it lists this server, stop what answers on port 9655 of ${ip}. Only if it does not, run "krillmanager leave --force" here`,
   );
 

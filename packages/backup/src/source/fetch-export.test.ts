@@ -14,7 +14,7 @@ test('an export that breaks off says so, and what to do', async () => {
   const [answer] = await once(get({ host: '127.0.0.1', port }), 'response');
   server.close();
   await expect(Readable.from(failIfTruncated(answer)).toArray()).rejects.toMatchObject({
-    message: "the copy of Krill's data broke off",
+    message: "the transfer of Krill's data was interrupted",
     hint: expect.stringContaining('run the command again'),
   });
 });

@@ -72,7 +72,7 @@ export async function fetchExport(machine: AskingMachine, krill: Ip | null): Pro
 /** A connection that ends early must not look like the end of the export. */
 export async function* failIfTruncated(answer: IncomingMessage): AsyncIterable<Buffer> {
   const truncation = (cause?: unknown) =>
-    new UserError("the copy of Krill's data broke off", {
+    new UserError("the transfer of Krill's data was interrupted", {
       hint: 'Krill may have failed over, or the volume is slow: see "krillmanager logs krill", then run the command again',
       cause,
     });

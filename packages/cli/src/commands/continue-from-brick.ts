@@ -46,7 +46,7 @@ export async function continueFromBrick(context: Context, address: string): Prom
   await context.confirm({
     what: `Continuing from the brick on ${from}`,
     warnings: [
-      `${count(plan.due.length, 'name')} on the other bricks will be replaced or removed. Copies stay in ${damagedDirOf(paths.brick)}`,
+      `${count(plan.due.length, 'path')} on the other bricks will be replaced or removed. Copies stay in ${damagedDirOf(paths.brick)}`,
       "if Krill's data changes, all manifests are reissued",
       ...(plan.losesChanges
         ? [`the changes that ${from} has missed are lost, such as recent ROAs`, absentIsBarred]
@@ -69,7 +69,7 @@ function report({ print }: Context, result: SurvivorResult): number {
   const doubt = describeDoubts(result);
   const lines = [
     ...(doubt === null ? [] : [`✗ ${doubt.what}; ${doubt.todo}`]),
-    ...(ok ? [`The running bricks agree. ${count(repaired.length, 'name')} repaired.`] : []),
+    ...(ok ? [`The running bricks agree. ${count(repaired.length, 'path')} repaired.`] : []),
     ...(losesChanges ? [`! This drops changes. Afterwards, ${absentIsBarred}.`] : []),
   ];
   const differing = [...due, ...doubts.map(({ path }) => ({ path, node: null }))];

@@ -85,6 +85,6 @@ export async function requireUnwanted(
   }
   if (others.length === 0 || answers.size > 0) return;
   throw new UserError(`no other node answers, so ${self} may still be a node of the cluster`, {
-    hint: 'look at "krillmanager status" on another node. If they are lost, this server may have the last copy of Krill\'s keys: "krillmanager recover" goes on with it. Use --force only after "krillmanager backup"',
+    hint: 'run "krillmanager status" on another node. If they are lost, this server may have the last copy of Krill\'s keys: "krillmanager recover" continues from it. Use --force only after "krillmanager backup"',
   });
 }

@@ -119,7 +119,7 @@ function confirmationFor({ living, lost, reinstalled }: Survivors, hasVolume: bo
 
 const summaryText = ({ living, lost, epoch }: Survivors): string =>
   [
-    `Recovered: the cluster goes on as epoch ${epoch}, with ${living.join(', ')}.`,
+    `Recovered: the cluster continues as epoch ${epoch}, with ${living.join(', ')}.`,
     'Back up Krill now: krillmanager backup',
     ...(lost.length === 0 ? [] : ['Then add new servers: krillmanager --slave-ips=IP,IP init']),
     '',

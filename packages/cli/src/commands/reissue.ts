@@ -46,7 +46,7 @@ export async function reissueCommand(context: Context): Promise<number> {
       const headline = hasNoCa
         ? 'A new RRDP session has begun. Only the publishers can reissue their manifests.'
         : `Reissued the manifests of ${count(cas.reissued, 'CA')}.`;
-      const remainderLine = `Krill goes on with ${cas.left} more, and "krillmanager status" counts them.`;
+      const remainderLine = `Krill continues with ${cas.left} more, and "krillmanager status" counts them.`;
       const { replacesPostdated } = capabilitiesOf((await machine.release()).krillPatches);
       const lines = [
         headline,

@@ -203,7 +203,7 @@ async function install(context: Context, upgrade: Upgrade): Promise<number> {
     if (!(error instanceof UnfitRelease) || before === null || before === wanted.to) throw error;
     const written = upgrade.krillVersion === current ? current : await machine.krillData.version();
     if (written !== current) throw converted(error, wanted.to, settings);
-    log(`✗ ${messageOf(error)}\nRelease ${before} comes back …`);
+    log(`✗ ${messageOf(error)}\nRolling back to release ${before} …`);
     await changeTo({ to: before, sha256: null, without: wanted.without });
     throw new UserError(`release ${wanted.to} does not work here: ${messageOf(error)}`, {
       hint: `all servers have release ${before} again; ${error.hint ?? 'see "krillmanager logs agent"'}`,
@@ -214,7 +214,7 @@ async function install(context: Context, upgrade: Upgrade): Promise<number> {
 
 const converted = (cause: Error, release: string, { backup }: ClusterSettings): UserError =>
   new UserError(
-    `release ${release} does not work here: ${cause.message}. Its Krill has converted the data, so the former release does not come back by itself`,
+    `release ${release} does not work here: ${cause.message}. Its Krill has converted the data, so there is no automatic rollback`,
     {
       hint: `remove the cause and run the command again. Or run "krillmanager upgrade --rollback", and restore the backup from before the upgrade, in ${backup.directory}`,
       cause,

@@ -26,7 +26,7 @@ export async function rollBackKrillSettings(
   const former = await readRecord(machine.files, onVolume.krillFormer, formerKrillSchema);
   if (former === null) throw error;
   const { settings, secrets } = former;
-  log(`✗ ${error.message}\nKrill's former settings come back …`);
+  log(`✗ ${error.message}\nRolling back to Krill's previous settings …`);
   await changeCluster(context, {
     name,
     scope: servicesOnly({ krill: true }),

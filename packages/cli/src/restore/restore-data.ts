@@ -176,7 +176,7 @@ async function rollBack(
   if (!(error instanceof KrillDoesNotStart)) throw error;
   const record = await readRecord(machine.files, onVolume.restore, restoreSchema);
   if (record?.id !== id || record.before === null) throw error;
-  log(`✗ ${error.message}\nKrill's former data comes back …`);
+  log(`✗ ${error.message}\nRolling back to Krill's previous data …`);
   await changeCluster(context, {
     name: 'restore',
     scope: formerDataOnly(id, former !== undefined),

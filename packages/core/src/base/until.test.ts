@@ -41,7 +41,7 @@ describe('waiting', () => {
     const waiting = until(ask, { clock, timeoutMs: 60_000, what: 'the tide', everyMs: 30_000 });
     await expect(waiting).rejects.toMatchObject({
       message: 'waited 60 s for the tide, without success',
-      hint: 'run the same command again: it goes on from here',
+      hint: 'run the same command again: it continues from here',
       exitCode: 5,
     });
     expect(asked).toEqual([0, 30_000, 60_000]);

@@ -82,7 +82,7 @@ function timeoutError(options: WaitOptions, lastResult: false | { cause: unknown
   const outcome = progress === undefined ? 'without success' : 'without any progress';
   const message = `waited ${Math.round(timeoutMs / 1000)} s for ${what}, ${outcome}`;
   const details = {
-    hint: hint ?? 'run the same command again: it goes on from here',
+    hint: hint ?? 'run the same command again: it continues from here',
     exitCode: exitCodes.notConverged,
   } as const;
   if (lastResult === false) return new UserError(message, details);

@@ -425,7 +425,7 @@ const table = {
     ofCluster: true,
   },
   'brick-outvoted': {
-    means: 'The other bricks were reverted, and went on while this newer one was down',
+    means: 'The other bricks were reverted, and accepted changes while this newer one was down',
     manual: 'runbooks/bricks-differ.md',
   },
   'brick-barred': {
@@ -435,7 +435,7 @@ const table = {
     ofCluster: true,
   },
   'copies-not-healing': {
-    means: 'All bricks run, and their healing has stood still for 15 minutes',
+    means: 'All bricks run, and their heal has made no progress for 15 minutes',
     manual: 'runbooks/brick-not-healing.md',
     ofCluster: true,
   },

@@ -71,7 +71,7 @@ function quorumAdvice(
   newServers: readonly Ip[],
 ): string {
   if (silent.length > 0)
-    return `start ${silent.join(', ')} again: Krill then goes on by itself. Only if that is impossible, ${wayOut(own, answers)}`;
+    return `start ${silent.join(', ')} again: Krill then starts by itself. Only if that is impossible, ${wayOut(own, answers)}`;
   // With fewer new servers, the other bricks still have a quorum once they run.
   if (newServers.length * 2 >= (own.copyCount ?? 3))
     return `${wayOut(own, answers)}. Then add the new servers with "krillmanager init"`;

@@ -103,7 +103,7 @@ function pauseIn(answers: Answers) {
   const but = others.length > 0 ? `, but not on ${others.join(', ')}` : '';
   return {
     until: new Date(pause.untilMs).toISOString(),
-    notes: [`${describePause(pause)}${but}; "krillmanager resume" ends that`],
+    notes: [`${describePause(pause)}${but}; "krillmanager resume" ends the pause`],
   };
 }
 

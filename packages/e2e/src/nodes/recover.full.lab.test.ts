@@ -84,7 +84,7 @@ test('old servers that boot together start no Krill, stop serving, and say why',
     const status = async () => (await lab.tryExec(host, ['krillmanager', 'status'])).stdout;
     await eventually(
       status,
-      (text) => text.includes('the cluster went on without this server'),
+      (text) => text.includes('the cluster removed this server'),
       minuteMs,
     );
     await lab.sh(host, `test -s ${paths.publish}/rrdp/notification.xml`);

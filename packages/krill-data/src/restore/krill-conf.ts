@@ -60,7 +60,7 @@ export function readKrillConf(text: string, file: string): KrillConf {
 
 const weakToken =
   'the cluster keeps its own token, because a token needs 16 printable characters, without space, " and \\';
-const ownKeys = "Krill's keys lie in its data; copy them to the directory keys there";
+const ownKeys = "Krill's keys are in its data directory; copy them to the directory keys there";
 
 function parseToml(text: string, file: string): Table {
   try {

@@ -88,7 +88,7 @@ export function checkUnfinishedRemovals(observed: Observed, desired: Desired) {
     // `outlived` means that the node has only heard from other nodes that it was removed.
     if (!isEvicted && facts.get(ip)?.outlived) {
       return finding(
-        `${ip} has stopped serving, because it heard that the cluster went on without it`,
+        `${ip} has stopped serving, because other nodes report that it is no longer a member`,
         {
           hint: 'if it is still a node, run "krillmanager --slave=1 init" there. If it was removed, run "krillmanager leave" there first',
         },

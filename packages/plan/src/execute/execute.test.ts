@@ -143,7 +143,7 @@ about('a step that fails', () => {
     );
     expect(error).toMatchObject({
       message: 'could not mount volume krillmanager: gluster: exit 1: no such volume',
-      hint: 'remove the cause, then run the same command again: it goes on from here',
+      hint: 'remove the cause, then run the same command again: it continues from here',
       exitCode: 5,
     });
   });
@@ -165,7 +165,7 @@ about('an interruption', () => {
     expect(events.at(-1)).toMatchObject({ event: 'done', number: 2 });
     expect(error).toMatchObject({
       message: 'interrupted before step 3 of 3',
-      hint: 'run the same command again: it goes on from here',
+      hint: 'run the same command again: it continues from here',
     });
   });
 
@@ -179,7 +179,7 @@ about('an interruption', () => {
     expect(events.at(-1)).toMatchObject({ event: 'done', number: 2 });
     expect(error).toMatchObject({
       message: 'interrupted before step 3 of 3: the lock was lost',
-      hint: 'run the same command again: it goes on from here',
+      hint: 'run the same command again: it continues from here',
       exitCode: 1,
     });
   });

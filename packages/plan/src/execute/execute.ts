@@ -45,7 +45,7 @@ export async function execute({ steps }: Plan, execution: Execution): Promise<vo
   }
 }
 
-const retryHint = 'run the same command again: it goes on from here';
+const retryHint = 'run the same command again: it continues from here';
 
 async function ensureMayStart(
   [nextStep]: readonly NumberedStep[],

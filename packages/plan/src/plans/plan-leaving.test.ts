@@ -50,7 +50,7 @@ describe('a node whose agent does not answer is removed by force, and the operat
   test('that it is up and goes on serving', () => {
     expect(output(silent)).toEqual([
       'remove 10.55.0.3 from the Swarm',
-      'remove 10.55.0.3 from the GlusterFS pool by force: it is up, but its agent does not answer; it goes on serving old data until its agent runs again',
+      'remove 10.55.0.3 from the GlusterFS pool by force: it is up, but its agent does not answer; it keeps serving old data until its agent runs again',
     ]);
   });
 

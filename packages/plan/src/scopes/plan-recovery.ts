@@ -179,7 +179,7 @@ function checkOwnBrick(
     return finding(
       `the brick on ${nodesWithData.join(', ')} was never completely filled, so it may lack any file`,
       {
-        hint: `start ${lost.join(' or ')}, and run the command there. If they are lost for good, form a new cluster and restore a backup. Without a backup, --last-copy goes on with what is left`,
+        hint: `start ${lost.join(' or ')}, and run the command there. If they are lost for good, form a new cluster and restore a backup. Without a backup, --last-copy continues with what is left`,
       },
     );
   }

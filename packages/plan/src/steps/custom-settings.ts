@@ -108,6 +108,6 @@ async function tryKrillOn(node: Ip, isFirst: boolean, { ports, desired, progress
   if (!isFirst) await files.remove(onVolume.trialSigners);
   throw usageError(
     `Krill does not work with your settings on ${node}: ${refusal}`,
-    `correct that, and run the command again; a running Krill goes on as before. See ${paths.release}/docs/krill-settings.md`,
+    `correct that, and run the command again; a running Krill keeps its settings. See ${paths.release}/docs/krill-settings.md`,
   );
 }

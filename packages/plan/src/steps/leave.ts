@@ -50,7 +50,7 @@ interface PoolMember {
 
 /** Shown to the operator before a running server is removed by force. */
 const stillRunningWarning =
-  'it is up, but its agent does not answer; it goes on serving old data until its agent runs again';
+  'it is up, but its agent does not answer; it keeps serving old data until its agent runs again';
 
 const askRemoval: Ask = (nodes) => ({
   title: `Removing ${nodes.join(', ')} from the cluster`,

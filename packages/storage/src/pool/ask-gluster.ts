@@ -85,7 +85,7 @@ async function askOnce(
   const output = parseCliOutput(stdout);
   if (output) return output;
   throw new UserError(`${what}: gluster has exited without an answer (exit ${exitCode})`, {
-    hint: 'look at "systemctl status glusterd" here, and whether each peer can be reached',
+    hint: 'see "systemctl status glusterd" here, and whether each peer can be reached',
     cause: stdout,
     exitCode: exitCodes.notConverged,
   });

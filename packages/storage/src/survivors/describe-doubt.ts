@@ -20,7 +20,7 @@ export function describeDoubts({ doubts, holdings }: Pick<RepairPlan, 'doubts' |
     holdings.length === 0
       ? 'If it is lost, see "krillmanager explain survivors-differ"'
       : 'If you cannot, choose a brick as "krillmanager explain survivors-differ" describes, and run "krillmanager compare-copies --from ADDRESS", which says what is lost and asks';
-  const problem = `a brick is absent, and the running ones differ in ${count(doubts.length, 'name')}, such as ${doubt.path}: ${causes[doubt.cause]}`;
+  const problem = `a brick is absent, and the running ones differ in ${count(doubts.length, 'path')}, such as ${doubt.path}: ${causes[doubt.cause]}`;
   return {
     what: [
       problem,

@@ -194,5 +194,5 @@ function describe({ source, restorations, differences, overruledPaths }: AreaRep
     return `${count(restorations.length, 'missing name')} on ${source.node} from ${firstRestoration.sink.node}, such as ${firstRestoration.path}`;
   if (differences.length === 0) return `the marks of ${overruledPaths[0]} from ${source.node}`;
   const sinks = [...new Set(differences.map(({ sink }) => sink.node))].join(', ');
-  return `${count(differences.length, 'name')} on ${sinks} from ${source.node}, such as ${differences[0]?.path}`;
+  return `${count(differences.length, 'path')} on ${sinks} from ${source.node}, such as ${differences[0]?.path}`;
 }

@@ -59,7 +59,7 @@ export function restartGlusterd(ports: StorageTaskPorts): Task {
     explain: failsAs(
       'glusterd-fails',
       'glusterd does not start: ',
-      'see "journalctl -u glusterd" and /var/log/glusterfs/glusterd.log; the agent goes on trying',
+      'see "journalctl -u glusterd" and /var/log/glusterfs/glusterd.log; the agent keeps trying',
     ),
   };
 }

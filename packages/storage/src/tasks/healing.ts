@@ -10,8 +10,8 @@ const returnTimeoutMs = 2 * minuteMs;
 
 const stallFault = fault(
   'copies-not-healing',
-  `all bricks run, but their healing has stood still for ${timeoutsMs.heal / minuteMs} minutes`,
-  `take no server away. "gluster volume heal ${volumeName} info" lists the files that wait`,
+  `all bricks run, but their heal has made no progress for ${timeoutsMs.heal / minuteMs} minutes`,
+  `do not stop a server. "gluster volume heal ${volumeName} info" lists the files that wait`,
 );
 
 /** Restarts self-heal daemons that have exited, which glusterd does not do. Reports a heal that has stalled. */

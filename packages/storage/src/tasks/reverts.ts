@@ -36,6 +36,6 @@ export const revertTasks = ({
 const outvotedFault = (name: string): Fault =>
   fault(
     'brick-outvoted',
-    'the other nodes were reverted, and went on while this one was down: Krill lacks the changes since their snapshot',
+    'the other nodes were reverted, and accepted changes while this one was down: Krill lacks the changes since their snapshot',
     `get them back with "krillmanager restore ${paths.outvoted}/${name}" on this node, or go on without them with "krillmanager reissue". Then remove that directory`,
   );

@@ -88,7 +88,7 @@ function faultsOf(result: SurvivorResult, isHeldBack: boolean): readonly Fault[]
   return [
     fault(
       'survivors-differ',
-      `a brick is absent, and the running ones differ in ${count(due.length, 'name')}, such as ${due[0]?.path}: their repair is paused, or over its budget`,
+      `a brick is absent, and the running ones differ in ${count(due.length, 'path')}, such as ${due[0]?.path}: their repair is paused, or over its budget`,
       'end a pause with "krillmanager resume". See the earlier repairs in "krillmanager events"',
     ),
   ];

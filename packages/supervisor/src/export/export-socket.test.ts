@@ -38,7 +38,7 @@ test('the supervisor copies the data, one copy at a time, and Krill goes on', as
   expect(answers.map(({ statusCode }) => statusCode).toSorted()).toEqual([200, 409]);
   const texts = await Promise.all(answers.map((answer) => text(answer)));
   expect(texts.join('')).toContain('{"first":"command"}');
-  await supervisor.says('Krill stood still for');
+  await supervisor.says('Krill was frozen for');
   expect(stateOf(krill)).not.toBe('T');
 });
 

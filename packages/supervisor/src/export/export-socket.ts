@@ -26,7 +26,7 @@ export function openExportSocket(
       response.end();
       actionsOf({ paths, log }).record(
         'krill-freeze',
-        `Krill's data was copied: ${files.length} files; Krill stood still for ${stoodStillMs} ms`,
+        `Krill's data was copied: ${files.length} files; Krill was frozen for ${stoodStillMs} ms`,
       );
     } catch (error) {
       log(`Krill's data was not copied: ${messageOf(error)}`);

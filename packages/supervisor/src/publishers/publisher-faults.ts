@@ -157,7 +157,7 @@ export function removedFault(removal: Removal, restriction?: Restriction): Fault
   const at = timeText(atMs);
   const outlook = restriction
     ? `Krill now refuses its messages with such an object. ${renewalRisk(restriction)}`
-    : `If it goes on, run ${publisherRemoval(publisher)}`;
+    : `If it continues, run ${publisherRemoval(publisher)}`;
   return fault(
     'object-removed',
     `${count(removed, 'object')} of the publisher ${publisher} had to be removed at ${at}, or validators would refuse RRDP for all CAs: ${shortenUri(uri)} ${why}`,

@@ -218,7 +218,7 @@ withPatch('the next Krill refuses them, too, unless the removal is switched off'
   await isPublished(await customer.misbehave('hidden'));
   await guard().tells('object-removed');
   await guard({ krill: { ...settings.krill, removeRefusedObjects: false } }, { can }).tells(
-    'If it goes on',
+    'If it continues',
   );
   await customer.publish({ [await customer.misbehave('hidden')]: null });
   await guard({}, { can }).tells('object-removed');

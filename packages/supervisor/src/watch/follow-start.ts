@@ -76,5 +76,5 @@ export async function describeTestbed(pid: number, data: string, cas: number): P
   // One more CA is the parent of the others.
   const createdCas = await listCas(data).catch(() => []);
   const done = Math.max(0, createdCas.length - 1);
-  return [`Krill makes its test bed: ${done} of ${cas} CAs`, ...(await workOf(pid))].join(', ');
+  return [`Krill is creating its test bed: ${done} of ${cas} CAs`, ...(await workOf(pid))].join(', ');
 }

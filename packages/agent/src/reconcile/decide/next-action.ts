@@ -84,6 +84,6 @@ function nextRemovalAction({ localState, volume, pool, standing }: View): Action
  */
 export const nodeRemovedFault = fault(
   'node-removed',
-  'the cluster went on without this server while it was away, so it does not serve any more',
+  'the cluster removed this server, or was recovered without it, while it was unreachable, so it no longer serves clients',
   'run "krillmanager leave" here, then it can be added again',
 );

@@ -14,7 +14,7 @@ const isAlone: Ask = () => ({
     const several = {
       name: 'this server and others',
       value: false,
-      description: 'With three or more, the service goes on if one fails.',
+      description: 'With three or more, the service continues if one fails.',
     };
     const isAlone = await askChoice('Servers:', [alone, several], answers.isAlone);
     return { ...answers, isAlone };

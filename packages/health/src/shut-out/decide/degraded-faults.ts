@@ -14,7 +14,7 @@ export function degradedFaults({ causes, shutOut, whyNot, endsInMs }: Decision):
   if (causes.length === 0) {
     if (shutOut === null) return [];
     const what = `${subjectOf(shutOut)} was degraded, and is still shut out`;
-    const remedy = `wait: it comes back once it has been healthy for ${durationText(endsInMs)} more. If it is repaired, "krillmanager undrain ${shutOut.nodes[0]}" on another manager readmits it at once`;
+    const remedy = `wait: it is readmitted once it has been healthy for ${durationText(endsInMs)} more. If it is repaired, "krillmanager undrain ${shutOut.nodes[0]}" on another manager readmits it at once`;
     return [{ ...fault('node-shut-out', what, remedy), about: shutOut.nodes }];
   }
   const effect =
