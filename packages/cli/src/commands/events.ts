@@ -27,7 +27,11 @@ export async function eventsCommand({ machine, options, log, print }: Context): 
     const { events, problems } = await readNewEvents();
     if (events.length > 0) await writeText(machine.stdout, events.map(textOf).join(''));
     for (const { node, problem } of problems.filter((each) => !failingNodes.includes(each.node))) {
-      log(readableLine(`✗ ${node ?? 'this server'}: ${printable(problem)}; its events may be missing`));
+      log(
+        readableLine(
+          `✗ ${node ?? 'this server'}: ${printable(problem)}; its events may be missing`,
+        ),
+      );
       print({ node, problem }, '');
     }
     failingNodes = problems.map(({ node }) => node);

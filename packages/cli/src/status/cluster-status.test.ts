@@ -215,7 +215,9 @@ describe('the status of a cluster', () => {
       const status = summarise(drainer, all({ 2: null }));
       expect(status).toMatchObject({ ok: true, copiesWhole: false });
       expect(status.services).toContainEqual({ name: 'nginx', running: 2, desired: 2 });
-      expect(statusText(status)).toMatch(/^✓ clients are served, but a drained server is off: do not stop/);
+      expect(statusText(status)).toMatch(
+        /^✓ clients are served, but a drained server is off: do not stop/,
+      );
       expect(statusText(status)).toContain('! 10.0.0.3: drained: it may be off');
     });
 

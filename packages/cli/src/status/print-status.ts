@@ -45,7 +45,9 @@ export function statusText(status: ClusterStatus): string {
     ...(uris === null ? [] : ['', ...table(uriRows(uris))]),
     ...nextStepLines(status),
     '',
-  ].map(readableLine).join('\n');
+  ]
+    .map(readableLine)
+    .join('\n');
 }
 
 function faultLines(fault: ClusterFault): readonly string[] {

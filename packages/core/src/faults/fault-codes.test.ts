@@ -11,7 +11,9 @@ test('all codes are in kebab-case', () => {
 test('the glossary has each word of a code', () => {
   const terms = readFileSync('docs/glossary.md', 'utf8').match(/\*\*.+?\*\*/g) ?? [];
   const known = [...terms.join().toLowerCase().split(/\W+/), 'no', 'not', 'cannot', 'too', 'over'];
-  expect(codes.flatMap((code) => code.split('-')).filter((word) => !known.includes(word))).toEqual([]);
+  expect(codes.flatMap((code) => code.split('-')).filter((word) => !known.includes(word))).toEqual(
+    [],
+  );
 });
 
 test('no fault explains itself through others, because then none of them would be shown', () => {

@@ -22,7 +22,10 @@ test.each([
     'NGINX: connection refused (127.0.0.1:443); see its log',
   ],
   ['connect ENOENT /run/docker.sock', 'no such file or directory (/run/docker.sock)'],
-  ['cannot list the markers (ENOTCONN)', 'cannot list the markers (the volume is not connected to enough bricks)'],
+  [
+    'cannot list the markers (ENOTCONN)',
+    'cannot list the markers (the volume is not connected to enough bricks)',
+  ],
   ['getaddrinfo ENOTFOUND rpki.example.net', 'name not found in DNS (rpki.example.net)'],
   ['read ECONNRESET after 3 s', 'connection reset after 3 s'],
   [

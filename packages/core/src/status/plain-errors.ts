@@ -42,7 +42,8 @@ const descriptorPath = /\/proc\/(?:self|\d+)\/fd\/\d+\/*/g;
 const fileError =
   /\b(E[A-Z]{2,}|Unknown system error -\d+): ([^,;:]+), (?:[a-z]+ '([^']*)'(?: -> '[^']*')?|(?:read|write|close|f(?:data)?sync|fstat)\b)/g;
 /** "connect ECONNREFUSED 127.0.0.1:443", or an errno alone. One in a path or a name stays. */
-const errno = /(?<![\w/.-])(?:(?:connect|read|write|getaddrinfo) )?(E[A-Z_]{2,})(?![\w/-]|\.\w)(?: ([\w/:][^\s;,]*[.:/]\w+))?/g;
+const errno =
+  /(?<![\w/.-])(?:(?:connect|read|write|getaddrinfo) )?(E[A-Z_]{2,})(?![\w/-]|\.\w)(?: ([\w/:][^\s;,]*[.:/]\w+))?/g;
 /** "write EPROTO THREAD:error:CODE:LIBRARY:FUNCTION:REASON:FILE:LINE:DETAIL", with a line for each layer. */
 const opensslError =
   /(?:(?:read|write) EPROTO )?(?:[\dA-F]+:)?error:[\dA-F]{8}:[^:]*:[^:]*:([^:;\n]+)(?::[^;]*)?/g;

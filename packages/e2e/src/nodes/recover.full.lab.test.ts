@@ -82,11 +82,7 @@ test('old servers that boot together start no Krill, stop serving, and say why',
     const isIdle = (text: string): boolean => text.trim() === '0';
     await eventually(() => lab.sh(host, serves), isIdle, 2 * minuteMs);
     const status = async () => (await lab.tryExec(host, ['krillmanager', 'status'])).stdout;
-    await eventually(
-      status,
-      (text) => text.includes('the cluster removed this server'),
-      minuteMs,
-    );
+    await eventually(status, (text) => text.includes('the cluster removed this server'), minuteMs);
     await lab.sh(host, `test -s ${paths.publish}/rrdp/notification.xml`);
     // A supervisor reports there as soon as it starts Krill. A boot empties the directory.
     expect(await lab.sh(host, `ls ${paths.supervisor}`)).toBe('');
