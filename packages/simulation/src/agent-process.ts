@@ -189,7 +189,7 @@ export class AgentProcess {
     const containers = await this.#node.containers().catch(() => null);
     const { mounted, answering } = await this.#node.storeOf(this.#node.role).mount.state();
     const status = nodeStatus({
-      hostname: `host-${this.#node.ip}`,
+      hostname: `host-${this.#node.machine.ip}`,
       rsync: this.#node.serving.published,
       release: this.#node.installation.present.release,
       view: { ...last.view, containers },

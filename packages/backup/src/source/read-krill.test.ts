@@ -17,6 +17,7 @@ function read(brick: string, isBrickOnly: boolean) {
   const status = async () => ({
     brick: { complete: true, aheadOf: isBehind ? own : [] },
     parts: [{ name: 'krill', running: true, healthy: true }],
+    faults: [],
   });
   const machine = {
     addresses: () => own,
@@ -47,7 +48,7 @@ test.each([
 test('without the volume, the hint names a good brick, but not the arbiter', async () => {
   const machine = {
     addresses: () => own,
-    agents: { status: async () => ({ brick: { complete: true, aheadOf: own } }) },
+    agents: { status: async () => ({ brick: { complete: true, aheadOf: own }, faults: [] }) },
     mount: { state: async () => ({ answering: false }) },
   };
   const settings = { nodes, storage: { arbiter: nodes[2] } } as never;

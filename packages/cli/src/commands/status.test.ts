@@ -9,6 +9,7 @@ const own = {
   parts: [],
   serving: { hash: null },
   problems: [],
+  faults: [],
   domains: null,
   cluster: null,
 };

@@ -1,6 +1,7 @@
 import { withPlainErrors, wrapText } from '@krillmanager/core';
 
-const maxLength = 240;
+/** Four lines of a narrow terminal. */
+const maxLength = 320;
 
 /**
  * A line of `status` or `events`. It may quote errors of any length, from any program. So it gets

@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { onVolume, paths } from '@krillmanager/core';
 import { confinedFiles } from '@krillmanager/host';
 import { parseKrillSecrets, secretValues } from '@krillmanager/krill-data/krill-secrets';
-import { readTerms } from '@krillmanager/machine/enrolment/enrolment-terms';
+import { readSecretOfTerms } from '@krillmanager/machine/enrolment/enrolment-terms';
 import type { Machine } from '@krillmanager/machine/machine';
 
 /** Shorter texts would also match where they are no secret. */
@@ -33,7 +33,7 @@ export async function knownSecrets(
     files.read(onVolume.krillSecrets).then(valuesOf),
     inBrick(onVolume.krillSecrets).then(valuesOf),
     local.read(paths.joinSecret).then((text) => text?.split('\n') ?? null),
-    readTerms(local).then((terms) => terms?.secret?.reveal() ?? null),
+    readSecretOfTerms(local),
   ];
   const texts = await Promise.all(
     readings.map((reading) =>

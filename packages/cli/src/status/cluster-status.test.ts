@@ -135,7 +135,7 @@ describe('the status of a cluster', () => {
     const todo = `see ${'this and '.repeat(60)}that (ENOTCONN). Then run "krillmanager init"`;
     const faults = [fault('ca-exchange-fails', what, todo)];
     const text = statusText(summarise(own, all({ 0: { faults, notes: [todo] } })));
-    expect(Math.max(...text.split('\n').map(({ length }) => length))).toBeLessThan(250);
+    expect(Math.max(...text.split('\n').map(({ length }) => length))).toBeLessThan(330);
     expect(text).not.toContain('ENOTCONN');
     expect(text).toContain('\n    Then run "krillmanager init"\n    [ca-exchange-fails] ');
     expect(text.replaceAll(/\s/g, '')).toContain(what.replaceAll(' ', ''));

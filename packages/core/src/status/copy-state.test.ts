@@ -18,8 +18,8 @@ test.each<readonly [string | null, Partial<NodeStatus>, BrickReport | undefined]
   [null, { brick: null, storage: 'client' }, even],
 ])('a copy is %s with %j, beside %j', (state, own, other) => {
   const answers = new Map([
-    [a, own],
-    [b, other ? { brick: other } : {}],
+    [a, { faults: [], ...own }],
+    [b, { faults: [], brick: other }],
   ]);
   expect(replicaState(a, answers as Map<never, NodeStatus>)).toBe(state);
 });
@@ -29,8 +29,8 @@ test('a barred brick is no source, and its marks do not count, even if its node 
   const faults = [{ code: 'brick-barred', what: '', todo: '', about: [c] }];
   const answers = new Map<unknown, Partial<NodeStatus>>([
     [a, { brick: even, faults }],
-    [b, { brick: even }],
-    [c, { brick: { ...even, aheadOf: [a, b] } }],
+    [b, { brick: even, faults: [] }],
+    [c, { brick: { ...even, aheadOf: [a, b] }, faults: [] }],
   ]) as Map<never, NodeStatus>;
   expect([a, b, c].map((node) => replicaState(node, answers))).toEqual([
     'good',

@@ -4,6 +4,7 @@ import {
   type HostFiles,
   type Ip,
   type JoinMaterial,
+  parseOrNull,
   parseRecord,
   paths,
   recordOf,
@@ -37,6 +38,10 @@ export async function readTerms(files: Pick<Files, 'read'>): Promise<EnrolmentTe
   const terms = parseRecord(await files.read(file), termsSchema, file, hint);
   return terms && { ...terms, secret: terms.secret === null ? null : new Secret(terms.secret) };
 }
+
+/** For redaction, so it also reads terms that are otherwise invalid. */
+export const readSecretOfTerms = async (files: Pick<Files, 'read'>): Promise<string | null> =>
+  parseOrNull(await files.read(file), recordOf(() => ({ secret: field.text })))?.secret ?? null;
 
 /** Readable to root only, and only on this disk, never on the volume. */
 export const writeTerms = (files: Files, terms: EnrolmentTerms): Promise<void> =>

@@ -40,7 +40,6 @@ async function compare(
       storage: state === 'cut off' && ip === third ? 'down' : 'ok',
       brick: { complete: true, aheadOf: state === 'unknown' ? null : marks },
       ...(state === 'shut out' && ip !== third && { shutOut: { kind: 'node', nodes: [third] } }),
-      problems: [],
       faults: isStuck ? [fault('copies-not-healing', '', '')] : [],
     } as unknown as NodeStatus;
   };

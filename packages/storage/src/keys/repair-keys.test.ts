@@ -23,7 +23,7 @@ async function nodeWithout(owner: KrillKey['owner'], { stopped = false, isStored
     local,
     files: volume,
     addresses: () => settings.nodes.slice(0, 1),
-    agents: { status: async () => ({ brick: { complete: true, aheadOf: aheadOf() } }) },
+    agents: { status: async () => ({ brick: { complete: true, aheadOf: aheadOf() }, faults: [] }) },
     clock: { now: () => 0 },
     holdKrill: async () => ({ release: async () => undefined }),
     survivors: { stopKrill: async () => void state.log.push('stop Krill') },

@@ -10,6 +10,7 @@ import { storageTasks } from './storage.ts';
 const view = { mount: { mounted: false, answering: false, sinceMs: 0 } } as NodeView;
 const lookUpUnhealed = jest.fn(async () => undefined);
 const brick = { report: async () => ({ complete: true, aheadOf: [] }), lookUpUnhealed };
+const volumeOf = (bricks: readonly object[]) => ({ name: 'v', status: 'started', replica: bricks.length, bricks, options: {} });
 
 function storageWatch(ports: StorageTaskPorts) {
   let isPoller = false;
@@ -74,7 +75,7 @@ test('a node that has just joined is not called without a copy for long', async 
   const bricks = [{ host: hostName(self), path: '/brick' }];
   let now = 1_000_000;
   const report = {
-    volume: { status: 'started', bricks, options: {} },
+    volume: volumeOf(bricks),
     online: bricks,
     healPending: 0,
   };
@@ -109,7 +110,7 @@ test('a full volume is reported, and its copies still count as up', async () => 
     brick,
     clock: { now: () => now },
     pool: {
-      volume: async () => ({ status: 'started', bricks, options: {} }),
+      volume: async () => (volumeOf(bricks)),
       onlineBricks: async () => bricks,
       healPending: async () => 0,
       peers: async () => [],
@@ -146,7 +147,7 @@ test.each([
     brick,
     clock: { now: () => 1_000_000 },
     pool: {
-      volume: async () => ({ status: 'started', bricks, options: {} }),
+      volume: async () => (volumeOf(bricks)),
       onlineBricks: async () => bricks.slice(0, running),
       healPending: async () => 0,
       peers: async () => [{ state: 'rejected', hosts: [hostName(other), other] }],
@@ -170,7 +171,7 @@ test('a node whose copy runs asks no glusterd while another agent polls', async 
   const self = parseIp('10.55.0.2');
   const bricks = [{ host: hostName(self), path: '/brick' }];
   const report = {
-    volume: { bricks, options: {} },
+    volume: volumeOf(bricks),
     online: bricks,
     healPending: 0,
     atMs: 1_000_000,
@@ -194,7 +195,7 @@ test('a copy that is being filled is noted, with what it lacks', async () => {
   const bricks = [{ host: hostName(self), path: '/brick' }];
   let now = 1_000_000;
   let healPending = 12;
-  const report = { volume: { bricks, options: {} }, online: bricks };
+  const report = { volume: volumeOf(bricks), online: bricks };
   const ports = {
     brick,
     clock: { now: () => now },
@@ -224,7 +225,7 @@ test.each([
   async (_what, running, healPending, isMarked) => {
     const nodes = [parseIp('10.55.0.1'), parseIp('10.55.0.2')] as const;
     const bricks = nodes.map((ip) => ({ host: hostName(ip), path: '/brick' }));
-    const volume = { bricks, options: {} };
+    const volume = volumeOf(bricks);
     let complete = false;
     const ports = {
       brick: {
@@ -263,7 +264,7 @@ test('a copy that does not run is noticed while the volume lacks its quorum', as
     brick,
     clock: { now: () => 1_000_000 },
     pool: {
-      volume: async () => ({ status: 'started', bricks, options: {} }),
+      volume: async () => (volumeOf(bricks)),
       onlineBricks: async () => [],
       healPending: async () => null,
       peers: async () => [],
@@ -291,7 +292,7 @@ test.each([
   const watch = storageWatch({
     brick,
     pool: {
-      volume: async () => ({ status: 'started', bricks, options: {} }),
+      volume: async () => (volumeOf(bricks)),
       onlineBricks: async () => (runs ? bricks : []),
       peers: async () => [],
     },
@@ -312,7 +313,7 @@ test('while a brick is down, its growing backlog is written once a minute, and n
     brick,
     clock: { now: () => now },
     pool: {
-      volume: async () => ({ status: 'started', bricks, options: {} }),
+      volume: async () => (volumeOf(bricks)),
       onlineBricks: async () => (now < 140_000 ? bricks.slice(0, 2) : bricks.slice(1)),
       healPending: async () => now / 1000 || null,
       peers: async () => [],
@@ -337,7 +338,7 @@ test.each([
   'with %d entries to heal and marks against %j, full heals are renewed %d times',
   async (healPending, aheadOf, times) => {
     const bricks = [{ host: 'km-10-55-0-1', path: '/brick' }];
-    const report = { volume: { bricks, options: {} }, online: bricks, healPending, atMs: 0 };
+    const report = { volume: volumeOf(bricks), online: bricks, healPending, atMs: 0 };
     const renewFullHeals = jest.fn(async () => undefined);
     const ports = {
       brick: { lookUpUnhealed, renewFullHeals, report: async () => ({ complete: true, aheadOf }) },

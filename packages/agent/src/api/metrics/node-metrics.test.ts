@@ -22,6 +22,7 @@ const status = {
   release: 'r',
   parts: [],
   problems: [],
+  faults: [],
   session: null,
   serial: null,
   storage: 'ok',

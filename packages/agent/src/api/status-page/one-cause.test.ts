@@ -101,9 +101,8 @@ describe('a volume without its quorum', () => {
   test('two nodes were reinstalled: it advises recover, before init', async () => {
     const slaves = [second, third].map((ip) =>
       statusOf(ip, {
-        hostname: ip,
         release: 'r',
-        rsync: null,
+        brick: null,
         cluster: null,
         nodes: [],
         storage: 'absent',

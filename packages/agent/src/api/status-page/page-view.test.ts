@@ -164,7 +164,7 @@ test('a silent node keeps the host name that another node remembers', () => {
   ]);
   const answers = all({ [second]: { hostname: 'rpki-b' }, [third]: null });
   const { nodes } = pageView({ ...usual, histories, answers });
-  expect(nodes.map(({ hostname }) => hostname)).toEqual(['', 'rpki-b', 'rpki-c']);
+  expect(nodes.map(({ hostname }) => hostname)).toEqual(['rpki-1', 'rpki-b', 'rpki-c']);
 });
 
 test('a hold is one event, also after its review, and is not called a problem', () => {

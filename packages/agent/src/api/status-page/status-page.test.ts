@@ -148,13 +148,13 @@ test.each([
   await page.close();
 });
 
-test('a node has its host name, if its release sends one', async () => {
+test('a node has its host name', async () => {
   answers.set(first, statusOf(first, { hostname: 'rpki-a' }));
   const { page } = await open();
   expect(await page.locator('tbody th').allTextContents()).toEqual([
     '10.0.0.1 rpki-a',
-    '10.0.0.2 Krill',
-    '10.0.0.3',
+    '10.0.0.2 rpki-2 Krill',
+    '10.0.0.3 rpki-3',
   ]);
   await page.close();
 });

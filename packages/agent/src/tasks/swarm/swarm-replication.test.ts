@@ -33,7 +33,7 @@ function manager(outcome: Replication, more = {}) {
     containers: { singletons: async () => world.containers as never },
     agents: {
       status: async (ip) =>
-        (ip in world.statuses ? { problems: [], ...world.statuses[ip] } : null) as never,
+        (ip in world.statuses ? { faults: [], ...world.statuses[ip] } : null) as never,
     },
     link: {
       seen: () => ({ majority: true, nodes: world.peers }),

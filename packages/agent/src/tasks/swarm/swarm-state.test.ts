@@ -40,7 +40,7 @@ function withoutLeader(
   let runsKrill = true;
   const { after } = tryTasks(repairSwarmState, {
     docker: {},
-    agents: { status: async () => (status && { problems: [], ...status }) as never },
+    agents: { status: async () => (status && { faults: [], ...status }) as never },
     containers: { singletons: async () => [{ name: 'krill', running: runsKrill }] as never },
     swarm: {
       leave: async () => {

@@ -117,7 +117,7 @@ function contextOf(cluster: Cluster, brick: Brick, lookUp: (path: string) => voi
   const status = async (node: Ip) => {
     const other = running.find((each) => each.node === node);
     const report = other && { complete: true, aheadOf: aheadOf(other, cluster.bricks) };
-    return report ? { brick: report, copyCount: cluster.bricks.length } : null;
+    return report ? { brick: report, copyCount: cluster.bricks.length, faults: [] } : null;
   };
   const findCopies = async (ids: readonly string[]) => {
     const copies = new Map<string, string>();
