@@ -41,7 +41,10 @@ export async function readTerms(files: Pick<Files, 'read'>): Promise<EnrolmentTe
 
 /** For redaction, so it also reads terms that are otherwise invalid. */
 export const readSecretOfTerms = async (files: Pick<Files, 'read'>): Promise<string | null> =>
-  parseOrNull(await files.read(file), recordOf(() => ({ secret: field.text })))?.secret ?? null;
+  parseOrNull(
+    await files.read(file),
+    recordOf(() => ({ secret: field.text })),
+  )?.secret ?? null;
 
 /** Readable to root only, and only on this disk, never on the volume. */
 export const writeTerms = (files: Files, terms: EnrolmentTerms): Promise<void> =>

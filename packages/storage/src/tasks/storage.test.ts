@@ -10,7 +10,13 @@ import { storageTasks } from './storage.ts';
 const view = { mount: { mounted: false, answering: false, sinceMs: 0 } } as NodeView;
 const lookUpUnhealed = jest.fn(async () => undefined);
 const brick = { report: async () => ({ complete: true, aheadOf: [] }), lookUpUnhealed };
-const volumeOf = (bricks: readonly object[]) => ({ name: 'v', status: 'started', replica: bricks.length, bricks, options: {} });
+const volumeOf = (bricks: readonly object[]) => ({
+  name: 'v',
+  status: 'started',
+  replica: bricks.length,
+  bricks,
+  options: {},
+});
 
 function storageWatch(ports: StorageTaskPorts) {
   let isPoller = false;
@@ -110,7 +116,7 @@ test('a full volume is reported, and its copies still count as up', async () => 
     brick,
     clock: { now: () => now },
     pool: {
-      volume: async () => (volumeOf(bricks)),
+      volume: async () => volumeOf(bricks),
       onlineBricks: async () => bricks,
       healPending: async () => 0,
       peers: async () => [],
@@ -147,7 +153,7 @@ test.each([
     brick,
     clock: { now: () => 1_000_000 },
     pool: {
-      volume: async () => (volumeOf(bricks)),
+      volume: async () => volumeOf(bricks),
       onlineBricks: async () => bricks.slice(0, running),
       healPending: async () => 0,
       peers: async () => [{ state: 'rejected', hosts: [hostName(other), other] }],
@@ -264,7 +270,7 @@ test('a copy that does not run is noticed while the volume lacks its quorum', as
     brick,
     clock: { now: () => 1_000_000 },
     pool: {
-      volume: async () => (volumeOf(bricks)),
+      volume: async () => volumeOf(bricks),
       onlineBricks: async () => [],
       healPending: async () => null,
       peers: async () => [],
@@ -292,7 +298,7 @@ test.each([
   const watch = storageWatch({
     brick,
     pool: {
-      volume: async () => (volumeOf(bricks)),
+      volume: async () => volumeOf(bricks),
       onlineBricks: async () => (runs ? bricks : []),
       peers: async () => [],
     },
@@ -313,7 +319,7 @@ test('while a brick is down, its growing backlog is written once a minute, and n
     brick,
     clock: { now: () => now },
     pool: {
-      volume: async () => (volumeOf(bricks)),
+      volume: async () => volumeOf(bricks),
       onlineBricks: async () => (now < 140_000 ? bricks.slice(0, 2) : bricks.slice(1)),
       healPending: async () => now / 1000 || null,
       peers: async () => [],
