@@ -3,7 +3,6 @@ import { readFile, rename, writeFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import {
   describeEmptyFiles,
-  describeFault,
   type Fault,
   fault,
   field,
@@ -54,12 +53,6 @@ export function reportKilled({ killed }: KrillPaths, because: string): void {
   renameSync(`${killed}.new`, killed);
 }
 
-/** The agent shows the texts if it cannot read a fault. */
-const withTexts = (faults: readonly Fault[]) => ({
-  faults,
-  problems: faults.map(describeFault),
-});
-
 /** Krill may have many CAs that share a parent that does not answer. */
 const maxFaults = 5;
 
@@ -73,16 +66,11 @@ export async function reportFaults(
   emptyFiles: readonly string[],
   notes: readonly string[] = [],
 ): Promise<void> {
-  const omittedCount = faults.length - maxFaults;
-  const more = omittedCount > 0 ? [otherFault(`and ${omittedCount} more problems of Krill`)] : [];
-  const reportedFaults = [...faults.slice(0, maxFaults), ...more];
-  const damage = emptyFiles.length > 0 && { damage: describeEmptyFiles(emptyFiles) };
-  await replaceRecord(troubles, {
-    ...withTexts(reportedFaults),
-    ...damage,
-    notes,
-    atMs: Date.now(),
-  });
+  const left = faults.length - maxFaults;
+  const more = left > 0 ? [otherFault(`and ${left} more problems of Krill`)] : [];
+  const told = [...faults.slice(0, maxFaults), ...more];
+  const damage = empty.length > 0 && { damage: describeEmptyFiles(empty) };
+  await replaceRecord(troubles, { faults: told, ...damage, notes, atMs: Date.now() });
 }
 
 /** How often Krill has exited by itself on this node since it last ran for a while. */

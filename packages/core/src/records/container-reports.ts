@@ -1,4 +1,5 @@
 import { field, type RecordSchema, recordOf } from '../base/record-schema.ts';
+import { otherFault } from '../faults/fault.ts';
 import { holdFields } from '../status/held-update.ts';
 import { krillRefusalSchema } from '../status/node-status.ts';
 
@@ -31,9 +32,10 @@ export const parseKrillRefusal = reportOf(krillRefusalSchema);
 export type SupervisorReport = NonNullable<ReturnType<typeof parseSupervisorReport>>;
 export const parseSupervisorReport = reportOf(
   recordOf(() => ({
-    faults: field.orUnknown(field.list({ code: code(), what: field.text, todo: field.text })),
-    /** The same as texts. They are shown if `faults` has another form. */
-    problems: field.orUnknown(field.texts),
+    faults: field
+      .list({ code: code(), what: field.text, todo: field.text })
+      .optional()
+      .catch([otherFault("Krill's supervisor reports a fault in an unknown form")]),
     notes: field.orUnknown(field.texts),
     damage: field.orUnknown(field.text),
     /** The progress of a start. */

@@ -112,7 +112,7 @@ async function bootAt(time: string): Promise<void> {
 async function correctClock(): Promise<void> {
   const serve = `systemd-run python3 /root/ntp.py ${Date.now() / 1000}`;
   await vm('exec', `${serve} && sleep 5 && systemctl restart systemd-timesyncd`);
-  await reports(paths.troubles, '"problems":[],"notes":[]');
+  await reports(paths.troubles, '"faults":[],"notes":[]');
 }
 
 beforeAll(async () => {

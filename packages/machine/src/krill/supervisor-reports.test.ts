@@ -1,4 +1,4 @@
-import { readFile, writeFile } from 'node:fs/promises';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
 import { fault } from '@krillmanager/core';
@@ -49,17 +49,12 @@ test('of many problems, some are listed', async () => {
   expect(faults.map(({ what }) => what)).toEqual([...'abcde', 'and 2 more problems of Krill']);
 });
 
-test('each fault is reported as a text, too', async () => {
-  await report('it ends');
-  expect(JSON.parse(await readFile(file(), 'utf8')).problems).toEqual(['it ends; see its log']);
-});
-
 test.each([
   ['a code of a later release is kept', { code: 'hsm-away', what: 'a', todo: 'b' }, 'hsm-away'],
-  ['the text counts if the code is none', { code: 'a"\n', what: 'a', todo: 'b' }, 'other'],
-  ['the text counts if the fault is none', null, 'other'],
+  ['an invalid code is still a fault', { code: 'a"\n', what: 'a', todo: 'b' }, 'other'],
+  ['an invalid fault is still one', null, 'other'],
 ])('%s', async (_what, written, code) => {
-  await writeFile(file(), JSON.stringify({ faults: [written], problems: ['a; b'], atMs: 0 }));
+  await writeFile(file(), JSON.stringify({ faults: [written], atMs: 0 }));
   expect((await read(0)).faults).toMatchObject([{ code }]);
 });
 

@@ -1,11 +1,9 @@
 import { join } from 'node:path';
 import {
   caNeeds,
-  type Fault,
   hourMs,
   type KrillRefusal,
   mebibyte,
-  otherFault,
   parseKrillRefusal,
   parseSupervisorActions,
   parseSupervisorReport,
@@ -45,9 +43,6 @@ async function readParsed(...query: Parameters<typeof readFresh>): Promise<Super
   return (report && parseSupervisorReport(report)) ?? {};
 }
 
-const faultsIn = ({ faults, problems = [] }: SupervisorReport): readonly Fault[] =>
-  faults ?? problems.map(otherFault);
-
 /** Why the supervisor on this node does not start Krill; null if nothing prevents it. */
 export async function readKrillRefusal(
   nowMs: number,
@@ -69,7 +64,7 @@ export async function readKrillTroubles(nowMs: number, directory: string = paths
   const reports = await Promise.all(names.map((name) => readParsed(name, nowMs, directory)));
   const damage = reports[0]?.damage;
   return {
-    faults: reports.flatMap(faultsIn),
+    faults: reports.flatMap(({ faults = [] }) => faults),
     notes: reports.flatMap(({ notes = [] }) => notes),
     ...(damage !== undefined && { damage }),
   };
@@ -84,12 +79,12 @@ export const hasFreshTroubles = async (
 /** The supervisor's report on Krill's CA, or on the publishers of a repository alone. */
 export async function readCaReport(nowMs: number, directory: string = paths.supervisor) {
   const report = await readParsed('ca', nowMs, directory);
-  const { handle, lacks, publishers, notes = [] } = report;
+  const { handle, lacks, publishers, faults = [], notes = [] } = report;
   const need = caNeeds.find((each) => each === lacks) ?? null;
   return {
     ...(handle !== undefined && { ca: { handle, lacks: need } }),
     ...(publishers !== undefined && { publishers }),
-    faults: faultsIn(report),
+    faults,
     notes,
   };
 }

@@ -42,7 +42,7 @@ test('a Krill that ends repeatedly is reported, until one runs for a while', asy
   const answers = answersOfKrill({});
   for (const [path, text] of answers) await stage.answers(path, text);
   await stage.published(answers.get('/rrdp/notification.xml') ?? '');
-  await waitUntil(async () => (await troubles()).includes('"problems":[]'), 'the end of it');
+  await waitUntil(async () => (await troubles()).includes('"faults":[]'), 'the end of it');
   supervisor.kill('SIGTERM');
   expect(await supervisor.ended).toBe(0);
   expect(existsSync(stage.paths.troubles)).toBe(false);
@@ -69,7 +69,7 @@ test('a Krill that ends repeatedly on empty files is refused, with their names',
     todo: expect.stringContaining('krillmanager restore'),
   });
   expect(JSON.parse(await troubles())).toMatchObject({
-    problems: [],
+    faults: [],
     damage: 'cas/ca/command-7.json and 1 more are empty',
   });
 });
