@@ -66,11 +66,11 @@ export async function reportFaults(
   emptyFiles: readonly string[],
   notes: readonly string[] = [],
 ): Promise<void> {
-  const left = faults.length - maxFaults;
-  const more = left > 0 ? [otherFault(`and ${left} more problems of Krill`)] : [];
-  const told = [...faults.slice(0, maxFaults), ...more];
-  const damage = empty.length > 0 && { damage: describeEmptyFiles(empty) };
-  await replaceRecord(troubles, { faults: told, ...damage, notes, atMs: Date.now() });
+  const omittedCount = faults.length - maxFaults;
+  const more = omittedCount > 0 ? [otherFault(`and ${omittedCount} more problems of Krill`)] : [];
+  const reportedFaults = [...faults.slice(0, maxFaults), ...more];
+  const damage = emptyFiles.length > 0 && { damage: describeEmptyFiles(emptyFiles) };
+  await replaceRecord(troubles, { faults: reportedFaults, ...damage, notes, atMs: Date.now() });
 }
 
 /** How often Krill has exited by itself on this node since it last ran for a while. */

@@ -74,8 +74,8 @@ async function workOf(pid: number, proc = '/proc'): Promise<readonly string[]> {
 /** The same for a Krill that creates a test bed with this many CAs. */
 export async function describeTestbed(pid: number, data: string, cas: number): Promise<string> {
   // One more CA is the parent of the others.
-  const made = await listCas(data).catch(() => []);
-  const done = Math.max(0, made.length - 1);
+  const createdCas = await listCas(data).catch(() => []);
+  const done = Math.max(0, createdCas.length - 1);
   return [`Krill is creating its test bed: ${done} of ${cas} CAs`, ...(await workOf(pid))].join(
     ', ',
   );

@@ -25,12 +25,12 @@ export const lifetimes: readonly Ask[] = [
         !Object.keys(settings).some((key) => key.startsWith('timing_publish_'))),
     ask: async (answers) => {
       const { settings: current = {}, ...krill } = answers.krill;
-      const wanted = await askChoice(
+      const isLong = await askChoice(
         'ROAs stay valid while Krill is down for:',
         choices,
         coversWeekend(current),
       );
-      if (isInitialised && wanted !== coversWeekend(current))
+      if (isInitialised && isLong !== coversWeekend(current))
         log('  Afterwards, run "krillmanager reissue", so that this applies at once.');
       const settings = Object.fromEntries([
         ...Object.entries(current).filter(([key]) => !(key in weekendLifetimes)),
