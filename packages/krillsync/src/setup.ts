@@ -4,11 +4,9 @@ import type { NotificationUri } from '@krillmanager/rrdp/uri';
 import type { Barrier } from './barrier/barrier.ts';
 import type { Log, Progress } from './command/log.ts';
 import type { SourceLimits } from './limits.ts';
-import type { HoldPeers } from './source/hold-peers.ts';
 import type { Source } from './source/source.ts';
-import type { NextTree } from './tree/prepare-copy.ts';
 import type { ThreadPool } from './tree/thread-pool.ts';
-import type { Gate } from './update/gate.ts';
+import type { VersionFiles } from './update/rrdp-directory.ts';
 
 export interface RsyncSetup {
   readonly dir: string;
@@ -67,4 +65,42 @@ export interface Setup {
   readonly thorough?: boolean | undefined;
   /** Counts the files of the served tree, and makes it again if some are missing. `thorough` does, too. */
   readonly countsTree?: boolean | undefined;
+}
+
+/** A new version that is complete on disk but not yet served. */
+export interface Candidate {
+  readonly files: VersionFiles;
+  readonly bytes: Buffer;
+  /** The rsync tree, if one was made. */
+  readonly treePath: string | undefined;
+}
+
+/** Checks a candidate before clients get it. Throws a SourceError to refuse it. */
+export type Gate = (setup: Setup, candidate: Candidate) => Promise<void>;
+
+export interface HoldPeers {
+  /**
+   * @param follow runs one update with the setup that it gets
+   * @returns the version that clients get now; undefined if the node may publish without a baseline
+   * @throws SourceError while it has to wait
+   */
+  copy(setup: Setup, follow: (setup: Setup) => Promise<Version>): Promise<Version | undefined>;
+}
+
+/** A tree that deltas can turn into the tree of another version. */
+export interface BaseTree {
+  readonly version: Version;
+  readonly path: string;
+  readonly objects: number;
+  readonly lineage: string | undefined;
+  /** This process has made the tree for this update, so it can be changed without a copy. */
+  readonly isReady: boolean;
+}
+
+/**
+ * Holds the copy of the live tree that a daemon has prepared for the next update. After a crash, the
+ * copy is removed with the other leftovers.
+ */
+export interface NextTree {
+  tree?: BaseTree | undefined;
 }

@@ -1,8 +1,7 @@
 import { unmappedNetwork } from '../base/ip.ts';
 import { limits } from './limits.ts';
 import type { AccessSettings } from './settings.ts';
-
-export const everywhere: readonly string[] = ['0.0.0.0/0', '::/0'];
+import { everywhere } from './values.ts';
 
 /** Networks that may read a node's status, in addition to the nodes. IPv4 has its own spelling. */
 export const knownNetworks = (access: Pick<AccessSettings, 'balancers' | 'monitoring'>) =>

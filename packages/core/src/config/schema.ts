@@ -1,5 +1,4 @@
 import { z } from 'zod';
-import { everywhere } from './access.ts';
 import { limits } from './limits.ts';
 import { paths } from './paths.ts';
 import {
@@ -9,6 +8,7 @@ import {
   directory,
   domainName,
   email,
+  everywhere,
   handle,
   memory,
   mountedPath,

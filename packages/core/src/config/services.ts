@@ -1,5 +1,3 @@
-import type { ClusterSettings } from './settings.ts';
-
 interface Service {
   readonly name: string;
   /** Krill runs once, on a node that the Swarm chooses. All others run on every node. */
@@ -43,24 +41,6 @@ export interface Release {
 
 export const releaseDir = (release: Release): string => `/opt/krillmanager/${release.release}`;
 export const executable = (release: Release): string => `${releaseDir(release)}/krillmanager`;
-
-/** The restart count of a service. Without restarts, the specification stays unchanged. */
-export const restartsOf = (
-  service: ServiceName,
-  { restarts }: ClusterSettings,
-): { restarts?: number } =>
-  restarts?.[service] === undefined ? {} : { restarts: restarts[service] };
-
-export const withRestarted = (
-  settings: ClusterSettings,
-  names: readonly ServiceName[],
-): ClusterSettings => ({
-  ...settings,
-  restarts: {
-    ...settings.restarts,
-    ...Object.fromEntries(names.map((name) => [name, (settings.restarts?.[name] ?? 0) + 1])),
-  },
-});
 
 /** The files below `paths.accessLogs`. */
 export const accessLogs: readonly string[] = services

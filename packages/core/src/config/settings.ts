@@ -40,3 +40,21 @@ export interface ClusterSettings extends ServiceSettings {
   readonly drained?: readonly Ip[];
   readonly restarts?: Readonly<Partial<Record<ServiceName, number>>>;
 }
+
+/** The restart count of a service. Without restarts, the specification stays unchanged. */
+export const restartsOf = (
+  service: ServiceName,
+  { restarts }: ClusterSettings,
+): { restarts?: number } =>
+  restarts?.[service] === undefined ? {} : { restarts: restarts[service] };
+
+export const withRestarted = (
+  settings: ClusterSettings,
+  names: readonly ServiceName[],
+): ClusterSettings => ({
+  ...settings,
+  restarts: {
+    ...settings.restarts,
+    ...Object.fromEntries(names.map((name) => [name, (settings.restarts?.[name] ?? 0) + 1])),
+  },
+});

@@ -193,3 +193,5 @@ export const proxyExceptions = z
     description:
       'servers that are reached without the proxy, as in `no_proxy`; a domain name includes its subdomains',
   });
+
+export const everywhere: readonly string[] = ['0.0.0.0/0', '::/0'];

@@ -4,8 +4,9 @@ import { comparesWithBgp, defaultOf, removesRefusedObjects } from '../config/cha
 import { ownKrillSettings } from '../config/krill-settings.ts';
 import { limits } from '../config/limits.ts';
 import { krillUid, onVolume, paths, supervisorReports } from '../config/paths.ts';
-import { executable, type Release, releaseDir, restartsOf } from '../config/services.ts';
+import { executable, type Release, releaseDir } from '../config/services.ts';
 import type { ClusterSettings } from '../config/settings.ts';
+import { restartsOf } from '../config/settings.ts';
 import { type BindMount, readable, type SingletonSpec, tmpfs, writable } from './container-spec.ts';
 
 export const krillLabel = 'krill';

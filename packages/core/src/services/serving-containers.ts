@@ -9,14 +9,9 @@ import { limits } from '../config/limits.ts';
 import { agentReports, krillsyncUid, onVolume, paths } from '../config/paths.ts';
 import { krillTlsName } from '../config/port-numbers.ts';
 import { notificationUri } from '../config/repository-uris.ts';
-import {
-  executable,
-  type Release,
-  releaseDir,
-  restartsOf,
-  type ServingName,
-} from '../config/services.ts';
+import { executable, type Release, releaseDir, type ServingName } from '../config/services.ts';
 import type { ClusterSettings } from '../config/settings.ts';
+import { restartsOf } from '../config/settings.ts';
 import { holdReviewSeconds } from '../status/held-update.ts';
 import { type ContainerSpec, readable, tmpfs, writable } from './container-spec.ts';
 import { mirrorOptions, originAuthority } from './mirror.ts';

@@ -11,15 +11,10 @@ import { catchUpTree } from '../update/catch-up-tree.ts';
 import { lockStateDirectory } from '../update/lock.ts';
 import { update } from '../update/update.ts';
 import { createSetup } from './create-setup.ts';
-import type { Screen } from './define-options.ts';
+import type { KrillsyncIo } from './define-options.ts';
 import { dryRun } from './dry-run.ts';
 import { levelOf, progressOn, type TextOutput, textLog } from './log.ts';
 import { type Invocation, type Options, parseOptions } from './options.ts';
-
-export interface KrillsyncIo extends Screen {
-  /** Ends --watch. If undefined, SIGTERM and SIGINT end it. */
-  readonly stop?: AbortSignal;
-}
 
 /**
  * Runs the command. Never throws.

@@ -3,12 +3,12 @@ import { parseNotification } from '@krillmanager/rrdp/notification';
 import { fixedDelay } from '../barrier/barrier.ts';
 import { barrierPollMs, httpsPollMs, pollMs } from '../limits.ts';
 import { hintNames } from '../poll-hints.ts';
-import type { Setup } from '../setup.ts';
+import type { Gate, Setup } from '../setup.ts';
 import { directorySource } from '../source/directory-source.ts';
 import { hintedSource } from '../source/hinted-source.ts';
 import type { Source } from '../source/source.ts';
 import { ThreadPool } from '../tree/thread-pool.ts';
-import { type Gate, scriptsGate } from '../update/gate.ts';
+import { scriptsGate } from '../update/gate.ts';
 import type { Log } from './log.ts';
 import type { Options } from './options.ts';
 

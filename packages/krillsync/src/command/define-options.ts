@@ -254,3 +254,8 @@ const wholeNumber =
     if (/^\d{1,9}$/.test(text) && value >= min && value <= max) return value;
     throw new InvalidArgumentError(`a whole number from ${min} to ${max} is needed`);
   };
+
+export interface KrillsyncIo extends Screen {
+  /** Ends --watch. If undefined, SIGTERM and SIGINT end it. */
+  readonly stop?: AbortSignal;
+}

@@ -13,17 +13,8 @@ import { KrillsyncError, messageOf } from '../krillsync-error.ts';
 import { barrierTimeoutSeconds } from '../limits.ts';
 import { hintNames } from '../poll-hints.ts';
 import { defineOptions, type Flags, type Screen } from './define-options.ts';
+import type { SourceChoice } from './separate-directories.ts';
 import { overlapOf } from './separate-directories.ts';
-
-type SourceChoice =
-  | { readonly kind: 'origins'; readonly origins: readonly string[] }
-  | { readonly kind: 'directory'; readonly dir: string }
-  | {
-      readonly kind: 'https';
-      readonly base: string;
-      /** `user:password` of the URI. It is kept apart, so that no message shows it. */
-      readonly auth: string | undefined;
-    };
 
 export interface BarrierChoice {
   readonly dir: string;

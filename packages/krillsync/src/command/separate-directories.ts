@@ -1,8 +1,23 @@
 import { realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import type { Options } from './options.ts';
 
-type Directories = Pick<Options, 'source' | 'stateDir' | 'rrdpDir' | 'rsyncDir' | 'rsyncDisable'>;
+export type SourceChoice =
+  | { readonly kind: 'origins'; readonly origins: readonly string[] }
+  | { readonly kind: 'directory'; readonly dir: string }
+  | {
+      readonly kind: 'https';
+      readonly base: string;
+      /** `user:password` of the URI. It is kept apart, so that no message shows it. */
+      readonly auth: string | undefined;
+    };
+
+interface Directories {
+  readonly source: SourceChoice;
+  readonly stateDir: string;
+  readonly rrdpDir: string;
+  readonly rsyncDir: string;
+  readonly rsyncDisable?: boolean | undefined;
+}
 
 interface Directory {
   readonly name: string;

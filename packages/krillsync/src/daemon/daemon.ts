@@ -1,8 +1,8 @@
 import { execFile } from 'node:child_process';
 import { pino } from 'pino';
 import { peerBarrier } from '../barrier/create-barrier.ts';
-import type { KrillsyncIo } from '../command/command.ts';
 import { createSetup, pollMsOf } from '../command/create-setup.ts';
+import type { KrillsyncIo } from '../command/define-options.ts';
 import { type Level, type Log, levelOf, type TextOutput } from '../command/log.ts';
 import type { Options } from '../command/options.ts';
 import { makeDirectories } from '../durable.ts';

@@ -5,13 +5,12 @@ import { refuse } from '@krillmanager/rrdp/source-error';
 import { RrdpRepository } from '@krillmanager/testkit';
 import { accept } from '../checks/hold-files.ts';
 import type { Log } from '../command/log.ts';
-import type { Setup } from '../setup.ts';
+import type { Gate, Setup } from '../setup.ts';
 import { object } from '../testing/bad-elements.ts';
 import { expectServes, publishTen, uri } from '../testing/first-publication.ts';
 import type { HttpsOrigin } from '../testing/https-origin.ts';
 import { type HttpsScene, offerEach } from '../testing/https-scene.ts';
 import { type NodeOnDisk, namesBelow } from '../testing/node-on-disk.ts';
-import type { Gate } from '../update/gate.ts';
 
 let scene: HttpsScene;
 let node: NodeOnDisk;

@@ -9,23 +9,13 @@
 import { rmSync } from 'node:fs';
 import os from 'node:os';
 import { join } from 'node:path';
-import type { Version } from '@krillmanager/rrdp/rrdp-root';
 import { SourceError } from '@krillmanager/rrdp/source-error';
 import { resumeHold } from '../checks/hold-files.ts';
 import { NoPeerAnswers } from '../krillsync-error.ts';
 import { followLimits } from '../limits.ts';
-import type { Setup } from '../setup.ts';
+import type { HoldPeers, Setup } from '../setup.ts';
 import { readServed } from '../update/rrdp-directory.ts';
 import { type FollowOptions, followPeers } from './follow-peers.ts';
-
-export interface HoldPeers {
-  /**
-   * @param follow runs one update with the setup that it gets
-   * @returns the version that clients get now; undefined if the node may publish without a baseline
-   * @throws SourceError while it has to wait
-   */
-  copy(setup: Setup, follow: (setup: Setup) => Promise<Version>): Promise<Version | undefined>;
-}
 
 /** @param nodes the addresses of all nodes. This server's own is not asked. */
 export function holdPeers(

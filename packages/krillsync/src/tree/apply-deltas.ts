@@ -7,7 +7,7 @@ import { type RsyncUri, showUri } from '@krillmanager/rrdp/uri';
 import { noLinkNoWait, withFile } from '@krillmanager/rrdp/with-file';
 import { unlessCode } from '../krillsync-error.ts';
 import { PathTaken, parentMaker, touchedDirectories, treePath, treeWriter } from './tree-writer.ts';
-import { linkFile } from './walk-tree.ts';
+import { linkFile } from './walk-batch.ts';
 
 /** A delta does not fit the tree, so one of them is wrong. The snapshot is used instead. */
 export class DeltaMismatch extends SourceError {}

@@ -13,20 +13,14 @@ import {
   noneRepeated,
   type RepeatedUris,
 } from '../rrdp/repeated-uris.ts';
-import type { RsyncSetup, Setup } from '../setup.ts';
-import type { UpdateContext } from '../update/apply-update.ts';
+import type { BaseTree, RsyncSetup, Setup } from '../setup.ts';
+import type { UpdateContext } from '../update/find-plan.ts';
 import { isTreeIntact } from '../update/find-plan.ts';
 import type { VersionFiles } from '../update/rrdp-directory.ts';
 import type { Observer } from '../update/stage-files.ts';
 import type { KnownTree } from '../update/state.ts';
 import { DeltaMismatch, deltaApplier } from './apply-deltas.ts';
-import {
-  type BaseTree,
-  copyBaseTree,
-  liveTree,
-  nextTreeName,
-  prepareCopy,
-} from './prepare-copy.ts';
+import { copyBaseTree, liveTree, nextTreeName, prepareCopy } from './prepare-copy.ts';
 import { clearTemporary, temporaryPrefix, treeName } from './rsync-directory.ts';
 import { type SnapshotTree, snapshotTree } from './snapshot-tree.ts';
 import { poolFor, singleThread } from './thread-pool.ts';

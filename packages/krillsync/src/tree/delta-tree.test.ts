@@ -2,11 +2,11 @@ import { existsSync, readdirSync, readlinkSync, statSync, unlinkSync } from 'nod
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { RrdpRepository } from '@krillmanager/testkit';
+import type { NextTree } from '../setup.ts';
 import { expectServes, publishFirst, uri } from '../testing/first-publication.ts';
 import type { NodeOnDisk } from '../testing/node-on-disk.ts';
 import { byPath, byUri, type Scene } from '../testing/scene.ts';
 import { served } from '../testing/served.ts';
-import type { NextTree } from './prepare-copy.ts';
 
 const hour = 3600_000;
 

@@ -7,10 +7,9 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Notification } from '@krillmanager/rrdp/notification';
 import type { Piece } from '@krillmanager/rrdp/piece';
-import type { Version } from '@krillmanager/rrdp/rrdp-root';
 import { messageOf } from '../krillsync-error.ts';
 import { chainFrom } from '../rrdp/plan-update.ts';
-import type { RsyncSetup, Setup } from '../setup.ts';
+import type { BaseTree, RsyncSetup, Setup } from '../setup.ts';
 import { isPlaced } from '../update/rrdp-directory.ts';
 import type { State } from '../update/state.ts';
 import { DeltaMismatch } from './apply-deltas.ts';
@@ -19,24 +18,6 @@ import { poolFor, type WorkerPool } from './thread-pool.ts';
 import { countFiles, linkTree } from './walk-tree.ts';
 
 export const nextTreeName = `${temporaryPrefix}next`;
-
-/** A tree that deltas can turn into the tree of another version. */
-export interface BaseTree {
-  readonly version: Version;
-  readonly path: string;
-  readonly objects: number;
-  readonly lineage: string | undefined;
-  /** This process has made the tree for this update, so it can be changed without a copy. */
-  readonly isReady: boolean;
-}
-
-/**
- * Holds the copy of the live tree that a daemon has prepared for the next update. After a crash, the
- * copy is removed with the other leftovers.
- */
-export interface NextTree {
-  tree?: BaseTree | undefined;
-}
 
 export function liveTree(rsync: RsyncSetup, state: State): BaseTree | undefined {
   return baseTree(rsync, currentTree(rsync.dir) ?? '', state);

@@ -6,7 +6,8 @@ import type { Version } from '@krillmanager/rrdp/rrdp-root';
 import { chunksOf } from '@krillmanager/rrdp/scan-file';
 import type { Observer } from '../update/stage-files.ts';
 import type { ThreadPool } from './thread-pool.ts';
-import type { NewTree, TaskResult } from './tree-task.ts';
+import type { NewTree } from './tree-task.ts';
+import type { TaskResult } from './walk-batch.ts';
 import { setDirectoryTimes } from './walk-tree.ts';
 
 type SnapshotFile = Pick<Piece, 'file' | 'what'> & { readonly promised: Version };

@@ -3,16 +3,18 @@ import { getAsset, isSea } from 'node:sea';
 import { Worker, type WorkerOptions } from 'node:worker_threads';
 import { yieldToEvents } from '@krillmanager/rrdp/yield-to-events';
 import { type ThreadLimits, threadLimits } from '../limits.ts';
-import type { Setup } from '../setup.ts';
-import { type TaskResult, TaskRunner, type TreeTask } from './tree-task.ts';
+import { TaskRunner, type TreeTask } from './tree-task.ts';
+import type { TaskResult } from './walk-batch.ts';
 
 export interface WorkerPool {
   run(task: TreeTask): Promise<TaskResult>;
 }
 
 /** Returns the threads if the setup has some and the tree is large enough for them. */
-export const poolFor = ({ pool, stop }: Setup, objects: number): WorkerPool =>
-  pool && objects >= pool.limits.treeObjects ? pool : singleThread(stop);
+export const poolFor = (
+  { pool, stop }: { readonly pool?: ThreadPool | undefined; readonly stop: AbortSignal },
+  objects: number,
+): WorkerPool => (pool && objects >= pool.limits.treeObjects ? pool : singleThread(stop));
 
 /** Runs all tasks in this thread. Before each task, other events get their turn. */
 export function singleThread(stop: AbortSignal): WorkerPool {

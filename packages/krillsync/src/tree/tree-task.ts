@@ -1,7 +1,8 @@
 import { type Piece, PieceReader } from '@krillmanager/rrdp/piece';
 import { type RelinkTask, relinkChangedFiles } from './apply-deltas.ts';
 import { type TreeWriter, treeWriter } from './tree-writer.ts';
-import { type WalkBatch, walkBatch } from './walk-tree.ts';
+import { type WalkBatch, walkBatch } from './walk-batch.ts';
+import type { TaskResult } from './walk-batch.ts';
 
 export interface NewTree {
   readonly root: string;
@@ -14,12 +15,6 @@ export type TreeTask =
   | ({ readonly kind: 'walk' } & WalkBatch)
   | ({ readonly kind: 'relink' } & RelinkTask);
 
-export interface TaskResult {
-  /** The number of files written, linked or counted, or the change in their number. */
-  readonly files: number;
-  /** Directories that are left for other tasks. */
-  readonly directories: readonly string[];
-}
 
 export class TaskRunner {
   readonly #reader = new PieceReader();

@@ -1,19 +1,20 @@
 // One attempt to serve a new version. A file is first staged (fetched into a hidden directory), then
 // placed (moved to its public path), and is served once the notification names it. A lost delta is one
 // that cannot be offered.
-import { type Offer, trimDeltas } from '@krillmanager/rrdp/notification';
+import { trimDeltas } from '@krillmanager/rrdp/notification';
 import { ignoreObjects } from '@krillmanager/rrdp/scan-objects';
 import { refuse } from '@krillmanager/rrdp/source-error';
 import { clearHeld } from '../checks/hold-files.ts';
 import { passGates } from '../checks/pass-gates.ts';
 import { SourceMoved } from '../krillsync-error.ts';
 import { findPathChange } from '../rrdp/path-changes.ts';
-import { chainFrom, type UpdatePlan } from '../rrdp/plan-update.ts';
+import { chainFrom } from '../rrdp/plan-update.ts';
 import type { Setup } from '../setup.ts';
 import { findOrBegin, type ReadyTree, TreeBuilder } from '../tree/build-tree.ts';
 import { prepareCopy } from '../tree/prepare-copy.ts';
 import { currentTree, currentVersion } from '../tree/rsync-directory.ts';
 import { clean, makeRoom } from './clean.ts';
+import type { UpdateContext } from './find-plan.ts';
 import { isTreeDue } from './find-plan.ts';
 import { type StagedFile, type VersionFiles, versionFiles } from './rrdp-directory.ts';
 import { type LostDelta, stageFiles } from './stage-files.ts';
@@ -38,19 +39,6 @@ export interface UpdateResult {
   readonly milliseconds: number | null;
   /** Why old trees and files were removed early, or would have to be. Null if space suffices. */
   readonly shortage: string | null;
-}
-
-/** An attempt to serve an offer of the source, and its plan. */
-export interface UpdateContext extends UpdatePlan {
-  readonly served: Offer | undefined;
-  readonly offer: Offer;
-  readonly state: State;
-  /** The source's complete offer, before deltas were left out. */
-  readonly sourceOffer: Offer;
-  readonly isLastTry: boolean;
-  /** By performance.now(): the beginning, and when all files of the offer must be here. */
-  readonly began: number;
-  readonly deadline: number;
 }
 
 /** Stages the files, makes the tree, runs the checks, switches over and stores the state. */

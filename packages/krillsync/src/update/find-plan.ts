@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { filesOf, type Notification } from '@krillmanager/rrdp/notification';
+import { filesOf, type Notification, type Offer } from '@krillmanager/rrdp/notification';
 import type { Version } from '@krillmanager/rrdp/rrdp-root';
 import { planUpdate, type UpdatePlan } from '../rrdp/plan-update.ts';
 import type { RsyncSetup, Setup } from '../setup.ts';
@@ -60,4 +60,17 @@ export async function isTreeIntact(
   // Another tree may have been replaced because it had lost files, so it is counted.
   if (!setup.thorough && !setup.countsTree && name === currentTree(rsync.dir)) return true;
   return (await countFiles(path, singleThread(setup.stop))) === knownTree.objects;
+}
+
+/** An attempt to serve an offer of the source, and its plan. */
+export interface UpdateContext extends UpdatePlan {
+  readonly served: Offer | undefined;
+  readonly offer: Offer;
+  readonly state: State;
+  /** The source's complete offer, before deltas were left out. */
+  readonly sourceOffer: Offer;
+  readonly isLastTry: boolean;
+  /** By performance.now(): the beginning, and when all files of the offer must be here. */
+  readonly began: number;
+  readonly deadline: number;
 }

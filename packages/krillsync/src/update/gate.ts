@@ -7,19 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { refuse } from '@krillmanager/rrdp/source-error';
 import type { Options } from '../command/options.ts';
 import { errorCode, KrillsyncError, messageOf } from '../krillsync-error.ts';
-import type { Setup } from '../setup.ts';
-import type { VersionFiles } from './rrdp-directory.ts';
-
-/** A new version that is complete on disk but not yet served. */
-export interface Candidate {
-  readonly files: VersionFiles;
-  readonly bytes: Buffer;
-  /** The rsync tree, if one was made. */
-  readonly treePath: string | undefined;
-}
-
-/** Checks a candidate before clients get it. Throws a SourceError to refuse it. */
-export type Gate = (setup: Setup, candidate: Candidate) => Promise<void>;
+import type { Candidate, Gate, Setup } from '../setup.ts';
 
 /** Cron's PATH lacks the sbin directories, where some systems have rpki-client. */
 export function childEnv(): NodeJS.ProcessEnv {

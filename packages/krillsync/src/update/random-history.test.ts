@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { describe, expect, test } from '@jest/globals';
 import { counts, RrdpRepository } from '@krillmanager/testkit';
 import * as fc from 'fast-check';
+import type { NextTree } from '../setup.ts';
 import type { NodeOnDisk } from '../testing/node-on-disk.ts';
 import { byPath, byUri, Scene } from '../testing/scene.ts';
-import type { NextTree } from '../tree/prepare-copy.ts';
 
 const names = ['a.roa', 'b/c.roa', 'b/d/e.mft', 'f/g.cer', 'h.crl', 'b/i.roa'];
 const uri = (name: string): string => `rsync://repo.example.net/repo/${name}`;

@@ -13,7 +13,6 @@ import { ignoreObjects, type ObjectSink, objectHandler } from '@krillmanager/rrd
 import type { NotificationUri } from '@krillmanager/rrdp/uri';
 import type { Log } from '../command/log.ts';
 import { errorCode, messageOf } from '../krillsync-error.ts';
-import type { Setup } from '../setup.ts';
 import type { State } from './state.ts';
 
 export function readServed(rrdpDir: string, uri: NotificationUri, log: Log): Offer | undefined {
@@ -47,9 +46,15 @@ export interface StagedFile extends FileReference {
 
 export type VersionFiles = ReturnType<typeof versionFiles>;
 
+interface Reading {
+  readonly rrdpDir: string;
+  readonly rsync?: { readonly skipsBad?: boolean | undefined } | undefined;
+  readonly stop: AbortSignal;
+}
+
 /** The files of a version. Each is staged or at its public path. */
 export function versionFiles(
-  { rrdpDir, rsync, stop }: Pick<Setup, 'rrdpDir' | 'rsync' | 'stop'>,
+  { rrdpDir, rsync, stop }: Reading,
   notification: Notification,
   staged: readonly StagedFile[] = [],
 ) {

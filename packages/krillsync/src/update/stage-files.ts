@@ -18,8 +18,9 @@ import {
   nameWithLocation,
   type SourceFile,
 } from '../source/source.ts';
-import type { UpdateContext } from './apply-update.ts';
+import type { UpdateContext } from './find-plan.ts';
 import { isPlaced, type StagedFile, versionFiles } from './rrdp-directory.ts';
+import type { Copied } from './staging.ts';
 import { type Fetched, openStaging } from './staging.ts';
 
 /** The newest delta that cannot be offered, and why. Older deltas are useless without it. */
@@ -153,14 +154,6 @@ function offeredSizes({ fileMaxBytes, deltasFreeBytes }: SourceLimits) {
     else remainingBytes = deltaBudget = Math.max(size, deltasFreeBytes);
   };
   return { require, take };
-}
-
-export interface Copied {
-  readonly size: number;
-  /** The number of publish elements in it, including similar text in comments. */
-  readonly publishes: number;
-  /** The time at the source, in seconds since 1970. Undefined if the source gives none. */
-  readonly mtime: number | undefined;
 }
 
 /**

@@ -2,7 +2,6 @@ import { linkSync, lstatSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { FileReference } from '@krillmanager/rrdp/notification';
 import { makeDirectories } from '../durable.ts';
-import type { Copied } from './stage-files.ts';
 
 /** Cannot clash with the source's files, because their names never begin with a dot. */
 const stagingName = '.krillsync';
@@ -77,4 +76,12 @@ export function openStaging(rrdpDir: string, wanted: readonly FileReference[]) {
       } catch {} // Without links in this file system, the file is fetched again.
     },
   };
+}
+
+export interface Copied {
+  readonly size: number;
+  /** The number of publish elements in it, including similar text in comments. */
+  readonly publishes: number;
+  /** The time at the source, in seconds since 1970. Undefined if the source gives none. */
+  readonly mtime: number | undefined;
 }

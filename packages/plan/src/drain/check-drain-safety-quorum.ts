@@ -15,7 +15,7 @@ import {
   UserError,
 } from '@krillmanager/core';
 import { hasQuorum, includesBrick } from '../state/layout.ts';
-import type { DrainView } from './check-drain-safety.ts';
+import type { DrainView } from './drain-view.ts';
 
 interface QuorumImpact {
   /** Other nodes that are down or drained, and have to return before this node may go. */

@@ -1,7 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { hostName, type Ip, type NodeStatus, parseIp, paths } from '@krillmanager/core';
 import { statusOf } from '@krillmanager/core/testing/three-nodes';
-import { checkDrainSafety, type DrainView, findDrainBlocker } from './check-drain-safety.ts';
+import { checkDrainSafety, findDrainBlocker } from './check-drain-safety.ts';
+import type { DrainView } from './drain-view.ts';
 
 type Changes = Readonly<Record<number, Partial<NodeStatus> | null>>;
 

@@ -9,7 +9,6 @@
  */
 
 import {
-  type Brick,
   hasComponent,
   type Ip,
   ipOfHost,
@@ -18,7 +17,6 @@ import {
   shutOutIn,
   subjectOf,
   UserError,
-  type VolumeState,
 } from '@krillmanager/core';
 import {
   checkBricks,
@@ -26,23 +24,7 @@ import {
   isAvailable,
   isNotReplicating,
 } from './check-drain-safety-quorum.ts';
-
-export interface DrainView {
-  readonly nodes: readonly Ip[];
-  /** Taken out of service by the operator, who may switch them off at any moment. */
-  readonly drained: readonly Ip[];
-  /** Only the nodes whose agent answers have an entry. */
-  readonly status: ReadonlyMap<Ip, NodeStatus>;
-  /** As glusterd reports it now; null if it does not answer. */
-  readonly storage: {
-    readonly volume: Pick<VolumeState, 'bricks'>;
-    readonly online: readonly Brick[];
-    /** The number of files that wait for a heal; null if a brick does not report it. */
-    readonly healPending: number | null;
-  } | null;
-  /** How many Swarm managers the cluster should have. */
-  readonly managers: number;
-}
+import type { DrainView } from './drain-view.ts';
 
 export interface DrainSafety {
   /** Reasons to wait, or to repair something first. */

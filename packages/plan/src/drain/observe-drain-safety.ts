@@ -1,6 +1,6 @@
 import { answersOf, type ClusterSettings, type Ports, volumeName } from '@krillmanager/core';
 import type { Desired } from '../state/desired.ts';
-import type { DrainView } from './check-drain-safety.ts';
+import type { DrainView } from './drain-view.ts';
 
 export interface DrainCluster extends Pick<Desired, 'nodes' | 'managers'> {
   readonly settings: Pick<ClusterSettings, 'drained'>;

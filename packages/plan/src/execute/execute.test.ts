@@ -1,7 +1,8 @@
 import { describe as about, expect, test } from '@jest/globals';
 import { UserError } from '@krillmanager/core';
 import { h1, h2 } from '@krillmanager/core/testing/three-nodes';
-import type { Step, StepPorts } from '../steps/step.ts';
+import type { StepPorts } from '../steps/handler.ts';
+import type { Step } from '../steps/step.ts';
 import { desired } from '../testing/observations.ts';
 import { execute, type StepEvent } from './execute.ts';
 

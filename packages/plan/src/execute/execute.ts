@@ -4,8 +4,9 @@
  */
 
 import { allEnded, exitCodes, messageOf, onChange, rethrowAs, UserError } from '@krillmanager/core';
+import type { StepContext } from '../steps/handler.ts';
 import { describe, handlerOf } from '../steps/handlers.ts';
-import type { Plan, Step, StepContext } from '../steps/step.ts';
+import type { Plan, Step } from '../steps/step.ts';
 
 interface NumberedStep {
   readonly step: Step;

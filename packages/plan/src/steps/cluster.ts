@@ -32,8 +32,8 @@ import {
   UserError,
   until,
 } from '@krillmanager/core';
+import type { Handlers } from './handler.ts';
 import { prepareVolume } from './prepare-volume.ts';
-import type { Handlers } from './step.ts';
 
 export type ClusterStep = Readonly<
   /** Founds a new cluster. */

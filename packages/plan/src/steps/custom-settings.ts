@@ -24,8 +24,8 @@ import {
   type VolumeFiles,
 } from '@krillmanager/core';
 import type { Desired } from '../state/desired.ts';
+import type { Handlers, StepContext } from './handler.ts';
 import { krillOnly } from './krill.ts';
-import type { Handlers, StepContext } from './step.ts';
 
 export type CustomSettingsStep = Readonly<
   | { kind: 'serving.try'; service: 'nginx' | 'rsyncd' }

@@ -29,9 +29,9 @@ import {
   type VolumeFiles,
 } from '@krillmanager/core';
 import { acceptUpdate, awaitPublished, awaitServed } from '../observe/await-clients.ts';
+import type { Handlers, StepContext } from './handler.ts';
 import { inheritSecrets, rollBackSecrets, saveSecretsForRollback } from './inherit-secrets.ts';
 import { krillOnly, listFormerData, moveDataAside } from './krill.ts';
-import type { Handlers, StepContext } from './step.ts';
 
 export type DataStep = Readonly<
   | { kind: 'backup.make'; directory: string }

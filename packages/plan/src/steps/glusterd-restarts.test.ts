@@ -2,8 +2,9 @@ import { describe as about, expect, test } from '@jest/globals';
 import { onChange } from '@krillmanager/core';
 import { h2 } from '@krillmanager/core/testing/three-nodes';
 import { desired, formed } from '../testing/observations.ts';
+import type { StepPorts } from './handler.ts';
 import { handlerOf } from './handlers.ts';
-import type { Step, StepPorts } from './step.ts';
+import type { Step } from './step.ts';
 
 const silence = 'gluster has exited without an answer (exit 1)';
 

@@ -4,13 +4,14 @@ import type { Ip } from '@krillmanager/core';
 import { clusterHandlers } from './cluster.ts';
 import { customSettingsHandlers } from './custom-settings.ts';
 import { dataHandlers } from './data.ts';
+import type { Handler, Handlers, Question } from './handler.ts';
 import { joinHandlers } from './join.ts';
 import { krillHandlers } from './krill.ts';
 import { leaveHandlers } from './leave.ts';
 import { nodeHandlers } from './node.ts';
 import { releaseHandlers } from './release.ts';
 import { servingHandlers } from './serving.ts';
-import type { Handler, Handlers, Question, Step } from './step.ts';
+import type { Step } from './step.ts';
 import { storageTlsHandlers } from './storage-tls.ts';
 import { volumeHandlers } from './volume.ts';
 

@@ -34,8 +34,8 @@ import {
   UserError,
   until,
 } from '@krillmanager/core';
+import type { Handlers, StepContext } from './handler.ts';
 import { sendEnrolment } from './send-enrolment.ts';
-import type { Handlers, StepContext } from './step.ts';
 
 export type JoinStep = Readonly<
   | { kind: 'join.open'; managers: readonly Ip[]; nodes: readonly Ip[] }

@@ -35,8 +35,8 @@ import {
 import { isKrillCertified, readKrillState } from '../observe/read-volume-contents.ts';
 import type { Desired } from '../state/desired.ts';
 import { type CertificatePorts, ensureTlsCa, writeKrillSettings } from './cluster.ts';
+import type { Handlers, StepContext } from './handler.ts';
 import { KrillDoesNotStart, watchKrill } from './krill-watch.ts';
-import type { Handlers, StepContext } from './step.ts';
 
 export type KrillStep = Readonly<
   | { kind: 'krill.prepare'; cluster: ClusterRecord }

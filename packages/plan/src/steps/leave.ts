@@ -19,9 +19,9 @@ import {
   until,
 } from '@krillmanager/core';
 import { fetchEnrolmentFacts } from '../observe/enrolment-facts.ts';
+import type { Ask, Handlers } from './handler.ts';
 import { recordedNodeId } from './join.ts';
 import { describeBackups, removeKeyCopies } from './remove-key-copies.ts';
-import type { Ask, Handlers } from './step.ts';
 
 export type LeaveStep = Readonly<
   /** Forgets a lost node, so that a new server with the same address can join. */

@@ -18,8 +18,8 @@ import {
   until,
 } from '@krillmanager/core';
 import { fetchEnrolmentFacts } from '../observe/enrolment-facts.ts';
+import type { Handlers } from './handler.ts';
 import { nodesToAdmit, sendEnrolment } from './send-enrolment.ts';
-import type { Handlers } from './step.ts';
 
 export type NodeStep = Readonly<
   | { kind: 'agent.enable'; node: Ip }

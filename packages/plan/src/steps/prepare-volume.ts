@@ -6,7 +6,7 @@
  *   Repeating a failed mkdir while a brick is away can do that, too.
  */
 import { onVolume, openDirectory, waitAWhile } from '@krillmanager/core';
-import type { StepContext } from './step.ts';
+import type { StepContext } from './handler.ts';
 
 /** All agents write below these, so the master creates them first. */
 const sharedDirectories = [onVolume.nodes, onVolume.requests, onVolume.status];

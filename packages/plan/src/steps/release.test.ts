@@ -2,8 +2,8 @@ import { describe as about, expect, test } from '@jest/globals';
 import { type NodeStatus, onVolume, type ReleaseChange } from '@krillmanager/core';
 import { h2, statusOf } from '@krillmanager/core/testing/three-nodes';
 import { desired } from '../testing/observations.ts';
+import type { StepPorts } from './handler.ts';
 import { handlerOf } from './handlers.ts';
-import type { StepPorts } from './step.ts';
 
 const order = { id: 'o1', from: '1', to: '2', sha256: 'abc' };
 const change = (state: ReleaseChange['state'], problem = 'x'): Partial<NodeStatus> => ({

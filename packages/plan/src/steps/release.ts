@@ -20,7 +20,7 @@ import {
 } from '@krillmanager/core';
 import { checkDrainSafety } from '../drain/check-drain-safety.ts';
 import { observeDrainSafety } from '../drain/observe-drain-safety.ts';
-import type { Handlers, StepContext } from './step.ts';
+import type { Handlers, StepContext } from './handler.ts';
 
 export type ReleaseStep = Readonly<
   /** `file` is the archive's local path, and `name` its file name in `onVolume.releases`. */

@@ -1,7 +1,7 @@
 /** A removed server may stay switched on, or go back to its provider. So it should keep none of Krill's keys. */
 
 import { count, type Ip, messageOf, paths } from '@krillmanager/core';
-import type { StepContext } from './step.ts';
+import type { StepContext } from './handler.ts';
 
 const directoryOf = (file: string): string => file.slice(0, file.lastIndexOf('/'));
 

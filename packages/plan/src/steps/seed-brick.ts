@@ -32,7 +32,7 @@ import {
 } from '@krillmanager/core';
 import { fetchEnrolmentFacts } from '../observe/enrolment-facts.ts';
 import { isArbiter } from '../state/layout.ts';
-import type { StepContext } from './step.ts';
+import type { StepContext } from './handler.ts';
 
 /**
  * Tries to seed the brick. A failure is only a warning, because the heal then does all the work.

@@ -1,6 +1,6 @@
 import { type Enrolment, enrolmentText, type Ip, type NodeFacts, nodeOf } from '@krillmanager/core';
 import { fetchEnrolmentFacts } from '../observe/enrolment-facts.ts';
-import type { StepContext } from './step.ts';
+import type { StepContext } from './handler.ts';
 
 /** The servers that a new one must reach. GlusterFS needs a connection to leaving peers, too. */
 export async function nodesToAdmit({ ports, desired }: StepContext): Promise<readonly Ip[]> {

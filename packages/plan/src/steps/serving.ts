@@ -16,7 +16,7 @@ import {
   timeoutsMs,
   until,
 } from '@krillmanager/core';
-import type { Handlers, StepContext } from './step.ts';
+import type { Handlers, StepContext } from './handler.ts';
 
 /** Every kind assigns. `roll` and `await` then wait until the node has applied it. */
 export type ServingStep = Readonly<

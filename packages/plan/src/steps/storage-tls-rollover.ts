@@ -15,7 +15,7 @@ import {
   timeoutsMs,
   until,
 } from '@krillmanager/core';
-import type { StepContext } from './step.ts';
+import type { StepContext } from './handler.ts';
 import { distributeTrust, readCurrentTrust } from './storage-tls-trust.ts';
 
 /** Each phase waits until all nodes have its list. A node uses the first key of its own entry. */

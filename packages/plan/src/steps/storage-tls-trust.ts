@@ -20,8 +20,8 @@ import {
   trustSchema,
   until,
 } from '@krillmanager/core';
+import type { StepContext } from './handler.ts';
 import { sendEnrolment } from './send-enrolment.ts';
-import type { StepContext } from './step.ts';
 
 export async function readCurrentTrust({ ports }: StepContext): Promise<StorageTrust | null> {
   const trustOnVolume = (await isVolumeAvailable(ports))

@@ -17,7 +17,7 @@ import {
   until,
   volumeName,
 } from '@krillmanager/core';
-import type { Handlers, StepContext } from './step.ts';
+import type { Handlers, StepContext } from './handler.ts';
 import { rollOverKeys } from './storage-tls-rollover.ts';
 import { awaitTlsState, distributeTrust, turnTlsOff } from './storage-tls-trust.ts';
 

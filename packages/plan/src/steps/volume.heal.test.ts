@@ -2,8 +2,8 @@ import { describe as about, expect, test } from '@jest/globals';
 import { formatBrick, type NodeStatus, onChange } from '@krillmanager/core';
 import { h1, h2, nodes } from '@krillmanager/core/testing/three-nodes';
 import { desired } from '../testing/observations.ts';
+import type { StepPorts } from './handler.ts';
 import { handlerOf } from './handlers.ts';
-import type { StepPorts } from './step.ts';
 
 const all = desired.volume.bricks.map(formatBrick);
 

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import type { Brick } from '@krillmanager/core';
 import { desired } from '../testing/observations.ts';
+import type { StepPorts } from './handler.ts';
 import { handlerOf } from './handlers.ts';
-import type { StepPorts } from './step.ts';
 
 const brick = { host: 'km-10-55-0-2', path: '/brick' };
 const step = { kind: 'volume.resetBrick', volume: 'v', brick } as const;

@@ -33,8 +33,8 @@ import {
   type VolumeSpec,
 } from '@krillmanager/core';
 import { acceptFromOutsider } from '../observe/enrolment-facts.ts';
+import type { Handlers, StepContext } from './handler.ts';
 import { refuseStaleSeed, seedBrick } from './seed-brick.ts';
-import type { Handlers, StepContext } from './step.ts';
 
 export type VolumeStep = Readonly<
   /**
@@ -70,7 +70,7 @@ export type VolumeStep = Readonly<
     }
 >;
 
-export const volumeHandlers: Handlers<VolumeStep> = {
+export const volumeHandlers: Handlers<VolumeStep, 'swarm.init'> = {
   'brick.repair': {
     describe: ({ node, path }) =>
       `replace ${path} on ${node} from the other bricks, and keep the corrupt file`,

@@ -1,6 +1,5 @@
 import { isObject } from '../../base/canonical-json.ts';
-import type { KeyPath } from './schema-tree.ts';
-import type { SettingError } from './setting-errors.ts';
+import type { KeyPath, SettingError } from './schema-tree.ts';
 
 const reasons: readonly (readonly [keys: string, reason: string])[] = [
   [

@@ -10,8 +10,7 @@ import {
   type YAMLError,
 } from 'yaml';
 import { type UserError, usageError } from '../../base/user-error.ts';
-import type { KeyPath } from './schema-tree.ts';
-import type { SettingError } from './setting-errors.ts';
+import type { KeyPath, SettingError } from './schema-tree.ts';
 
 export interface NamedText {
   readonly name: string;

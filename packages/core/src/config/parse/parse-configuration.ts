@@ -12,8 +12,8 @@ import {
   syntaxFaults,
 } from './located-errors.ts';
 import { environmentSettings, overlay, readAllAs, type Setting } from './overrides.ts';
-import type { KeyPath } from './schema-tree.ts';
-import { crossFaults, faultsOf, type SettingError } from './setting-errors.ts';
+import type { KeyPath, SettingError } from './schema-tree.ts';
+import { crossFaults, faultsOf } from './setting-errors.ts';
 
 export interface ConfigurationSources {
   readonly file: NamedText | null;

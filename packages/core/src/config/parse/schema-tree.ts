@@ -79,3 +79,10 @@ function kind({ title, type, minimum, maximum }: SchemaNode): string {
 
 const choice = (words: readonly string[]): string =>
   words.length < 2 ? words.join('') : `${words.slice(0, -1).join(', ')} or ${words.at(-1)}`;
+
+export interface SettingError {
+  readonly path: KeyPath;
+  /** The key itself is wrong, not its value. */
+  readonly atKey: boolean;
+  readonly what: string;
+}

@@ -4,14 +4,8 @@ import { clusterUseOf, krillPort } from '../port-numbers.ts';
 import type { Configuration } from '../schema.ts';
 import { krillKeyFaults } from './krill-keys.ts';
 import { nearest } from './nearest.ts';
+import type { SettingError } from './schema-tree.ts';
 import { allKeys, expected, type KeyPath, keysBelow, keysWith, nodesAt } from './schema-tree.ts';
-
-export interface SettingError {
-  readonly path: KeyPath;
-  /** The key itself is wrong, not its value. */
-  readonly atKey: boolean;
-  readonly what: string;
-}
 
 type Issue = z.core.$ZodIssue;
 
