@@ -73,6 +73,7 @@ const withStatusLine =
   (run: Run<BusyContext>): Run<RoaContext> =>
   (context, ...words) => {
     const status = statusLine(context.stderr);
+    if (status === null) return run({ ...context, busy: () => undefined }, ...words);
     const busyContext: BusyContext = {
       ...context,
       busy: status.show,
@@ -81,11 +82,11 @@ const withStatusLine =
         context.log(line);
       },
       print: (result, text) => {
-        status.end();
+        status.show(null);
         context.print(result, text);
       },
       confirm: (act) => {
-        status.end();
+        status.show(null);
         return context.confirm(act);
       },
     };
