@@ -2,6 +2,7 @@ import { setServers } from 'node:dns/promises';
 import { readFileSync } from 'node:fs';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
 import {
   type ClusterSettings,
@@ -96,7 +97,8 @@ const obtain = (options: Partial<Parameters<typeof obtainCertificate>[1]> = {}) 
   const acme: AcmePorts = {
     files,
     certificates: opensslCertificates({ scratch: dir }),
-    clock: { now: () => Date.now() + laterMs, sleep: async () => undefined },
+    // Pebble decides within milliseconds, but asks its clients to wait a second.
+    clock: { now: () => Date.now() + laterMs, sleep: () => sleep(50) },
     acmeLock: () => ({ tryLock: async () => ({ held: true, release: async () => undefined }) }),
     scratch: dir,
   };

@@ -1,4 +1,3 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import type { ProxySettings, Secret } from '@krillmanager/core';
 import { allEnded } from '@krillmanager/core';
 import { serverRequest } from '../certificates/openssl-certificates.ts';
@@ -15,6 +14,7 @@ import { type DnsHook, withDnsRecord } from './dns-record.ts';
 import { type RenewalWindow, renewalWindow } from './renewal-info.ts';
 
 export interface AcmeOptions {
+  readonly sleep: (ms: number) => Promise<void>;
   readonly directory: string;
   /** PEM of the TLS CA of the directory's own certificate; null: a public one. */
   readonly authority: string | null;
@@ -141,7 +141,7 @@ export function acmeClient(options: AcmeOptions) {
       const now = Date.now();
       if (now > endMs) throw new Error(`${hostOf(url)} did not decide within 5 minutes`);
       const delayMs = (retryAfter(answer, now) ?? now + pollMs.usual) - now;
-      await pause(Math.min(Math.max(delayMs, pollMs.usual), pollMs.longest));
+      await options.sleep(Math.min(Math.max(delayMs, pollMs.usual), pollMs.longest));
     }
   };
 

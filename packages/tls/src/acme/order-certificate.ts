@@ -71,7 +71,7 @@ export async function fetchRenewalSuggestion(
 
 const clientOf = (
   { tls, account, settings: { proxy } }: AcmeContext,
-  { scratch }: AcmePorts,
+  { scratch, clock }: AcmePorts,
 ): AcmeClient =>
   acmeClient({
     directory: tls.directory,
@@ -79,6 +79,7 @@ const clientOf = (
     key: account.key,
     authority: account.authority ?? null,
     proxy,
+    sleep: (ms) => clock.sleep(ms),
     dnsHook:
       tls.dnsHook === undefined
         ? null
