@@ -192,7 +192,10 @@ function expectRulesToPass(tests: readonly object[]): void {
   const file = join(temporaryDirectory(), 'tests.json');
   const evaluation = { rule_files: [alertRules], evaluation_interval: '1m', tests };
   writeFileSync(file, JSON.stringify(evaluation));
-  execFileSync(join(prometheusPrograms, 'promtool'), ['test', 'rules', file], { stdio: 'pipe' });
+  // It evaluates one rule at a time, and would spend a third of its time on collecting garbage.
+  const env = { ...process.env, GOGC: '800', GOMAXPROCS: '1' };
+  const promtool = join(prometheusPrograms, 'promtool');
+  execFileSync(promtool, ['test', 'rules', file], { env, stdio: 'pipe' });
 }
 
 test('each fault raises its own alert, and two healthy nodes raise none', () => {

@@ -29,13 +29,19 @@ async function namespace() {
   return { pid: holder.pid, run, end: () => holder.stdin.end() };
 }
 
-/** The listener stays in the first namespace. */
-const connect = `import ctypes, os, socket, sys
+/** The listener stays in the first namespace. All sources wait for their answers at the same time. */
+const connect = `import ctypes, os, socket, sys, threading
 server = socket.create_server(('', 443))
 assert ctypes.CDLL(None).setns(os.open(sys.argv[1], os.O_RDONLY), 0) == 0
+passed = []
+def connect(source):
+  try: socket.create_connection(('10.0.0.1', 443), 0.3, (source, 50000)); passed.append(source)
+  except OSError: pass
+threads = [threading.Thread(target=connect, args=[source]) for source in sys.argv[2:]]
+for thread in threads: thread.start()
+for thread in threads: thread.join()
 for source in sys.argv[2:]:
-  try: socket.create_connection(('10.0.0.1', 443), 0.3, (source, 50000)); print(source)
-  except OSError: pass`;
+  if source in passed: print(source)`;
 
 const nft = (rules: string, policy = 'drop', more = '') => `nft -f - <<'END'
 table inet filter {
@@ -118,7 +124,7 @@ describeIfNetns('a real firewall', () => {
   async function verdictAndTruth(script: string) {
     const { state } = clientAccess(await load(script), 443, nodes);
     const sources = [`/proc/${outside.pid}/ns/net`, stranger, balancer];
-    return [state, await server.run(['python3', '-c', connect, ...sources])];
+    return [state, await server.run(['/usr/bin/python3', '-I', '-S', '-c', connect, ...sources])];
   }
 
   test.each([
