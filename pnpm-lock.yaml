@@ -228,9 +228,6 @@ importers:
       '@krillmanager/krill-data':
         specifier: workspace:*
         version: link:../krill-data
-      '@krillmanager/krill-locks':
-        specifier: workspace:*
-        version: link:../krill-locks
       '@krillmanager/krillsync':
         specifier: workspace:*
         version: link:../krillsync
