@@ -1,8 +1,8 @@
 import { type Piece, PieceReader } from '@krillmanager/rrdp/piece';
 import { type RelinkTask, relinkChangedFiles } from './apply-deltas.ts';
 import { type TreeWriter, treeWriter } from './tree-writer.ts';
-import { type WalkBatch, walkBatch } from './walk-batch.ts';
 import type { TaskResult } from './walk-batch.ts';
+import { type WalkBatch, walkBatch } from './walk-batch.ts';
 
 export interface NewTree {
   readonly root: string;
@@ -14,7 +14,6 @@ export type TreeTask =
   | { readonly kind: 'write'; readonly tree: NewTree; readonly piece: Piece }
   | ({ readonly kind: 'walk' } & WalkBatch)
   | ({ readonly kind: 'relink' } & RelinkTask);
-
 
 export class TaskRunner {
   readonly #reader = new PieceReader();

@@ -2,7 +2,6 @@ import { copyFileSync, linkSync, mkdirSync, readdirSync, statSync, utimesSync } 
 import { hasCode } from '../krillsync-error.ts';
 import { directoryTime } from './tree-writer.ts';
 
-
 export interface Walk {
   readonly root: string;
   /** A tree that gets the same directories, and links to the files. */

@@ -2,8 +2,7 @@ import { type Dirent, mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { yieldToEvents } from '@krillmanager/rrdp/yield-to-events';
 import type { WorkerPool } from './thread-pool.ts';
-import type { TaskResult } from './walk-batch.ts';
-import type { Walk } from './walk-batch.ts';
+import type { TaskResult, Walk } from './walk-batch.ts';
 
 /** Yields a tree's directories with their entries, from the top. */
 export async function* walkTree(
@@ -32,8 +31,6 @@ export const countFiles = (root: string, pool: WorkerPool): Promise<number> =>
 export const setDirectoryTimes = (root: string, pool: WorkerPool): Promise<number> =>
   walkInBatches(pool, { root, timesIn: root });
 
-
-
 /** Fewer directories are not divided among threads. Their subdirectories are listed first. */
 const enoughDirectories = 64;
 const batchesPerTree = 16;
@@ -56,6 +53,3 @@ async function walkInBatches(pool: WorkerPool, walk: Walk): Promise<number> {
   for (const batch of await Promise.all(batches)) files += batch.files;
   return files;
 }
-
-
-
