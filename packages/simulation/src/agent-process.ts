@@ -32,7 +32,7 @@ import {
 } from '@krillmanager/core';
 import type { LocalState } from '@krillmanager/host';
 import { localStore } from '@krillmanager/host';
-import type { SimulatedNode, Surroundings } from './simulated-node.ts';
+import type { SimulatedServer, Surroundings } from './simulated-server.ts';
 import { simulatedAdapters, withoutSockets } from './simulated-tasks.ts';
 
 const archive = '/images.tar';
@@ -49,10 +49,10 @@ export class AgentProcess {
   #failures = 0;
   #restsUntilMs = 0;
   #membership: MembershipWatch;
-  readonly #node: SimulatedNode;
+  readonly #node: SimulatedServer;
   readonly #surroundings: Surroundings;
 
-  constructor(node: SimulatedNode, surroundings: Surroundings) {
+  constructor(node: SimulatedServer, surroundings: Surroundings) {
     const { cluster, release, agentsAt } = surroundings;
     const { machine } = node;
     const agents = agentsAt(machine.ip);

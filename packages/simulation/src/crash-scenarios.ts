@@ -10,6 +10,7 @@ import { crashPoints } from '@krillmanager/testkit/counts';
 import { across, type Crossing, changes } from './crossing.ts';
 import { FakeWorld } from './fake-world.ts';
 import { initWith } from './run-command.ts';
+import { simulatedJobs } from './simulated-jobs.ts';
 import type { Conditions } from './simulated-machine.ts';
 
 export const release: Release = {
@@ -50,7 +51,7 @@ class Death extends Error {}
 
 /** New servers. The agents of the slaves run, as after "krillmanager --slave=1 init". */
 export function freshWorld({ nodes }: Pick<Crash, 'nodes'>): FakeWorld {
-  const world = new FakeWorld(addresses(nodes), release);
+  const world = new FakeWorld(addresses(nodes), release, simulatedJobs);
   for (const slave of world.nodes.slice(1)) slave.awaitMaster();
   return world;
 }

@@ -1,5 +1,5 @@
 import type { ServedContent } from '@krillmanager/agent/logic';
-import type { HeldUpdate } from '@krillmanager/core';
+import type { HeldUpdate, Role } from '@krillmanager/core';
 import {
   type ContainerState,
   onVolume,
@@ -7,7 +7,16 @@ import {
   sessionAndSerial,
 } from '@krillmanager/core';
 import type { LocalState, ServedFiles } from '@krillmanager/host';
-import type { SimulatedNode, Surroundings } from './simulated-node.ts';
+import type { FakeMachine } from '@krillmanager/testkit/fakes/fake-cluster';
+import type { FakeKrill } from './fake-krill.ts';
+import type { FakeMount } from './fake-mount.ts';
+
+interface Server {
+  readonly machine: FakeMachine;
+  readonly mount: FakeMount;
+  readonly role: Role;
+  readonly origin: string;
+}
 
 const nothing = { session: null, serial: null, certificateProblem: null } as const;
 
@@ -15,10 +24,10 @@ const nothing = { session: null, serial: null, certificateProblem: null } as con
 export class FakeServing {
   published: RepositoryVersion | null = null;
   held: HeldUpdate | null = null;
-  readonly #krill: Surroundings['krill'];
-  readonly #node: SimulatedNode;
+  readonly #krill: Pick<FakeKrill, 'removal'>;
+  readonly #node: Server;
 
-  constructor(node: SimulatedNode, krill: Surroundings['krill']) {
+  constructor(node: Server, krill: Pick<FakeKrill, 'removal'>) {
     this.#node = node;
     this.#krill = krill;
   }

@@ -11,16 +11,16 @@ import {
   type Units,
 } from '@krillmanager/core';
 import type { LockHolder } from '@krillmanager/host';
+import type { Jobs } from '@krillmanager/tasks';
 import { FakeCluster } from '@krillmanager/testkit/fakes/fake-cluster';
 import { fakeCertificates } from './fake-certificates.ts';
 import type { FakeRelease } from './fake-installation.ts';
 import { FakeKrill } from './fake-krill.ts';
 import { VolumeTrees } from './fake-mount.ts';
 import { simulatedAgents } from './simulated-agents.ts';
-import { simulatedJobs } from './simulated-jobs.ts';
 import { SimulatedNode } from './simulated-node.ts';
 
-/** An idle agent looks again after 10 s. */
+/** An idle agent observes again after 10 s. */
 const longestRestMs = 10_000;
 
 /**
@@ -40,7 +40,11 @@ export class FakeWorld {
   interposed: (ports: NodePorts) => NodePorts = (ports) => ports;
   #tokens = 0;
 
-  constructor(ips: readonly Ip[], release: FakeRelease) {
+  constructor(
+    ips: readonly Ip[],
+    release: FakeRelease,
+    jobsAt: (world: FakeWorld, ip: Ip) => Jobs,
+  ) {
     this.releases.set(release.release, release);
     this.cluster = new FakeCluster(ips);
     this.#certificates = fakeCertificates(this.cluster.clock);
@@ -54,7 +58,7 @@ export class FakeWorld {
         agents,
         peers: this.#agentsAt(ip),
         volumeLock,
-        jobs: simulatedJobs(this, ip),
+        jobs: jobsAt(this, ip),
       };
     };
     const around = {
@@ -75,7 +79,7 @@ export class FakeWorld {
     return node;
   }
 
-  /** Lets time pass. Then every agent looks and acts once, and Krill continues. */
+  /** Lets time pass. Then every agent observes and acts once, and Krill continues. */
   async pass(ms: number): Promise<void> {
     await this.cluster.clock.sleep(ms);
     for (const node of this.nodes) await node.agent.act(this.interposed);

@@ -3,7 +3,7 @@ import { capabilitiesOf, dataPatches, systemAccounts, unsentBytes } from '@krill
 import type { Machine } from '@krillmanager/machine/machine';
 import { keyStore } from '@krillmanager/storage/keys/key-store';
 import { isFakePair } from './fake-certificates.ts';
-import type { SimulatedNode } from './simulated-node.ts';
+import type { SimulatedServer } from './simulated-server.ts';
 
 export const refuse = (): never => {
   throw new Error('the simulated cluster does not have this: test it in the lab');
@@ -40,7 +40,7 @@ type Groups =
   | 'survivors';
 
 /** The groups of adapters that the agent and the commands of a simulated server share. */
-export const simulatedAdapters = (node: SimulatedNode): Pick<Machine, Groups> => ({
+export const simulatedAdapters = (node: SimulatedServer): Pick<Machine, Groups> => ({
   keys: withoutKeys(node),
   survivors: {
     find: async () => ({ running: new Map(), absent: new Map() }),
