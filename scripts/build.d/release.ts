@@ -57,7 +57,7 @@ export function releaseInputs(parts: Parts): string {
     ...filesIn('templates'),
     ...filesIn('docs'),
     ...single,
-    'scripts/release/install',
+    ...filesIn('scripts/release'),
     libatomic,
   ];
   const contents = files.map((file) => `${file} ${statSync(file).mode} ${fileSha256(file)}`);
@@ -115,7 +115,7 @@ function layOut(parts: Parts, top: string): void {
   cpSync(descriptionOf(parts.images), join(top, 'images.json'));
   cpSync('templates', join(top, 'templates'), { recursive: true });
   cpSync('templates/units', join(top, 'units'), { recursive: true });
-  cpSync('scripts/release/install', join(top, 'install'));
+  cpSync('scripts/release', top, { recursive: true });
   cpSync(manual, join(top, basename(manual)));
   // The messages of the program name pages, so each server has them.
   for (const page of pages) cpSync(page, join(top, page), { recursive: true });

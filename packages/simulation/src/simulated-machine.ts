@@ -216,6 +216,8 @@ const installed = (release: Release) => ({
   krillPatches: dataPatches,
   krillBuild: release.krillVersion,
   packages: {},
+  replacedPins: {},
+  refreshed: '2999-01-01',
   directory: join(paths.releases, release.release),
   templates,
   imageArchive: async () => '/images.tar',

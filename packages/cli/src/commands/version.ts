@@ -6,15 +6,15 @@ import { ownRelease } from '../run/own-release.ts';
 export async function versionCommand({ machine, print }: Context): Promise<number> {
   const own = await ownRelease(machine);
   const { version, release, krillVersion, krillPatches, krillBuild, packages, refreshed } = own;
-  const { replacedPins = {} } = own;
+  const { replacedPins } = own;
   const { node, openssl } = process.versions;
   const lines = [
     `v${version} [Krill: v${krillVersion}]`,
     krillPatches.length > 0
       ? `Krill has these patches: ${krillPatches.join(', ')}`
-      : `Krill has none of our patches (build ${krillBuild ?? krillVersion}): see ${whichKrillPage}`,
+      : `Krill has none of our patches (build ${krillBuild}): see ${whichKrillPage}`,
     `Node.js ${node}, with OpenSSL ${openssl}`,
-    `In the images${refreshed ? `, as of ${refreshed.slice(0, 10)}` : ''}:`,
+    `In the images, as of ${refreshed.slice(0, 10)}:`,
     ...Object.keys({ ...packages, ...replacedPins }).map((name) =>
       packageLine(name, packages[name], replacedPins[name]),
     ),

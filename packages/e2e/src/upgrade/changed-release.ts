@@ -20,7 +20,7 @@ tar -xzf "$1" -C "$2"
 cd "$2"/krillmanager-*
 eval "$4"
 hash=$(sha256sum krillmanager | cut -c 1-12)
-echo "{\\"version\\":\\"$3\\",\\"release\\":\\"$3-$hash\\"}" >release.json
+sed -Ei 's/("version":")[^"]*/\\1'"$3"'/; s/("release":")[^"]*/\\1'"$3-$hash"/ release.json
 tar -cf - -C .. "\${PWD##*/}" | gzip --fast >"$5"
 echo "$3-$hash"`;
 
