@@ -3,7 +3,7 @@ import { branchPoint, changesSince, commitCount, findCommit } from './git.ts';
 import { isForRelease, type Options, Refusal, wrongUsage } from './options.ts';
 import { type Proofs, whyAgain } from './proofs.ts';
 import { whySelected } from './selects.ts';
-import { isInReadme, needsAll, releasesOf, type Suite } from './suites.ts';
+import { isInReadme, needsAll, type Suite } from './suites.ts';
 import { turnsOf } from './turns.ts';
 
 export interface Chosen extends Suite {
@@ -118,8 +118,7 @@ function fitToMachine(plan: Plan, { scope, named }: Options, machine: Machine): 
     const reason = suite.needs.includes('hosts') ? machine.whyNoHosts : null;
     if (reason !== null) return `hosts (${reason})`;
     if (suite.needs.includes('root') && !machine.isRoot) return 'root';
-    const releases = releasesOf(suite, scope === 'full');
-    return releases.every(findCommit) ? null : 'the whole history (git fetch --unshallow)';
+    return suite.releases.every(findCommit) ? null : 'the whole history (git fetch --unshallow)';
   };
   const byLack = Map.groupBy(plan.suites, lacks);
   const skipped = [...byLack]

@@ -87,10 +87,7 @@ async function runPlan(options: Options, { checks, suites, skipped }: Plan): Pro
   const commit = cleanCommit();
   setEnvironment(options, suites);
   if (!installTools(suites)) return { ...nothing, failures: ['bootstrap failed'] };
-  const [built, ...checked] = await Promise.all([
-    buildFor(suites, options.scope === 'full'),
-    ...checks.map(runCheck),
-  ]);
+  const [built, ...checked] = await Promise.all([buildFor(suites), ...checks.map(runCheck)]);
   if (built.failures.length > 0) {
     print('no suite runs, because a build has failed');
     return addUp([...checked, built]);

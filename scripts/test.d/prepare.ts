@@ -1,7 +1,7 @@
 // Installs and builds what the chosen suites need. That takes minutes, and no test waits so long.
 import { spawnSync } from 'node:child_process';
 import { runStep } from './checks.ts';
-import { anyNeeds, isInReadme, needsAll, releasesOf, type Suite } from './suites.ts';
+import { anyNeeds, isInReadme, needsAll, type Suite } from './suites.ts';
 import { addUp, type Tally } from './tally.ts';
 
 /** @returns whether it has worked */
@@ -20,7 +20,7 @@ export function installTools(suites: readonly Suite[]): boolean {
   return spawnSync('scripts/bootstrap', wanted, { stdio: 'inherit' }).status === 0;
 }
 
-export async function buildFor(suites: readonly Suite[], isFull: boolean): Promise<Tally> {
+export async function buildFor(suites: readonly Suite[]): Promise<Tally> {
   const builds: (readonly [what: string, program: string, ...words: string[]])[] = [];
   for (const tool of ['pebble', 'syft'] as const)
     if (anyNeeds(suites, tool)) builds.push([tool, 'scripts/go-tool', tool]);
@@ -47,7 +47,7 @@ export async function buildFor(suites: readonly Suite[], isFull: boolean): Promi
   }
   if (anyNeeds(suites, 'routinator'))
     builds.push(['Routinator', 'scripts/cargo-tool', 'routinator']);
-  for (const commit of new Set(suites.flatMap((suite) => releasesOf(suite, isFull)))) {
+  for (const commit of new Set(suites.flatMap(({ releases }) => releases))) {
     builds.push([`release ${commit}`, 'scripts/earlier-release', '--trial', commit]);
   }
   const tallies: Tally[] = [];

@@ -20,7 +20,6 @@ const row = z.strictObject({
     ]),
   ),
   releases: z.array(z.string()).default([]),
-  releasesIfFull: z.array(z.string()).default([]),
   minutes: z.number().nonnegative(),
   replacesCluster: z.boolean().default(false),
   proves: z.string(),
@@ -75,11 +74,6 @@ export const needsAll = ({ file }: Suite): boolean => file?.includes('.full.') =
 
 export const anyNeeds = (suites: readonly Suite[], need: Need): boolean =>
   suites.some(({ needs }) => needs.includes(need));
-
-export const releasesOf = (suite: Suite, isFull: boolean): readonly string[] => [
-  ...suite.releases,
-  ...(isFull ? suite.releasesIfFull : []),
-];
 
 export const unitFiles = (): readonly string[] =>
   globSync(['packages/*/src/**/*.test.ts', 'scripts/**/*.test.ts']).filter(

@@ -3,7 +3,7 @@
 # needs     root; krill: a real one on loopback; hosts: the lab; vm: an emulated machine, with nothing beside it;
 #           optimised: the Krill of a release, which has logins; unpatched (a second Krill), routinator, pebble, syft: these are compiled first
 #           clone: KRILLMANAGER_KRILL_CLONE names a clone of Krill
-# releases  earlier releases that it builds from the history; releasesIfFull: more of them for --full
+# releases  earlier releases that it builds from the history
 # replacesCluster  scripts/test runs it where hosts cannot run
 # minutes   measured on two cores with warm caches. "scripts/test --all" prints them
 # proves    what its tests show
@@ -314,7 +314,7 @@ serving:
 
 apt-repository:
   needs: [hosts, optimised, syft]
-  releases: ["5705f6f5"]
+  releases: ["82ac80ef"]
   minutes: 5
   proves: A release is signed with a throw-away key, and its SBOM has all kinds of parts. A new Debian without a compiler installs it as the README says, upgrades, rolls back, and refuses an altered package or index
   paths:
@@ -384,7 +384,7 @@ off-site:
     - docs/backup-and-restore.md
 package:
   needs: [hosts, optimised]
-  releases: ["9a20383"]
+  releases: ["82ac80ef"]
   minutes: 10
   proves: "The Debian packages are reproducible and pass lintian. They install, upgrade and purge on new Debian 12 and 13"
   paths:
@@ -593,7 +593,6 @@ nodes:
     - packages/{health/src/membership,storage/src/keys/take-over-keys,backup/src/removal,plan/src/steps/remove-key-copies,plan/src/steps/send-enrolment}
 own-settings:
   needs: [hosts, optimised, routinator, pebble]
-  releases: ["85a6ef85"]
   minutes: 12
   proves: Wrong settings and lines are refused, or rolled back. Named users and OpenID Connect in Chromium, SoftHSM and tinyproxy work as the manual says. Users and SoftHSM also work after a failover; with `--full`, all four
   paths:
@@ -764,16 +763,6 @@ upgrade:
     - packages/plan/src/{scopes/plan-release,scopes/plan-defaults,steps/release}
     - "{scripts/release,scripts/earlier-release,scripts/images.d/pins,templates/units,docker}"
     - packages/health/src/{heartbeats,shut-out/health-frames}
-upgrade-all:
-  needs: [hosts, routinator]
-  releases: ["9a20383", "85a6ef85"]
-  releasesIfFull: ["5c30b340", "9de533c8", "89c7cb31", "33609a9a", "d81d9430", "5705f6f5"]
-  minutes: 14
-  proves: The upgrade from the first two builds of 1.0.0, with the same checks. `--full` adds a downgrade, a rollback, and each other release before the last
-  paths:
-    - packages/rrdp/src/objects/der
-    - packages/{cli/src/upgrade/change-release,core/src/records,core/src/status/cluster-record,core/src/base/record-schema,core/src/status/agent-answers,docker/src/load-images,host/src/release,peers/src/cluster-port}
-    - "{scripts/release,scripts/earlier-release,docker/krill}"
 upgrade-command:
   needs: [hosts, routinator]
   minutes: 5

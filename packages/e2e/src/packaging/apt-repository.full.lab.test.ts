@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { blocksOf } from '../harness/manual.ts';
-import { earlierRelease } from '../upgrade/earlier-releases.ts';
+import { previousRelease } from '../upgrade/previous-release.ts';
 import { inNewDebian, root, runScript } from './run-script.ts';
 
 jest.setTimeout(15 * minuteMs);
@@ -35,7 +35,7 @@ beforeAll(async () => {
   for (const name of [key, 'stranger@example.net'])
     sh(`gpg --batch --passphrase '' --quick-generate-key ${name} ed25519 sign never`);
   // apt needs a lower version. Nothing runs its Krill, so it need not be optimised.
-  sh(`tar -xzf ${await earlierRelease('5705f6f5')}
+  sh(`tar -xzf ${await previousRelease()}
     sed -i 's/"trial": true/"trial": false/' krillmanager-*/images.json
     tar -cf - krillmanager-* | gzip -1 >former.tar.gz`);
   const former = (await runScript('scripts/package', `${dir}/former.tar.gz`)).replaceAll('\n', ' ');

@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
 import { isFull } from '@krillmanager/testkit/counts';
 import { Lab } from '@krillmanager/testkit/lab';
-import { earlierRelease } from '../upgrade/earlier-releases.ts';
+import { previousRelease } from '../upgrade/previous-release.ts';
 import { inNewDebian, root, runScript } from './run-script.ts';
 
 const lab = new Lab({ dir: '/var/tmp/krillmanager-lab-package', net: '10.68.0', net6: 'fd68::' });
@@ -54,7 +54,7 @@ test('two builds of a package are the same', async () => {
 });
 
 test('apt installs and purges on a new bookworm', async () => {
-  await inNewDebian('bookworm', await withFirstRelease(), everyChange);
+  await inNewDebian('bookworm', await withPreviousRelease(), everyChange);
 });
 
 test('apt installs and purges on a new trixie, and lintian finds no errors', async () => {
@@ -62,7 +62,7 @@ test('apt installs and purges on a new trixie, and lintian finds no errors', asy
   const script = `${everyChange}
     apt install lintian
     lintian --fail-on error /root/*.deb`;
-  await inNewDebian('trixie', isFull ? await withFirstRelease() : packages, script);
+  await inNewDebian('trixie', isFull ? await withPreviousRelease() : packages, script);
 });
 
 test('krillsync comes with its manual and its daemon, and goes', async () => {
@@ -84,9 +84,9 @@ test('krillsync comes with its manual and its daemon, and goes', async () => {
   expect(await h1("find /usr/bin /etc -name 'krillsync*'")).toBe('');
 });
 
-test('an agent of the first build of 1.0.0 goes on with the package', async () => {
-  await lab.push('h1', await earlierRelease('9a20383'), '/root/first.tar.gz');
-  await h1('tar -xzf /root/first.tar.gz -C /root; /root/krillmanager-*/install');
+test('an agent of the previous release goes on with the package', async () => {
+  await lab.push('h1', await previousRelease(), '/root/previous.tar.gz');
+  await h1('tar -xzf /root/previous.tar.gz -C /root; /root/krillmanager-*/install');
   await h1('rm -r /root/krillmanager-*; systemctl enable --now krillmanager-agent');
   await h1('dpkg -i /root/krillmanager.deb');
   await h1(`agent=$(systemctl show --property=MainPID --value krillmanager-agent)
@@ -103,6 +103,19 @@ test('krillmanager follows an installation from the archive, and the other way r
   expect(await h1('systemctl show -p MainPID krillmanager-agent')).toBe(agent);
   expect(await h1('/root/krillmanager-*/install')).toContain('is installed already');
   expect(await h1('systemctl is-active docker glusterd')).toBe('active\nactive\n');
+});
+
+test('a member of a cluster that is too old refuses the package before it is unpacked', async () => {
+  await h1(`mkdir -p ${settings.replace(/[^/]*$/, '')}
+    echo '{"release":"1.5.0-0123456789ab"}' >${settings}`);
+  const { code, stdout, stderr } = await lab.tryExec('h1', [
+    'dpkg',
+    '-i',
+    '/root/krillmanager.deb',
+  ]);
+  await h1(`rm ${settings}`);
+  expect([code, `${stdout}${stderr}`]).toEqual([1, expect.stringContaining('upgrade to 1.6.0')]);
+  expect(await h1('dpkg --status krillmanager')).toContain('install ok installed');
 });
 
 test('a member keeps the package', async () => {
@@ -145,9 +158,9 @@ test('an answer holds for one purge only', async () => {
 
 const h1 = (script: string): Promise<string> => lab.sh('h1', script);
 
-const withFirstRelease = async (): Promise<readonly string[]> => [
+const withPreviousRelease = async (): Promise<readonly string[]> => [
   ...packages,
-  await earlierRelease('9a20383'),
+  await previousRelease(),
 ];
 
 const name = (file: string): string => file.replace(/^dist\/([a-z]+)_.*$/, '$1');

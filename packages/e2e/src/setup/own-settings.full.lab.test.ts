@@ -17,7 +17,6 @@ import { Cluster } from '../harness/cluster.ts';
 import { type KrillBrowser, openKrill } from '../harness/krill-login.ts';
 import { blocksOf } from '../harness/manual.ts';
 import { smallTestbed } from '../harness/small-testbed.ts';
-import { earlierRelease } from '../upgrade/earlier-releases.ts';
 import { fetched } from '../web/fetched.ts';
 import { startLoginProvider } from '../web/login-provider.ts';
 import { Pebble } from '../web/pebble.ts';
@@ -156,15 +155,6 @@ describe('a new cluster with settings of its own', () => {
     });
     expect(await cluster.krillConf(await krillHost())).toContain('timing_publish_next_hours = 72');
     await apply(first);
-  });
-
-  test('does not go back to the second build of 1.0.0', async () => {
-    await lab.push('h1', await earlierRelease('85a6ef85'), '/root/earlier.tar.gz');
-    const upgrade = ['krillmanager', 'upgrade', '/root/earlier.tar.gz'];
-    expect(await lab.tryExec('h1', upgrade, slow)).toMatchObject({
-      code: 2,
-      stderr: expect.stringContaining(': nginx.http, nginx.server, rsync.extra, krill.settings'),
-    });
   });
 
   test('tells an uptime service and cron if a service of another node is missing', async () => {

@@ -13,7 +13,7 @@ import { sessionAt } from '../clients/added-roas.ts';
 import { fetchNotification } from '../clients/client.ts';
 import { expectUndisturbed } from '../clients/undisturbed.ts';
 import { Cluster, ownRelease } from '../harness/cluster.ts';
-import { earlierRelease, lastRelease, releaseIn } from './earlier-releases.ts';
+import { previousRelease, releaseIn } from './previous-release.ts';
 
 const place = { dir: '/var/tmp/krillmanager-lab-upgrade-repo', net: '10.42.0', net6: 'fd42::' };
 const cluster = new Cluster(place);
@@ -93,7 +93,7 @@ async function expectServed(nodes = hosts): Promise<void> {
 }
 
 test('a repository of the last release is upgraded while publishers write, and loses nothing', async () => {
-  cluster.release = await earlierRelease(lastRelease);
+  cluster.release = await previousRelease();
   await cluster.prepare(hosts, configuration);
   await cluster.init();
   await cluster.awaitWhole();

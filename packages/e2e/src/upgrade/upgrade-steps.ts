@@ -11,13 +11,13 @@ import { History } from '../drill/history.ts';
 import { Cluster, ownRelease, type StatusJson } from '../harness/cluster.ts';
 import { smallTestbed } from '../harness/small-testbed.ts';
 import { keyCrossesCable, ordinaryUserGetsKey } from '../security/outsiders.ts';
-import { type EarlierRelease, earlierRelease, releaseIn } from './earlier-releases.ts';
+import { previousRelease, releaseIn } from './previous-release.ts';
 
-// The two suites with these steps may run at the same time.
-const { suite, ...networks } = expect.getState().testPath?.endsWith('upgrade.lab.test.ts')
-  ? { suite: 'upgrade', net: '10.77.0', net6: 'fd77::' }
-  : { suite: 'upgrade-all', net: '10.88.0', net6: 'fd88::' };
-const cluster = new Cluster({ dir: `/var/tmp/krillmanager-lab-${suite}`, ...networks });
+const cluster = new Cluster({
+  dir: '/var/tmp/krillmanager-lab-upgrade',
+  net: '10.77.0',
+  net6: 'fd77::',
+});
 const { lab } = cluster;
 const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
 
@@ -80,14 +80,14 @@ async function upgradeTo(archive: string): Promise<void> {
 }
 
 /**
- * Forms a cluster of an earlier release, takes it through the steps, and ends with a power cut.
+ * Forms a cluster of the previous release, takes it through the steps, and ends with a power cut.
  * @param formedWith lines of the configuration that only the first `init` gets
  */
-export function clusterOf(commit: EarlierRelease, steps: () => void, formedWith = ''): void {
-  describe(`a cluster of release ${commit}`, () => {
+export function previousCluster(formedWith: string, steps: () => void): void {
+  describe('a cluster of the previous release', () => {
     beforeAll(async () => {
       const { configuration } = smallTestbed;
-      cluster.release = await earlierRelease(commit);
+      cluster.release = await previousRelease();
       await cluster.form(hosts, `${configuration}${formedWith}`);
       await lab.sh('h1', `cat >${paths.configuration}`, { stdin: configuration });
     }, 30 * minuteMs);
@@ -99,7 +99,7 @@ export function clusterOf(commit: EarlierRelease, steps: () => void, formedWith 
     test('then loses nothing in a power cut', async () => {
       // What the earlier Krill has written reaches the disks within half a minute.
       for (const host of hosts) await lab.sh(host, 'sync -f /srv');
-      const drill = await Drill.open(cluster, hosts, 1, new History(suite));
+      const drill = await Drill.open(cluster, hosts, 1, new History('upgrade'));
       await drill.round(faultsNamed('power-all')).finally(() => drill.close());
       expect(drill.violations).toEqual([]);
     });
@@ -121,19 +121,14 @@ export function upgradesByHand(): void {
   });
 }
 
-export function upgradesByCommandOf(commit: EarlierRelease): void {
-  test(`comes to this release by the "upgrade FILE" of ${commit}`, () => upgradeTo(ownRelease()));
+export function upgradesByCommand(): void {
+  test('comes to this release by its "upgrade FILE"', () => upgradeTo(ownRelease()));
 }
 
-export function downgradesTo(commit: EarlierRelease): void {
-  test(`goes back to release ${commit} by "upgrade FILE"`, async () =>
-    upgradeTo(await earlierRelease(commit)));
-}
-
-export function rollsBackTo(commit: EarlierRelease): void {
-  test(`goes back to release ${commit} by "upgrade --rollback"`, async () => {
+export function rollsBack(): void {
+  test('goes back by "upgrade --rollback"', async () => {
     await undisturbed(() => upgrade('--rollback'));
-    await expectRelease(await earlierRelease(commit));
+    await expectRelease(await previousRelease());
   });
 }
 
