@@ -86,7 +86,7 @@ async function krillDryRun(argv: readonly string[]): Promise<number> {
   return (await import('@krillmanager/supervisor/trial/dry-run-krill')).dryRunCommand(argv);
 }
 
-/** `upgrade` starts this process of the new release. Earlier releases rely on its output. */
+/** `upgrade` starts this process of the new release. The previous release relies on its output. */
 async function tryKrillOnCopy(): Promise<number> {
   outliveTerminal();
   const { tryNewKrill } = await import('./upgrade/try-new-krill.ts');
@@ -121,14 +121,6 @@ async function job([name = '']: readonly string[]): Promise<number> {
   return 0;
 }
 
-const formerPrograms = (['upload-logs', 'review-hold', 'regular-audit', 'probe-self'] as const).map(
-  (name) => {
-    const run = async (argv: readonly string[]): Promise<number> =>
-      (await import('./jobs.ts')).runFormerProgram(name, argv, await openMachine());
-    return [name, run] as const;
-  },
-);
-
 async function agent(): Promise<number> {
   return (await import('@krillmanager/agent')).agentMain();
 }
@@ -154,7 +146,6 @@ const ownPrograms = new Map([
   ['check-backup-remote', () => flushAfter(checkBackupRemote())],
   ['change-release', changeRelease],
   ['job', (argv) => flushAfter(job(argv))],
-  ...formerPrograms,
   ['agent', agent],
   ['check-brick', checkBrick],
 ]);

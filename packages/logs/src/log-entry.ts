@@ -29,7 +29,7 @@ type LogSource = (typeof logSources)[number];
 export const isLogSource = (name: string): name is LogSource =>
   logSources.some((source) => source === name);
 
-/** The query between agents. The first build of 1.0.0 leaves out `since` and `until`. */
+/** The query between agents. */
 export const queryText = ({ source, follow, tail, since, until }: LogQuery): string =>
   new URLSearchParams({
     source,

@@ -6,10 +6,8 @@ import {
   allEnded,
   type Clock,
   type ContainerState,
-  type Containers,
   dayMs,
   type HostFiles,
-  isFresh,
   type LogSettings,
   mebibyte,
   paths,
@@ -17,23 +15,13 @@ import {
 import { orWhenMissing } from '@krillmanager/host';
 import { lineTime } from './log-entry.ts';
 
-/** SIGUSR1 would kill an NGINX that has just started. Such an NGINX has opened the new files anyway. */
-const minUptimeMs = 5000;
-
 interface RotationPorts {
-  readonly containers: Pick<Containers, 'signal'>;
   readonly local: Pick<HostFiles, 'directory' | 'list' | 'write'>;
   readonly clock: Pick<Clock, 'now'>;
 }
 
 /** Starts a new access log if the current one is large or of an earlier day. Removes the oldest. */
-export function logRotation(
-  { containers: programs, local, clock }: RotationPorts,
-  directory: string = paths.accessLogs,
-) {
-  /** An NGINX from before 1.3.0 keeps its file open. It may be a rotated one, even at this agent's start. */
-  let mustReopen = true;
-
+export function logRotation({ local, clock }: RotationPorts, directory: string = paths.accessLogs) {
   const rotate = async (service: string, { keepMiB }: LogSettings): Promise<void> => {
     const name = accessLogOf(service);
     if (name === null) return;
@@ -47,7 +35,6 @@ export function logRotation(
       if (!isLarge && !isOld && logHead.uid === accessOfLog(name).uid) return;
       await rename(path, `${path}-${now.replace(/[-:.]/g, '')}`);
     }
-    mustReopen = true;
     await makeAccessLog(local, service, directory);
   };
 
@@ -68,21 +55,11 @@ export function logRotation(
     }
   };
 
-  /** Signals both containers while one takes over from another. */
-  const reopen = async (containers: readonly ContainerState[]): Promise<void> => {
-    const running = containers.filter((each) => each.running && /^nginx(\.|$)/.test(each.name));
-    const now = clock.now();
-    if (running.some(({ startedAtMs }) => isFresh(now - startedAtMs, minUptimeMs))) return;
-    for (const { name } of running) await programs.signal(name, 'SIGUSR1');
-    mustReopen = false;
-  };
-
   return async (log: LogSettings, containers: readonly ContainerState[]): Promise<void> => {
     // Also after a failure, because a full disk may be its cause.
     await allEnded(containers.map(({ name }) => rotate(name, log))).finally(() =>
       removeOldest(log),
     );
-    if (mustReopen) await reopen(containers);
   };
 }
 

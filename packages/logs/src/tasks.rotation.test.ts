@@ -25,26 +25,19 @@ const noon = Date.parse('2026-11-21T12:00:00Z');
 const line = '192.0.2.1 [2026-11-21T12:00:00.000+00:00] rrdp.example.net "GET / HTTP/1.1" 200\n';
 let directory: string;
 let nowMs: number;
-let signals: string[];
 let containers: ContainerState[];
 let rotation: ReturnType<typeof tryTasks>;
 
-const container = (name: string, startedAtMs = 0) =>
-  ({ name, startedAtMs, running: true }) as ContainerState;
+const container = (name: string) => ({ name }) as ContainerState;
 const poll = () => rotation.poll({ localState: { settings: { log } }, containers });
 const names = () => readdirSync(directory);
-const signalled = () => signals.splice(0);
 const path = (name: string) => join(directory, name);
 
 beforeEach(async () => {
   directory = temporaryDirectory();
   nowMs = noon;
-  signals = [];
   containers = [container('nginx'), container('krillsync')];
   const ports = {
-    containers: {
-      signal: async (name: string, signal: string) => void signals.push(`${name} ${signal}`),
-    },
     local: hostFiles(),
     clock: { now: () => nowMs },
   };
@@ -52,27 +45,19 @@ beforeEach(async () => {
   await makeAccessLog(ports.local, 'nginx', directory);
   await makeAccessLog(ports.local, 'krillsync', directory);
   await poll();
-  expect(signalled()).toEqual(['nginx SIGUSR1']);
 });
 
 testIfRoot('a log that is small and of today stays', async () => {
   appendFileSync(path('nginx.log'), line);
   await poll();
   expect(names()).toEqual(['nginx.log']);
-  expect(signalled()).toEqual([]);
 });
 
-testIfRoot('a large log is rotated, and every NGINX opens the new one', async () => {
+testIfRoot('a large log is rotated', async () => {
   appendFileSync(path('nginx.log'), Buffer.alloc(largestBytes + 1));
-  containers = [container('nginx', nowMs - 1000), container('nginx.old')];
   await poll();
   expect(names()).toEqual(['nginx.log', 'nginx.log-20261121T120000000Z']);
   expect(statSync(path('nginx.log'))).toMatchObject({ size: 0, uid: 0, gid: 0 });
-  // The signal would end a container that has just started.
-  expect(signalled()).toEqual([]);
-  nowMs += 5000;
-  await poll();
-  expect(signalled()).toEqual(['nginx SIGUSR1', 'nginx.old SIGUSR1']);
 });
 
 testIfRoot('a log that begins on an earlier day is rotated', async () => {
@@ -92,7 +77,6 @@ testIfRoot('a log that was removed or has another owner is created again', async
   await poll();
   expect(names()).toHaveLength(2);
   expect(statSync(path('nginx.log'))).toMatchObject({ uid: 0, mode: 0o100640 });
-  expect(signalled()).toEqual(['nginx SIGUSR1', 'nginx SIGUSR1']);
 });
 
 testIfRoot('the oldest logs go when they are too old, or all are too large together', async () => {
@@ -121,7 +105,6 @@ testIfRoot('a rotation that fails is a problem until one succeeds', async () => 
 testIfRoot('old logs are removed also if the disk has no room for a new one', async () => {
   const local = { ...hostFiles(), write: () => Promise.reject(new Error('no space left')) };
   const ports = {
-    containers: { signal: async () => undefined },
     local,
     clock: { now: () => noon },
   };

@@ -2,9 +2,7 @@
  * Asks agents so that their answers can be trusted: this server's own over a socket in root's
  * directory, the others over the mutual TLS of the cluster port.
  *
- * Invariant: a plain answer leaves this file as `Unverified`, with one exception. An agent from before
- * 1.3.0 answers only on the plain port. It has to prove that by a 404 over mutual TLS, for each
- * request. Such an agent cannot run without the plain port, so no other program has that port then.
+ * Invariant: an answer from the plain port leaves this file only as `Unverified`.
  */
 import {
   type Agents,
@@ -30,7 +28,7 @@ import { askHttp, errorCode, hostFiles, ownAddresses } from '@krillmanager/host'
 import { inspectCertificate } from '@krillmanager/tls/certificates/certificate-names';
 import { keptContext } from '@krillmanager/tls/certificates/kept-context';
 import { busyMs, connectTimeoutMs } from './agent-answer.ts';
-import { dial, noPlainHeader } from './cluster-port/cluster-port.ts';
+import { dial } from './cluster-port/cluster-port.ts';
 import { type Identity, readIdentity } from './cluster-port/identity.ts';
 import { lastIfLate } from './limit-answers.ts';
 import { askPlain, plainAgents } from './plain-port.ts';
@@ -72,36 +70,27 @@ export function agentsClient(endpoints: AgentEndpoints = realEndpoints()): Agent
     ip: Ip,
     path: string,
     timeoutMs: number,
-    { mayAskPlain = true } = {},
   ) => {
     const identity = await endpoints.identity();
     const name = identity && inspectCertificate(identity.certificate).names.find(isIp);
     if (!identity || !name) return null;
     const self = parseIp(name);
     const peer = isOwn(ip) ? self : ip;
-    const { status, headers, body } = await askHttp(`https://${bracketed(peer)}${path}`, {
+    const { status, body } = await askHttp(`https://${bracketed(peer)}${path}`, {
       ...dial({ self, peer, port: endpoints.clusterPort, identity }, contextOf),
       timeoutMs,
       connectTimeoutMs,
     });
-    const isOlderAgent = status === 404 && headers[noPlainHeader] === undefined;
-    if (isOlderAgent && mayAskPlain)
-      return (await askPlain(schema, peer, plainPort, path, timeoutMs))?.unverified ?? null;
     // With a 403, a former member gets the membership.
     return status === 200 || status === 403 ? parseOrNull(String(body), schema) : null;
   };
 
   const ask = async <T>(schema: RecordSchema<T>, ip: Ip, path: string, timeoutMs = busyMs) => {
-    try {
-      if (isOwn(ip)) {
-        const { body } = await askHttp(`http://agent${path}`, { socketPath, timeoutMs });
-        return parseOrNull(String(body), schema);
-      }
-    } catch (error) {
-      // After a rollback, this server's agent has no socket.
-      if (!['ENOENT', 'ECONNREFUSED'].includes(errorCode(error) ?? '')) return null;
-    }
-    return askOverTls(schema, ip, path, timeoutMs).catch(() => null);
+    if (!isOwn(ip)) return askOverTls(schema, ip, path, timeoutMs).catch(() => null);
+    return askHttp(`http://agent${path}`, { socketPath, timeoutMs }).then(
+      ({ body }) => parseOrNull(String(body), schema),
+      () => null,
+    );
   };
 
   return {
@@ -109,10 +98,7 @@ export function agentsClient(endpoints: AgentEndpoints = realEndpoints()): Agent
     facts: (ip, timeoutMs) => ask(factsSchema, ip, '/facts', timeoutMs),
     status: (ip, timeoutMs) => ask(statusSchema, ip, '/status', timeoutMs),
     serving: (ip) => ask(servingReportSchema, ip, '/serving', servingTimeoutMs),
-    serverPair: (ip) =>
-      askOverTls(serverPairSchema, ip, '/server-pair', busyMs, { mayAskPlain: false }).catch(
-        () => null,
-      ),
+    serverPair: (ip) => askOverTls(serverPairSchema, ip, '/server-pair', busyMs).catch(() => null),
     report: async (ip) =>
       (await ask(peerReportSchema, ip, '/heartbeats')) ??
       askPlain(peerReportSchema, ip, plainPort, '/heartbeats', connectTimeoutMs),

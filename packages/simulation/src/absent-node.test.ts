@@ -274,11 +274,11 @@ describe('upgrade --rollback', () => {
     await expectUniform(world, former);
   });
 
-  test('a node keeps its containers if an older release assigns it others', async () => {
+  test('a node keeps its containers if another release has assigned it others', async () => {
     const world = await prepare();
     const [hash] = await servingHashes(world);
     const { spec } = JSON.parse((await assignment(world, h3)) ?? '');
-    const record = JSON.stringify({ hash: 'of 1.4.0', spec });
+    const record = JSON.stringify({ hash: 'other', release: 'other', spec });
     await world.at(h1).files.write(onVolume.wanted(h3), record, rootOnly);
     await world.settle();
     expect((await servingHashes(world))[2]).toBe(hash);
@@ -364,7 +364,7 @@ describe('beside a node that is shut out', () => {
 
   test('an interrupted upgrade that leaves it out still rolls back', async () => {
     const world = await prepare();
-    const current = '1.5.0';
+    const current = 'current';
     world.releases.set(current, { ...release, release: current });
     await krillmanager(world, h1, `upgrade ${current}`);
     await shutOut(world);
@@ -373,16 +373,6 @@ describe('beside a node that is shut out', () => {
     await interruptUpgrade(world, line);
     await expect(krillmanager(world, h1, line)).rejects.toThrow('does not work here');
     expect(installed(world)).toEqual([current, current, current]);
-  });
-
-  test('a rollback to a release that would wait for it is refused', async () => {
-    const world = await prepare();
-    await krillmanager(world, h1, 'upgrade next');
-    await shutOut(world);
-    await expect(
-      krillmanager(world, h1, `upgrade --rollback --without ${h3}`),
-    ).rejects.toMatchObject(refusal(`release ${former} fails beside`, `switch ${h3} off`));
-    expect(installed(world)).toEqual(['next', 'next', 'next']);
   });
 
   test('it gets a new HTTPS certificate from the others', async () => {

@@ -4,9 +4,9 @@ import { createServer as createTlsServer } from 'node:https';
 import { type AddressInfo, connect } from 'node:net';
 import { afterEach, expect, test } from '@jest/globals';
 import { parseIp } from '@krillmanager/core';
-import type { Route } from '@krillmanager/host';
+import { askHttp, type Route } from '@krillmanager/host';
 import { agentsClient } from '@krillmanager/peers/agents-client';
-import { openClusterPort } from '@krillmanager/peers/cluster-port/cluster-port';
+import { dial, openClusterPort } from '@krillmanager/peers/cluster-port/cluster-port';
 import { identityOf } from '@krillmanager/peers/testing/identity-of';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { opensslCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
@@ -61,12 +61,12 @@ async function agent(options = {}): Promise<number> {
   return server.port;
 }
 
-const olderAgent = ({ key, certificate: cert } = peers, at = peer) =>
+const answeringNotFound = ({ key, certificate: cert } = peers) =>
   listen(
     createTlsServer({ key: key.reveal(), cert }, (_request, response) =>
       response.writeHead(404).end(),
     ),
-    at,
+    peer,
   );
 
 async function closedPort(): Promise<number> {
@@ -90,7 +90,7 @@ test.each([
 });
 
 test.each([
-  ['is of another TLS CA', async () => olderAgent(await identityOf(peer, otherCa, scratch))],
+  ['is of another TLS CA', async () => answeringNotFound(await identityOf(peer, otherCa, scratch))],
   ['refuses ours', () => agent({ identity: { ...peers, authority: otherCa.certificate } })],
 ])('only an unverified membership comes from a server that %s', async (_what, open) => {
   const client = await clientOf(await open());
@@ -104,11 +104,16 @@ test('a former member gets the epoch and the list of nodes, and nothing else', a
   expect(await client.status(peer)).toBeNull();
 });
 
-test('an agent that proves to be from before 1.3.0 is asked on the plain port', async () => {
-  expect(await (await clientOf(await olderAgent())).status(peer)).toEqual(plainStatus);
-  expect(await (await clientOf(await olderAgent(own, self), self)).status(self)).toEqual(
-    plainStatus,
-  );
+test('the plain port does not stand in after any 404', async () => {
+  expect(await (await clientOf(await answeringNotFound())).status(peer)).toBeNull();
+});
+
+test('a 404 has the header that keeps 1.6.0 from trusting the plain port', async () => {
+  const way = dial({ self, peer, port: await agent({ routes: {} }), identity: own });
+  expect(await askHttp(`https://${peer}/status`, { ...way, timeoutMs: 10_000 })).toMatchObject({
+    status: 404,
+    headers: { 'krillmanager-no-plain': '1' },
+  });
 });
 
 test('the HTTPS key comes over mutual TLS, and never from the plain port', async () => {
@@ -116,7 +121,7 @@ test('the HTTPS key comes over mutual TLS, and never from the plain port', async
   const route: Route = async (_query, response) => void response.end(JSON.stringify(pair));
   const client = await clientOf(await agent({ routes: { '/server-pair': route } }));
   expect(await client.serverPair(peer)).toEqual(pair);
-  expect(await (await clientOf(await olderAgent(), peer, pair)).serverPair(peer)).toBeNull();
+  expect(await (await clientOf(await answeringNotFound(), peer, pair)).serverPair(peer)).toBeNull();
 });
 
 test("this server's agent answers on its socket, and no other program in its place", async () => {

@@ -218,12 +218,12 @@ test('a pause in a plain answer is not taken', async () => {
   expect(await pausedOn(world)).toEqual([false, false, false]);
 });
 
-test('an agent that is too old is reported by pause and by status', async () => {
+test('an agent that fails to take the order is reported by pause and by status', async () => {
   const world = await formedWorld(3);
-  world.at(h3).askControl = async () => ({ status: 404, body: '' });
+  world.at(h3).askControl = async () => ({ status: 500, body: '' });
   expect(await krillmanager(world, h1, 'pause')).toMatchObject({
-    code: 1,
-    stderr: expect.stringContaining(`${h3}: its agent is too old`),
+    code: 0,
+    stderr: expect.stringContaining(`${h3}: its agent does not answer`),
   });
   expect((await krillmanager(world, h1, 'status --json')).json.notes.join()).toContain(
     `but not on ${h3}`,

@@ -68,6 +68,6 @@ test('a release without this mode is refused', async () => {
   );
   world.releases.set('old', { ...release, release: 'old', schema });
   await expect(krillmanager(world, h1, 'upgrade old')).rejects.toMatchObject({
-    findings: [{ message: 'release old cannot run a cluster with krill.mode: repository' }],
+    findings: [{ message: expect.stringContaining('would ignore them: krill.mode: repository') }],
   });
 });

@@ -9,7 +9,7 @@ import {
   Secret,
   type Swarm,
 } from '@krillmanager/core';
-import { requestPath } from '@krillmanager/peers/cluster-port/requests';
+import { joinRequestPath } from '@krillmanager/peers/cluster-port/requests';
 import { FakeCluster } from '@krillmanager/testkit/fakes/fake-cluster';
 import { fakeVolumeFiles, VolumeTree } from './volume-tree.ts';
 
@@ -24,7 +24,7 @@ let locked: boolean;
 const swarmOf = (ip: Ip): Swarm => cluster.at(ip).swarm;
 const nodeOf = async (ip: Ip) => (await swarmOf(h1).nodes()).filter((node) => node.address === ip);
 const material = () => tree.json<JoinMaterial>(onVolume.joinMaterial);
-const request = (ip: Ip) => requestPath({ ip, wants: 'join' });
+const request = (ip: Ip) => joinRequestPath(ip);
 const advance = (ip: Ip, nowMs = 0) => rejoin.advance(ip, h1, nodes, nowMs);
 
 async function join(ip: Ip, token: Secret): Promise<void> {

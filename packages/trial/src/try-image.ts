@@ -75,12 +75,10 @@ export const krillImageRoute =
     response.end(JSON.stringify(failure));
   };
 
-/** @throws Error if the node's agent does not answer, or is too old for this question */
+/** @throws Error if the node's agent does not answer */
 export async function askForKrillImage(machine: AskingMachine, node: Ip): Promise<string | null> {
   const answer = await askNode(machine, node, krillImagePath, minuteMs);
   const body = await text(answer);
   if (answer.statusCode === 200) return JSON.parse(body);
-  throw new Error(
-    answer.statusCode === 404 ? 'it has an older release' : `HTTP status ${answer.statusCode}`,
-  );
+  throw new Error(`HTTP status ${answer.statusCode}`);
 }

@@ -44,7 +44,7 @@ export interface ReadyPorts {
 
 /**
  * Whether clients get answers here. If NGINX or rsyncd are late, their last answers count.
- * `?preferred` also fails if other nodes may serve better. Older agents ignore that query.
+ * `?preferred` also fails if other nodes may serve better.
  */
 export function readyRoute(ports: ReadyPorts): Pick<Routes, '/ready'> {
   const { view, serving, isForeign, faults, doing, clock } = ports;

@@ -11,7 +11,6 @@ import {
   nodeCertificates,
   opensslCertificates,
 } from '@krillmanager/tls/certificates/openssl-certificates';
-import { signCertificate } from './leadership.ts';
 
 const ip = parseIp('10.55.0.2');
 let scratch: string;
@@ -54,7 +53,6 @@ async function newAuthority(): Promise<void> {
   volume.set(onVolume.tlsCaKey, made.key.reveal());
 }
 
-const sign = () => signCertificate(ports, ip);
 const keep = () => keepIdentity(ports, ip);
 
 describe('the identity of an agent', () => {
@@ -112,28 +110,10 @@ describe('the identity of an agent', () => {
     expect(second?.key.reveal()).not.toBe(first?.key.reveal());
   });
 
-  test('is signed by the leader for an agent from before 1.3.0', async () => {
-    const key = await ports.nodeCertificates.newKey();
-    const path = `${onVolume.requests}/${ip}.certificate`;
-    volume.set(path, await ports.nodeCertificates.request(key, ip));
-    await sign();
-    const certificate = volume.get(onVolume.agentCertificate(ip)) ?? '';
-    const tlsCa = volume.get(onVolume.tlsCa) ?? '';
-    expect(isGood({ key, certificate, tlsCa }, ip, nowMs)).toBe(true);
-    expect(volume.has(path)).toBe(false);
-  });
-
   test('is read without the volume', async () => {
     const identity = await keep();
     ports = { ...ports, volume: unreachable };
     expect(await readIdentity(ports.local)).toEqual(identity);
     expect(identity?.key).toBeInstanceOf(Secret);
-  });
-
-  test('an invalid request is not signed, and is removed', async () => {
-    volume.set(`${onVolume.requests}/${ip}.certificate`, 'nonsense');
-    await expect(sign()).rejects.toThrow('is not valid');
-    expect(volume.has(`${onVolume.requests}/${ip}.certificate`)).toBe(false);
-    expect(volume.has(onVolume.agentCertificate(ip))).toBe(false);
   });
 });

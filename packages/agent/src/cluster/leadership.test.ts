@@ -1,7 +1,6 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { type Ip, onVolume, parseIp, type VolumeFiles } from '@krillmanager/core';
 import type { SeenNode } from '@krillmanager/health/failover/fitness';
-import type { NodeCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
 import type { View } from '../reconcile/view.ts';
 import { leadership, requestAnswers } from './leadership.ts';
 
@@ -15,9 +14,6 @@ const view = { volume: { settings: { nodes: [h1, h2, h3] } } } as unknown as Vie
 const volume = {
   list: async (path: string) =>
     path === onVolume.requests ? [`${h2}.certificate`, `${h2}.join`, `${h3}.join`] : [],
-  read: async () => {
-    throw new Error('the volume does not answer');
-  },
 } as unknown as VolumeFiles;
 
 let done: string[];
@@ -36,8 +32,7 @@ const rejoin = {
 const labels = async () => void done.push('labels');
 const warn = (line: string) => void output.push(line);
 const leader = (keepLabels: () => Promise<void> = labels) => {
-  const ports = { volume, nodeCertificates: {} as NodeCertificates };
-  const answerRequests = requestAnswers(ports, rejoin, warn);
+  const answerRequests = requestAnswers({ volume }, rejoin, warn);
   return leadership({ keepLabels, answerRequests, monotonicMs: () => 0, warn });
 };
 
@@ -49,10 +44,7 @@ test('labels come first, and each request fails by itself', async () => {
 test('a request that fails repeatedly is logged once', async () => {
   const lead = leader();
   for (let poll = 0; poll < 3; poll += 1) await lead(view, h1, seen);
-  expect(output).toEqual([
-    `request ${h2}.certificate not answered: the volume does not answer`,
-    `request ${h2}.join not answered: no manager answers`,
-  ]);
+  expect(output).toEqual([`request ${h2}.join not answered: no manager answers`]);
   failing = false;
   await lead(view, h1, seen);
   expect(done).toContain(`readmitted ${h2}`);
@@ -63,7 +55,7 @@ test('without a majority no label is looked at', async () => {
   expect(done).toEqual([`readmitted ${h3}`]);
 });
 
-test('a node whose clock differs from the majority signs nothing', async () => {
+test('a node whose clock differs from the majority answers no request', async () => {
   await leader()(view, h1, [seenAt(h1), seenAt(h2, 60_000), seenAt(h3, 60_000)]);
   expect(done).toEqual(['labels']);
   expect(output).toEqual([expect.stringContaining('its clock differs')]);

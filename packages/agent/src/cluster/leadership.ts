@@ -1,13 +1,4 @@
-import {
-  type Actions,
-  certificateDays,
-  type Ip,
-  messageOf,
-  onVolume,
-  readableToAll,
-  Secret,
-  type VolumeFiles,
-} from '@krillmanager/core';
+import { type Actions, type Ip, messageOf, onVolume, type VolumeFiles } from '@krillmanager/core';
 import { type SeenNode, sharesTime } from '@krillmanager/health/failover/fitness';
 import {
   type LabelKeeper,
@@ -15,13 +6,8 @@ import {
   labelKeeper,
 } from '@krillmanager/health/failover/label-keeper';
 import { monotonicMs } from '@krillmanager/host';
-import {
-  type NodeRequest,
-  parseRequest,
-  requestPath,
-} from '@krillmanager/peers/cluster-port/requests';
+import { joinRequestPath, parseJoinRequest } from '@krillmanager/peers/cluster-port/requests';
 import type { NodeView } from '@krillmanager/tasks';
-import type { NodeCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
 import type { Logger } from 'pino';
 import { type RejoinPorts, type SwarmRejoin, swarmRejoin } from './swarm-rejoin.ts';
 
@@ -29,8 +15,7 @@ const clockDiffers =
   'this agent answers no requests of other nodes, because its clock differs from those of a majority of the nodes';
 
 export type LeaderPorts = LabelPorts &
-  RejoinPorts &
-  SigningPorts & { readonly actions: Actions; readonly logger: Logger };
+  RejoinPorts & { readonly actions: Actions; readonly logger: Logger };
 
 /** @param onDrained gets the nodes on which the Swarm starts nothing */
 export function leaderDuties(ports: LeaderPorts, onDrained: (nodes: readonly Ip[]) => void) {
@@ -69,8 +54,8 @@ export function leadership({ keepLabels, answerRequests, monotonicMs, warn }: Le
     if (nodes !== null && isStaying) {
       await attempt('keeping the labels', keepLabels(nodes, monotonicMs()));
     }
-    // With a wrong clock, a signed certificate would have wrong dates. Before there are heartbeats,
-    // clocks cannot be compared.
+    // With a wrong clock, the Swarm would give a joining node a certificate with wrong dates. Before
+    // there are heartbeats, clocks cannot be compared.
     if (nodes !== null && !sharesTime(nodes.filter(({ seen }) => seen)))
       failures.push(clockDiffers);
     else await attempt('answering requests', answerRequests(view, self));
@@ -81,55 +66,31 @@ export function leadership({ keepLabels, answerRequests, monotonicMs, warn }: Le
 }
 
 /**
- * Answers requests of the cluster's nodes. Requests of other servers are removed.
+ * Answers the nodes' requests to join the Swarm again. Requests of other servers are removed.
  * @returns a function that throws if the requests cannot be listed
  */
 export function requestAnswers(
-  ports: SigningPorts,
+  { volume }: { readonly volume: VolumeFiles },
   rejoin: Pick<SwarmRejoin, 'advance'>,
   warn: (line: string) => void,
 ) {
   const lastFailures = new Map<string, string | null>();
 
-  const answerOne = async (request: NodeRequest, self: Ip, nodes: readonly Ip[]) => {
-    const { ip, wants } = request;
-    if (!nodes.includes(ip)) await ports.volume.remove(requestPath(request));
-    else if (wants === 'certificate') await signCertificate(ports, ip);
-    else await rejoin.advance(ip, self, nodes, monotonicMs());
+  const answerOne = async (ip: Ip, self: Ip, nodes: readonly Ip[]) => {
+    if (nodes.includes(ip)) await rejoin.advance(ip, self, nodes, monotonicMs());
+    else await volume.remove(joinRequestPath(ip));
   };
 
   return async (view: NodeView, self: Ip): Promise<void> => {
     const nodes = view.volume?.settings?.nodes ?? [];
-    for (const name of await ports.volume.list(onVolume.requests)) {
-      const request = parseRequest(name);
-      if (request === null) continue;
+    for (const name of await volume.list(onVolume.requests)) {
+      const ip = parseJoinRequest(name);
+      if (ip === null) continue;
       // A failed request does not delay the others.
-      const failure = await answerOne(request, self, nodes).then(() => null, messageOf);
+      const failure = await answerOne(ip, self, nodes).then(() => null, messageOf);
       if (failure !== null && failure !== lastFailures.get(name))
         warn(`request ${name} not answered: ${failure}`);
       lastFailures.set(name, failure);
     }
   };
-}
-
-interface SigningPorts {
-  readonly volume: VolumeFiles;
-  readonly nodeCertificates: NodeCertificates;
-}
-
-/** Signs the certificate of an agent from before 1.3.0. Later ones issue their own. */
-export async function signCertificate({ volume, nodeCertificates }: SigningPorts, ip: Ip) {
-  const path = requestPath({ ip, wants: 'certificate' });
-  const request = await volume.read(path);
-  const certificate = await volume.read(onVolume.tlsCa);
-  const key = await volume.read(onVolume.tlsCaKey);
-  if (request === null || certificate === null || key === null) return;
-  const tlsCa = { certificate, key: new Secret(key) };
-  try {
-    const pem = await nodeCertificates.sign(tlsCa, request, ip, certificateDays.agent);
-    await volume.write(onVolume.agentCertificate(ip), pem, readableToAll);
-  } finally {
-    // If the answer does not help, the node asks again.
-    await volume.remove(path);
-  }
 }

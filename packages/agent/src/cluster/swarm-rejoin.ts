@@ -11,7 +11,7 @@ import {
   type VolumeFiles,
 } from '@krillmanager/core';
 import type { NamedLock } from '@krillmanager/host';
-import { requestPath } from '@krillmanager/peers/cluster-port/requests';
+import { joinRequestPath } from '@krillmanager/peers/cluster-port/requests';
 
 export interface RejoinPorts {
   readonly swarm: Swarm;
@@ -43,7 +43,7 @@ export function swarmRejoin(
       await swarm.rotateToken();
       await volume.remove(onVolume.joinMaterial);
     }
-    await volume.remove(requestPath({ ip, wants: 'join' }));
+    await volume.remove(joinRequestPath(ip));
     tokenOfferedAt.delete(ip);
     log(`${ip} ${outcome}`);
   };

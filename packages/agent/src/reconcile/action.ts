@@ -35,7 +35,7 @@ import {
   expireGeneratedSecret,
   forgetTerms,
 } from '@krillmanager/machine/enrolment/enrolment-terms';
-import { type JoinRequest, requestPath } from '@krillmanager/peers/cluster-port/requests';
+import { type JoinRequest, joinRequestPath } from '@krillmanager/peers/cluster-port/requests';
 import type { NodePorts } from './node-ports.ts';
 import { reloadNginx } from './reload-nginx.ts';
 import type { FileChange } from './view.ts';
@@ -215,7 +215,7 @@ const handlers: {
     describe: () => 'asking a manager to add this node to the Swarm again',
     run: ({ as: ip }, { volume, clock }) => {
       const request: JoinRequest = { atMs: clock.now() };
-      const path = requestPath({ ip, wants: 'join' });
+      const path = joinRequestPath(ip);
       return volume.write(path, JSON.stringify(request), readableToAll);
     },
   },

@@ -20,7 +20,7 @@ import {
   type VolumeFiles,
 } from '@krillmanager/core';
 import type { LocalState } from '@krillmanager/host';
-import { joinRequestSchema, requestPath } from '@krillmanager/peers/cluster-port/requests';
+import { joinRequestPath, joinRequestSchema } from '@krillmanager/peers/cluster-port/requests';
 import type { NodePorts } from './node-ports.ts';
 import type { VolumeView } from './view.ts';
 
@@ -67,7 +67,7 @@ export async function readVolumeRecords(
 
 /** When this node asked to join the Swarm again, or null if it has no open request. */
 async function readJoinRequestTime(volume: VolumeFiles, ip: Ip): Promise<number | null> {
-  const request = await readRecord(volume, requestPath({ ip, wants: 'join' }), joinRequestSchema);
+  const request = await readRecord(volume, joinRequestPath(ip), joinRequestSchema);
   // Older releases write no time, so their requests count as very old.
   return request && (request.atMs ?? 0);
 }

@@ -65,7 +65,7 @@ export async function fetchExport(machine: AskingMachine, krill: Ip | null): Pro
     });
   }
   throw new UserError(`Krill on ${krill} gives no copy of its data`, {
-    hint: 'it may run with an earlier release: install this one on all servers, then run "krillmanager init"',
+    hint: 'it may be starting or failing over: see "krillmanager status", then run the command again',
   });
 }
 

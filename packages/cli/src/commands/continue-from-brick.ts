@@ -32,7 +32,7 @@ export async function continueFromBrick(context: Context, address: string): Prom
     const result = await repairSurvivors(withSteps(context), request);
     if (result !== null) return result;
     throw new UserError(
-      'a running node has a barred brick or an earlier release, or reaches the absent brick',
+      'a running node has a barred brick or release 1.6.0, or reaches the absent brick',
       {
         hint: 'see "krillmanager status"',
       },

@@ -13,7 +13,7 @@ import {
   logSources,
 } from '@krillmanager/logs/log-entry';
 import { clusterLogs, type NodeLog } from '@krillmanager/logs/read/cluster-logs';
-import { keepLast, withinTime } from '@krillmanager/logs/read/log-streams';
+import { keepLast } from '@krillmanager/logs/read/log-streams';
 import { mergeByTime } from '@krillmanager/logs/read/merge-by-time';
 import type { Options } from '../given-options.ts';
 import { describeLogTime, parseLogTime } from '../parse-time.ts';
@@ -93,7 +93,7 @@ export async function showLogs(
   };
   for (const { ip, problem } of problems) reportProblem(ip, `${problem}; its log is missing`);
   const availableLogs = logs.filter(({ entries }) => entries !== null);
-  const sources = availableLogs.map((log) => entriesOf(log, query));
+  const sources = availableLogs.map(entriesOf);
   if (sources.length === 0 && problems.length === 0) {
     throw new UserError(`${query.source} has not run on any server of this cluster`, {
       hint: 'see "krillmanager status"',
@@ -119,13 +119,8 @@ export async function showLogs(
   return failures > 0 ? exitCodes.failed : exitCodes.ok;
 }
 
-async function* entriesOf(
-  { ip, entries }: NodeLog,
-  query: LogQuery,
-): AsyncIterable<readonly NodeEntry[]> {
-  if (entries === null) return;
-  // An agent of the first build of 1.0.0 also sends lines outside the requested time.
-  for await (const batch of withinTime(entries, query)) {
+async function* entriesOf({ ip, entries }: NodeLog): AsyncIterable<readonly NodeEntry[]> {
+  for await (const batch of entries ?? []) {
     yield batch.map((entry) => ({ ...entry, node: ip }));
   }
 }

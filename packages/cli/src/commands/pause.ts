@@ -58,7 +58,7 @@ async function sendOrder({ machine, log, print }: Context, durationMs: number | 
   };
   const answers = await askAll(`/pause?${new URLSearchParams({ order: JSON.stringify(order) })}`);
   if (answers.every(({ reply }) => reply.answer === null))
-    throw new UserError('no agent has taken the order: they do not answer, or are too old', {
+    throw new UserError('no agent has taken the order: they do not answer', {
       hint: 'see "systemctl status krillmanager-agent"',
     });
   const results = answers.map(({ node, reply }) => ({ node, ...resultOf(reply, order) }));
@@ -76,13 +76,8 @@ async function sendOrder({ machine, log, print }: Context, durationMs: number | 
 
 function resultOf(reply: NodeAnswer<PauseAnswer>, { version, untilMs }: Pause) {
   if (reply.answer === null) {
-    const { state, problem } = reply;
-    if (state === 'unreachable')
-      return { state, problem: `${problem}. It learns of this when it reaches another node` };
-    return {
-      state,
-      problem: untilMs === null ? null : `${problem}, and keeps acting. Upgrade that node`,
-    };
+    const problem = `${reply.problem}. It learns of this when it reaches another node`;
+    return { state: 'unreachable', problem };
   }
   const { isOn, pause } = reply.answer;
   const state = isOn ? 'paused' : 'active';

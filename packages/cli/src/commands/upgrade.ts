@@ -9,7 +9,6 @@ import {
   membersOnly,
   messageOf,
   paths,
-  type ReleaseOrder,
   statusOfAll,
   UserError,
   usageError,
@@ -132,13 +131,10 @@ async function followRelease(context: Context): Promise<number> {
   const installed = await machine.release();
   const { release, krillVersion } = installed;
   const own = await ownStatus(machine.agents).catch(() => null);
-  // "upgrade FILE" has asked, and has made a backup.
-  const change = own?.installation?.change;
-  const isAsked = change?.to === release;
-  const isTried = isAsked && !(await lacksTrial(context, change));
-  const written = isTried ? null : await dataVersion(context, installed);
-  await tryOtherKrill(context, installed, written);
-  const current = isAsked ? null : written;
+  // "upgrade FILE" has tried its Krill, has asked, and has made a backup.
+  const isAsked = own?.installation?.change?.to === release;
+  const current = isAsked ? null : await dataVersion(context, installed);
+  await tryOtherKrill(context, installed, current);
   const isOther = current !== null && current !== krillVersion;
   return changeCluster(context, {
     name: 'upgrade',
@@ -188,11 +184,9 @@ async function install(context: Context, upgrade: Upgrade): Promise<number> {
   }
   const changeTo = async (release: Upgrade['wanted']): Promise<void> => {
     await installEverywhere(context, release);
-    await applyRelease(machine.installed, { json, stopped: settings.stopped === true }).catch(
-      async (error: unknown) => {
-        throw (await explainReturn(release, settings.nodes, context)) ?? error;
-      },
-    );
+    await applyRelease(machine.installed, json).catch(async (error: unknown) => {
+      throw (await explainReturn(release, settings.nodes, context)) ?? error;
+    });
   };
   const current = (await machine.release()).krillVersion;
   await confirmKrill(context, current, upgrade.krillVersion);
@@ -220,12 +214,6 @@ const converted = (cause: Error, release: string, { backup }: ClusterSettings): 
       cause,
     },
   );
-
-/** The former release has installed an archive, and was too old to try its Krill. */
-async function lacksTrial({ machine }: Context, { from, sha256 }: ReleaseOrder): Promise<boolean> {
-  const former = await machine.release(join(paths.releases, from)).catch(() => null);
-  return sha256 !== null && former?.krillBuild === undefined;
-}
 
 /**
  * The version of the Krill that wrote the data; null if there is none.
@@ -256,9 +244,8 @@ async function tryOtherKrill(
   release: InstalledRelease,
   current: string | null,
 ): Promise<void> {
-  const { krillVersion, krillBuild, directory } = release;
-  // A release that does not name its build has no trial.
-  if (current === null || current === krillVersion || krillBuild === undefined) return;
+  const { krillVersion, directory } = release;
+  if (current === null || current === krillVersion) return;
   log(`Trying Krill ${krillVersion} on a copy of the data …`);
   const failure = await machine.tryKrillOf(directory);
   if (failure === null) return;

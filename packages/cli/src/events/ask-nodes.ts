@@ -2,8 +2,7 @@ import { type Ip, messageOf, parseOrNull, type RecordSchema } from '@krillmanage
 import type { CommandMachine } from '../run/machine.ts';
 
 export type NodeAnswer<T> =
-  | { readonly answer: T }
-  | { readonly answer: null; readonly state: 'unreachable' | 'too-old'; readonly problem: string };
+  { readonly answer: T } | { readonly answer: null; readonly problem: string };
 
 /** One authenticated question to an agent. @param node null: this server, if it is in no cluster */
 export async function askAgentFor<T extends object>(
@@ -14,15 +13,12 @@ export async function askAgentFor<T extends object>(
 ): Promise<NodeAnswer<T>> {
   try {
     const { status, body } = await askControl(node, path);
-    if (status === 404)
-      return { answer: null, state: 'too-old', problem: 'its agent is too old for this command' };
     const answer = status === 200 ? parseOrNull(body, schema) : null;
     if (answer === null) throw new Error(`an invalid answer with status ${status}`);
     return { answer };
   } catch (error) {
     return {
       answer: null,
-      state: 'unreachable',
       problem: `its agent does not answer (${messageOf(error)})`,
     };
   }

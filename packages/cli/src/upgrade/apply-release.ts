@@ -11,13 +11,10 @@ const refusals = [2, 3, 4];
  * @throws UnfitRelease if the services do not work with it
  */
 export async function applyRelease(
-  installed: CommandMachine['installed'],
-  { json, stopped }: { readonly json: boolean; readonly stopped: boolean },
+  installed: Pick<CommandMachine['installed'], 'run'>,
+  json: boolean,
 ): Promise<void> {
-  const isKnown = await installed.knowsCommand('upgrade');
-  // Nothing runs, and releases without `upgrade` follow with their next `start`.
-  if (!isKnown && stopped) return;
-  const code = await installed.run([isKnown ? 'upgrade' : 'start', ...(json ? ['--json'] : [])]);
+  const code = await installed.run(['upgrade', ...(json ? ['--json'] : [])]);
   if (code === exitCodes.ok) return;
   if (code === null || refusals.includes(code)) {
     throw new UserError('the services have not followed the release yet', {

@@ -5,8 +5,8 @@ import { describeExit, runCommand, startOnTerminal, startProgram } from '@krillm
 const installed = join(paths.release, 'krillmanager');
 const signals = ['SIGINT', 'SIGTERM'] as const;
 
-/** Whether the release that is installed now has this command. */
-export const knowsCommand = async (name: string, program = installed): Promise<boolean> =>
+/** Whether the program of another release has this command. */
+export const knowsCommand = async (name: string, program: string): Promise<boolean> =>
   (await runCommand([program, 'help', name], { accept: [1, 2] })).exitCode === 0;
 
 /**

@@ -5,7 +5,7 @@ import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { applyRelease } from './apply-release.ts';
 import { openRelease } from './open-release.ts';
 import { releaseBefore } from './release-before.ts';
-import { knowsCommand, runInstalled, schemaOf } from './run-installed.ts';
+import { runInstalled, schemaOf } from './run-installed.ts';
 
 let dir: string;
 beforeEach(() => {
@@ -30,17 +30,16 @@ test.each([
 });
 
 describe('the services follow', () => {
-  /** A release whose command ends with this code. An old one does not know `upgrade`. */
-  async function follow(code: number, isOld = false) {
+  /** A release whose command ends with this code. */
+  async function follow(code: number) {
     const program = join(dir, 'krillmanager');
-    const script = `#!/bin/sh\n[ "$1" != help ] || exit ${isOld ? 2 : 0}\necho "$@" >"$0.said"; exit ${code}\n`;
+    const script = `#!/bin/sh\necho "$@" >"$0.said"; exit ${code}\n`;
     await writeFile(program, script);
     await chmod(program, 0o755);
     const installed = {
-      knowsCommand: (name: string) => knowsCommand(name, program),
       run: (argv: readonly string[]) => runInstalled(argv, program),
     };
-    const error = await applyRelease(installed, { json: true, stopped: false }).then(
+    const error = await applyRelease(installed, true).then(
       () => null,
       ({ name, message }: Error) => `${name}: ${message}`,
     );
@@ -49,7 +48,6 @@ describe('the services follow', () => {
 
   test('by the command of the release', async () => {
     expect(await follow(0)).toEqual({ error: null, said: 'upgrade --json' });
-    expect(await follow(0, true)).toEqual({ error: null, said: 'start --json' });
   });
 
   test('a failure is a fault of the release, but a refusal is not', async () => {

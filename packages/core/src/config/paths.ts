@@ -97,8 +97,6 @@ export const onVolume = {
   member: (node: string): string => `nodes/${node}/member.json`,
   /** Written by `init`. The node's agent leaves the cluster when it sees this file. */
   evicted: (node: string): string => `nodes/${node}/evicted.json`,
-  /** The certificate that an agent from before 1.3.0 has requested. Its key stays on the node. */
-  agentCertificate: (node: string): string => `nodes/${node}/agent.pem`,
   /** The node's next certificate for GlusterFS. */
   keyOffer: (node: string): string => `nodes/${node}/key-offer.json`,
   /** Written by `upgrade`. The node's agent installs the release that it names. */

@@ -141,7 +141,7 @@ const table = {
   'volume-remount': {
     does: 'Mounts the volume again. If Krill runs there, it gets a planned stop first',
     trigger: "GlusterFS's client has reached 70 % of its memory limit",
-    limit: 'one node at a time; not beside a running node with 1.4.0 or earlier',
+    limit: 'one node at a time',
     budget: { count: 6, perMs: dayMs },
     isPausable: true,
   },

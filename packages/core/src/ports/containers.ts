@@ -33,7 +33,7 @@ export interface Containers {
   remove(name: string): Promise<void>;
   restart(name: string): Promise<void>;
   /** @throws UserError if no such container runs. */
-  signal(name: string, signal: 'SIGHUP' | 'SIGUSR1'): Promise<void>;
+  signal(name: string, signal: 'SIGHUP'): Promise<void>;
   /** The missing images, each as repository:tag. */
   missingImages(refs: readonly string[]): Promise<readonly string[]>;
   loadImages(archivePath: string): Promise<void>;

@@ -75,11 +75,7 @@ export function problemsIn(status: StatusJson | string, exceptCode?: string): re
   const { ok, copiesWhole, nodes } = status;
   const faults = status.faults?.filter(({ code }) => code !== exceptCode);
   const drained = nodes.filter(({ notes }) => notes.some((note) => note.startsWith('drained')));
-  // The second build of 1.0.0 has no `faults`.
-  const told = faults?.map(({ nodes, what, todo }) => `${nodes}: ${what}; ${todo}`) ?? [
-    ...status.problems,
-    ...nodes.flatMap(({ problems }) => problems),
-  ];
+  const told = faults?.map(({ nodes, what, todo }) => `${nodes}: ${what}; ${todo}`) ?? [];
   return [
     ...(ok || told.length > 0 ? told : ['the cluster is unhealthy']),
     ...drained.map(({ ip }) => `${ip} is drained until "krillmanager undrain ${ip}"`),

@@ -7,7 +7,7 @@ import {
   recordOf,
 } from '@krillmanager/core';
 
-/** Heartbeats have a fixed size that earlier releases rely on. So reports have their own connection. */
+/** Heartbeats have a fixed size that the previous release relies on. So reports have their own connection. */
 export const healthProtocol = 'krillmanager-health';
 
 export type HealthQuestion = RecordOf<typeof questionSchema>;

@@ -44,7 +44,7 @@ describeIfNetns('the rules of a bar', () => {
   });
 
   test('are lifted by a reload of the firewall, unless they are held', async () => {
-    await run(['nft', '-f', '-'], barredBrickRules(barOf('127.0.0.3'), false));
+    await run(['nft', '-f', '-'], barredBrickRules(barOf('127.0.0.3')));
     expect(await reachedBricks()).toEqual(['127.0.0.2']);
     await reload();
     expect(await reachedBricks()).toEqual(['127.0.0.2', '127.0.0.3']);

@@ -75,25 +75,24 @@ export interface BarredAddresses {
 
 const barsAny = ({ nodes, clients }: BarredAddresses): boolean => nodes.length + clients.length > 0;
 
-/** Also ends open connections. It stays if the agent dies, unless it `expires`. */
+/** Also ends open connections. It stays if the agent dies. */
 export function barredBrickRules(
   barred: BarredAddresses,
-  expires: boolean,
   served: ServedPorts = usualSettings.ports,
 ): string {
   const table = 'inet krillmanager_barred';
-  return barsAny(barred) ? tableOf(table, barRules(barred, expires, served)) : deletionRules(table);
+  return barsAny(barred) ? tableOf(table, barRules(barred, served)) : deletionRules(table);
 }
 
 /** The same rules for `ownedTable`, which a reload of the firewall does not remove. */
 export const ownedBarRules = (
   barred: BarredAddresses,
   served: ServedPorts = usualSettings.ports,
-): string | null => (barsAny(barred) ? barRules(barred, false, served).join('\n') : null);
+): string | null => (barsAny(barred) ? barRules(barred, served).join('\n') : null);
 
-function barRules(barred: BarredAddresses, expires: boolean, served: ServedPorts) {
-  const nodes = addressSet('nodes', barred.nodes, expires);
-  const clients = addressSet('clients', barred.clients, expires);
+function barRules(barred: BarredAddresses, served: ServedPorts) {
+  const nodes = addressSet('nodes', barred.nodes, false);
+  const clients = addressSet('clients', barred.clients, false);
   // The local end of any connection may have a port in the range of the bricks.
   const otherUses = serverPorts(served).filter(({ use }) => use !== 'GlusterFS');
   const otherPorts = [

@@ -4,7 +4,7 @@
  *
  * Invariant: each node learns of every other live node, from its list or from beats. A node whose list
  * may be incomplete asks for beats, and all nodes beat while one asks. So a missing or incomplete list
- * costs writes, but no node is overlooked. Earlier releases have no list, and always ask.
+ * costs writes, but no node is overlooked.
  */
 import { peerBeatMs, peerLiveMs } from '../limits.ts';
 import { readRenewed } from '../poll-hints.ts';

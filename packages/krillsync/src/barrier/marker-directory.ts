@@ -28,7 +28,7 @@ export const isMarkerName = (name: string): boolean => namePattern.test(name);
  * A marker is an empty file. Its name contains everything: `name~counter~time~session~serial`. A
  * network file system may return a file's content or attributes from its cache, but not the list of
  * a directory (docs/adr/0022). A rename also changes all values at once. A zero before the counter
- * means `needsNoBeats`: earlier releases accept that, but no further field.
+ * means `needsNoBeats`: 1.6.0 reads these names, too.
  */
 export const markerFile = ({ name, staged, time, counter, needsNoBeats }: Marker): string =>
   [

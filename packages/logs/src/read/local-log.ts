@@ -53,11 +53,11 @@ export async function localLog(
     return withinTime(merged(streams, Number.POSITIVE_INFINITY), query);
   };
   const pastLines = tail === null ? past() : lastOf(past, tail);
-  const followAll = (): readonly LogStream[] => logs.map((log) => log.follow());
-  return redactedLog(
-    source,
-    follow ? concat(pastLines, () => merged(followAll(), timeoutMs)) : pastLines,
-  );
+  const newLines = (): LogStream => {
+    const streams = logs.map((log) => log.follow());
+    return withinTime(merged(streams, timeoutMs), query);
+  };
+  return redactedLog(source, follow ? concat(pastLines, newLines) : pastLines);
 }
 
 /** The access log of the service; null if it has none on this node. */

@@ -64,14 +64,6 @@ test('goes on for longer than an answer may take to begin', async () => {
   expect(lines).toEqual(['first', 'second']);
 });
 
-test('of an older agent loses the query strings that NGINX has written', async () => {
-  answer = async (to) => void to.end(`${JSON.stringify(entry('"GET /ui?token=a HTTP/2.0"'))}\n`);
-  const log = (await remoteLog(way, { ...query, source: 'nginx' })) ?? [];
-  const entries: LogEntry[] = [];
-  for await (const some of log) entries.push(...some);
-  expect(entries).toEqual([entry('"GET /ui?[removed] HTTP/2.0"')]);
-});
-
 test('that does not begin in time is an error', async () => {
   answer = async () => undefined;
   await expect(remoteLog(way, query, answerMs)).rejects.toThrow(`no answer in ${answerMs} ms`);

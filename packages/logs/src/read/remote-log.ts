@@ -6,7 +6,6 @@ import { keepMemorySmall, linesOf } from '@krillmanager/host';
 import { askAgent } from '@krillmanager/peers/cluster-port/ask-agent';
 import type { Dial } from '@krillmanager/peers/cluster-port/cluster-port';
 import { type LogQuery, type LogStream, parseEntry, parseQuery, queryText } from '../log-entry.ts';
-import { redactedLog } from '../query-strings.ts';
 import { type LogPorts, localLog } from './local-log.ts';
 
 /**
@@ -24,8 +23,7 @@ export async function remoteLog(
     return null;
   }
   if (answer.statusCode !== 200) throw new Error(`HTTP status ${answer.statusCode}`);
-  // An agent of release 1.4.0 sends the lines as they are.
-  return redactedLog(query.source, entriesOf(answer));
+  return entriesOf(answer);
 }
 
 async function* entriesOf(answer: IncomingMessage): LogStream {

@@ -28,7 +28,7 @@ test('a refusal of the supervisor is read while it lasts', async () => {
   expect(await read(1000)).toBe(null);
 });
 
-test('a refusal has its code, unless the supervisor is of an earlier release', async () => {
+test('a refusal has its code', async () => {
   await writeFile(file(), JSON.stringify({ ...refusal, code: 'volume-full' }));
   expect(await read()).toEqual({ ...refusal, code: 'volume-full' });
 });

@@ -27,8 +27,8 @@ interface ClusterPortOptions {
 type Reader = (chunk: Buffer) => void;
 
 export const heartbeatProtocol = 'krillmanager-heartbeat';
-/** Tells a 404 from that of an agent before 1.3.0, after which the caller asks on the plain port. */
-export const noPlainHeader = 'krillmanager-no-plain';
+/** After a 404 without it, 1.6.0 asks on the plain port, and trusts that answer. */
+const noPlainHeader = 'krillmanager-no-plain';
 /** Connections that have not proven a node yet. Each of up to 64 nodes may open two at once. */
 const maxStrangers = 128;
 const idleTimeoutMs = 30_000;

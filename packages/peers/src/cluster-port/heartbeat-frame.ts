@@ -2,7 +2,7 @@
 export interface NodeState {
   /** The volume is mounted and answers. */
   readonly volume: boolean;
-  /** Its heartbeats reach a majority of the nodes with a brick. Up to 1.3.0: of all nodes. */
+  /** Its heartbeats reach a majority of the nodes with a brick. */
   readonly majority: boolean;
   /** It is a manager of the Swarm, and the Swarm works. */
   readonly manager: boolean;

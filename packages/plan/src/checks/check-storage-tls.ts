@@ -75,9 +75,7 @@ function checkTlsReadiness(ip: Ip, observed: Observed, { self }: Desired): reado
       hint: 'move glusterfs.* out of /usr/lib/ssl and /etc/ssl there, and run "systemctl restart krillmanager-agent". To use them instead, set storage.tls to false',
     });
   }
-  // An agent of an earlier release says nothing about TLS. Another check reports that agent.
-  if (!facts.storageTls) return [];
-  const hasKey = facts.storageTls.certificate !== null;
+  const hasKey = Boolean(facts.storageTls?.certificate);
   // This server creates its key when the plan runs.
   if (hasKey || ip === self) return [];
   return finding(`${ip} has no key for GlusterFS`, {

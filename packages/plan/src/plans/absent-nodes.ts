@@ -6,8 +6,7 @@
  * - Left out: it has missed an upgrade or a rollback. The programs of the cluster's release may be
  *   missing there, so it can run neither that release's containers nor its Krill.
  *
- * Invariant: a node that is left out and away keeps its assignment on the volume. An agent up to
- * 1.4.0 would adopt any other one at its return, and could not create krillsync.
+ * Invariant: a node that is left out and away keeps its assignment on the volume.
  */
 
 import type { Ip } from '@krillmanager/core';

@@ -14,8 +14,8 @@ import { clusterOf } from './plan-krill.ts';
 export const tlsOf = ({ facts }: Observed, ip: Ip) => facts.get(ip)?.storageTls;
 
 /**
- * An agent reports no `storageTls` if the operator has given GlusterFS their own certificates, or
- * if its release is too old. The plan then leaves TLS alone.
+ * An agent reports no `storageTls` if the operator has given GlusterFS their own certificates.
+ * The plan then leaves TLS alone.
  */
 const isTlsManaged = (observed: Observed): boolean => tlsOf(observed, observed.self) !== undefined;
 

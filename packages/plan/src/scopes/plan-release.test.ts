@@ -71,12 +71,12 @@ describe('before the first change, an upgrade refuses', () => {
   test.each<readonly [string, Observed, string]>([
     ['a server that is down', withH2(null), `the agent of ${h2} does not answer`],
     [
-      'a release that cannot do it',
+      'an agent that has just started',
       {
         ...cluster,
         status: except(cluster.status, h2, statusWithoutInstaller),
       },
-      `release ${oldRelease} on ${h2} cannot install another one`,
+      `the agent of ${h2} has not reported its installation yet`,
     ],
     [
       'a Debian package',

@@ -132,17 +132,10 @@ function stableRelease(status: NodeStatus | undefined): string {
 function checkSettings({ settings }: Desired, { to, schema }: WantedRelease): readonly UserError[] {
   const ignoredKeys = schema === undefined ? [] : ignoredSettings(settings, schema);
   if (ignoredKeys.length === 0) return [];
-  // An unknown mode is listed with its value, as "krill.mode: VALUE".
-  const mode = `krill.mode: ${settings.krill.mode}`;
-  if (ignoredKeys.includes(mode)) {
-    const hint = 'the mode is permanent, so choose a release that has it';
-    return [usageError(`release ${to} cannot run a cluster with ${mode}`, hint)];
-  }
-  const bgpHint = ignoredKeys.includes('krill.bgp') ? ' (krill.bgp: set it to false)' : '';
   return [
     usageError(
       `release ${to} does not know these settings, and would ignore them: ${ignoredKeys.join(', ')}`,
-      `if you can do without them, remove them with "krillmanager edit"${bgpHint}, then run this command again`,
+      `if you can do without them, remove them with "krillmanager edit", then run this command again`,
     ),
   ];
 }
@@ -153,8 +146,7 @@ function checkServers(observed: Observed, { nodes, settings }: Desired, target: 
     const status = observed.status.get(ip);
     if (status !== undefined && hasRelease(status, target.to)) return [];
     const isAbsent = status === undefined || isShutOut(ip, observed.status);
-    if (target.without.includes(ip))
-      return status === undefined ? [] : checkLeftOut(ip, isAbsent, target);
+    if (target.without.includes(ip)) return isAbsent ? [] : refuseLeavingOut(ip);
     if (isAbsent) return refuseAbsent(ip, status === undefined);
     const errors = checkServer(ip, status, target, isCatchUp);
     return errors.length > 0 ? errors : checkFreeSpace(ip, observed, target);
@@ -173,20 +165,11 @@ function checkShutOut(observed: Observed, desired: Desired, target: WantedReleas
     .slice(0, 1);
 }
 
-/** The first release whose commands do not wait for a node that is shut out. */
-const skipsShutOutSince = '1.5.0';
-
-/** For a node that answers: the commands that follow would refuse it with another release. */
-function checkLeftOut(ip: Ip, isOut: boolean, { to }: WantedRelease): readonly UserError[] {
-  if (!isOut) {
-    const message = `${ip} answers, and only a node that is down, or shut out as a whole, can be left out`;
-    const hint = 'run the command without leaving it out, or switch that server off';
-    return finding(message, { hint });
-  }
-  if (to.localeCompare(skipsShutOutSince, 'en', { numeric: true }) >= 0) return [];
-  const hint = `switch ${ip} off, then run this command again`;
-  return finding(`release ${to} fails beside a node that is shut out`, { hint });
-}
+/** The commands that follow would refuse a working node with another release. */
+const refuseLeavingOut = (ip: Ip): readonly UserError[] =>
+  finding(`${ip} answers, and only a node that is down, or shut out as a whole, can be left out`, {
+    hint: 'run the command without leaving it out, or switch that server off',
+  });
 
 const refuseAbsent = (ip: Ip, isSilent: boolean): readonly UserError[] =>
   finding(isSilent ? `the agent of ${ip} does not answer` : `${ip} is shut out`, {
@@ -201,10 +184,11 @@ function checkServer(
   { to, sha256 }: WantedRelease,
   isCatchUp: boolean,
 ): readonly UserError[] {
-  const { installation, release, problems } = status;
+  const { installation, problems } = status;
   if (installation === undefined) {
-    const hint = `for this upgrade only, install the new release on each server by hand: see ${manualUpgradeDocs}`;
-    return finding(`release ${release} on ${ip} cannot install another one`, { hint });
+    const hint =
+      'it has just started: run this command again. If that lasts, see "krillmanager status"';
+    return finding(`the agent of ${ip} has not reported its installation yet`, { hint });
   }
   if (installation.by === 'package') {
     const hint = `install the package of the release on each server, one after the other, then run "krillmanager upgrade" without a file: see ${manualUpgradeDocs}`;

@@ -141,7 +141,7 @@ function awaitDrained({ agents, clock }: Ports, node: Ip, isDrained: boolean): P
     clock,
     timeoutMs: timeoutsMs.drained,
     what: `the agent on ${node} to follow`,
-    hint: `see "krillmanager status"; an agent of an older release cannot be drained`,
+    hint: 'see "krillmanager status"',
   });
 }
 

@@ -51,7 +51,7 @@ const storedSchema = recordOf(() => ({
 }));
 const generationFile = generationFileOf(paths.brick);
 
-export const isBrickGone = (state: NodeFacts['brick'] | undefined): boolean =>
+const isBrickGone = (state: NodeFacts['brick'] | undefined): boolean =>
   state === 'absent' || state === 'empty';
 
 export function barKeeper({ local, brickState, enforce }: KeeperPorts) {

@@ -3,7 +3,7 @@
  * in the node's firewall, and exchanges them with the other nodes.
  */
 import { json } from 'node:stream/consumers';
-import type { Agents, Ip } from '@krillmanager/core';
+import type { Ip } from '@krillmanager/core';
 import { ownAddress, parseIp, parseOrNull, paths, servedPorts } from '@krillmanager/core';
 import type { Route } from '@krillmanager/host';
 import {
@@ -16,28 +16,25 @@ import {
   ownedTable,
 } from '@krillmanager/host';
 import { type AskingMachine, askNode } from '@krillmanager/peers/cluster-port/ask-agent';
-import { barKeeper, type ClusterPosition, isBrickGone, noBarredBricks } from './bar-keeper.ts';
-import { activeBars, type Bars, barsSchema, endBars, mergeBars } from './bars.ts';
+import { barKeeper, type ClusterPosition, noBarredBricks } from './bar-keeper.ts';
+import { type Bars, barsSchema, mergeBars } from './bars.ts';
 import { keepRules } from './keep-rules.ts';
 import type { Membership } from './member-lists.ts';
 
-export type BarPorts = AskingMachine & { readonly agents: Pick<Agents, 'facts'> };
-
 const barsPath = '/brick-bars';
 const answerTimeoutMs = 3000;
-/** For a node that is silent, or has a release without this route. */
+/** For a node that is silent. */
 const retryMs = 10_000;
 
-export function barWatch(machine: BarPorts, membership: () => Promise<Membership>) {
-  const { local, agents } = machine;
+export function barWatch(machine: AskingMachine, membership: () => Promise<Membership>) {
+  const { local } = machine;
   const firewall = keepRules(applyNftRules, monotonicMs);
   const holdRules = ownedTable('inet krillmanager_barred_held');
   const heldFirewall = keepRules((rules) => holdRules(rules || null), monotonicMs);
   let isHolding = false;
   let position: ClusterPosition | null = null;
-  let ports: Parameters<typeof barredBrickRules>[2];
+  let ports: Parameters<typeof barredBrickRules>[1];
   let barredBricks = noBarredBricks;
-  let isExpiring = false;
   /** What was last sent to each node, and when it is sent again. */
   const sentBars = new Map<Ip, { readonly text: string; readonly againAtMs: number }>();
 
@@ -51,7 +48,7 @@ export function barWatch(machine: BarPorts, membership: () => Promise<Membership
     };
     const closesAny = addresses.nodes.length + addresses.clients.length > 0;
     // The first table outlasts this process, and the second a reload of the firewall.
-    await firewall.set(barredBrickRules(addresses, isExpiring, ports), closesAny);
+    await firewall.set(barredBrickRules(addresses, ports), closesAny);
     const heldRules = isHolding ? ownedBarRules(addresses, ports) : null;
     await heldFirewall.set(heldRules ?? '', heldRules !== null);
   };
@@ -89,13 +86,7 @@ export function barWatch(machine: BarPorts, membership: () => Promise<Membership
     const query = new URLSearchParams({ for: self, bars: JSON.stringify(bars) });
     const answer = await askNode(machine, node, `${barsPath}?${query}`, answerTimeoutMs);
     const peerBars = barsSchema.parse(await json(answer).catch(() => null));
-    if (peerBars) return (await mergePeerBars(peerBars, node)) !== null;
-    if (answer.statusCode !== 404) return false;
-    // Release 1.5.0 knows no bars, but it tells whether it has a brick.
-    if (!activeBars(bars).includes(node)) return true;
-    if (isBrickGone((await agents.facts(node))?.brick))
-      await mergePeerBars(endBars(bars, [node]), node);
-    return false;
+    return peerBars !== null && (await mergePeerBars(peerBars, node)) !== null;
   };
 
   /** Never rejects. */
@@ -145,11 +136,6 @@ export function barWatch(machine: BarPorts, membership: () => Promise<Membership
     release: (): Promise<void> => {
       isHolding = false;
       return heldFirewall.set('', false);
-    },
-    /** From now on the rules expire, unless another agent sets them again. */
-    letExpire: (): Promise<void> => {
-      isExpiring = true;
-      return applyRules();
     },
   };
 }

@@ -8,22 +8,22 @@ import { messageOf } from '@krillmanager/core';
 import {
   absentNodeRules,
   applyNftRules,
-  installedRelease,
   localStore,
   monotonicMs,
   within,
 } from '@krillmanager/host';
+import type { AskingMachine } from '@krillmanager/peers/cluster-port/ask-agent';
 import { heartbeatTimeoutMs, type TaskPorts } from '@krillmanager/tasks';
 import { readTlsFile } from '../glusterd/glusterfs-tls-files.ts';
 import { readPoolPeers } from '../glusterd/read-pool-peers.ts';
 import { absentNodes } from './absent-nodes.ts';
 import { barredFault, firewallFault, formerBrickFault, strangerFault } from './admission-faults.ts';
-import { type BarPorts, barWatch } from './bar-watch.ts';
+import { barWatch } from './bar-watch.ts';
 import { checkKey, type KeyCheck } from './check-key.ts';
 import { keepRules } from './keep-rules.ts';
 import { memberLists } from './member-lists.ts';
 
-interface AdmissionPorts extends BarPorts {
+interface AdmissionPorts extends AskingMachine {
   readonly glusterd: Pick<Glusterd, 'tls'>;
   readonly actions: Pick<Actions, 'record'>;
   readonly link: Pick<TaskPorts['link'], 'seen'>;
@@ -141,12 +141,9 @@ export function watchAdmission(ports: AdmissionPorts) {
       );
       timer = setInterval(tick, everyMs, hasHeartbeats);
     },
-    /** The agent of another release may not know the bars, and would never open their addresses. */
-    close: async (ownRelease: string): Promise<void> => {
+    close: async (_ownRelease: string): Promise<void> => {
       clearInterval(timer);
       await bars.release();
-      const nextRelease = await installedRelease().catch(() => null);
-      if (timer !== undefined && nextRelease?.release !== ownRelease) await bars.letExpire();
     },
     routes: bars.routes,
     isBarred: bars.isBarred,

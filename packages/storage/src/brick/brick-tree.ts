@@ -53,7 +53,7 @@ export interface BrickTree {
   readonly uptimeMs: number;
   /** By that server's clock, as are the times of its entries. */
   readonly bootMs: number;
-  /** These three are the brick's own records. An agent of 1.5.0 sends none. */
+  /** These three are the brick's own records. */
   readonly stamps: StampsByNode;
   readonly record: RepairRecord;
   readonly generation: Generation;

@@ -3,7 +3,7 @@ import { clusterPort, messageOf, ownAddress, waitAWhile } from '@krillmanager/co
 import { leaveEvent, localStore, monotonicMs } from '@krillmanager/host';
 import { openClusterPort } from '@krillmanager/peers/cluster-port/cluster-port';
 import { readIdentity } from '@krillmanager/peers/cluster-port/identity';
-import { type BarPorts, barWatch } from '../admission/bar-watch.ts';
+import { barWatch } from '../admission/bar-watch.ts';
 import { storeKeys } from '../keys/collect-keys.ts';
 import type { KeyPorts } from '../keys/key-ports.ts';
 import type { RevertPorts } from './revert-watch.ts';
@@ -21,8 +21,7 @@ const everyMs = 250;
  * reverted or barred brick. The agent starts later, so this answers on its port meanwhile.
  */
 export async function checkBrickAtBoot(
-  machine: Omit<RevertPorts, 'isBarred'> &
-    BarPorts & { readonly units: Units; readonly keys: KeyPorts },
+  machine: Omit<RevertPorts, 'isBarred'> & { readonly units: Units; readonly keys: KeyPorts },
   log: (line: string) => void,
 ): Promise<void> {
   const { local, clock, units } = machine;

@@ -76,7 +76,7 @@ export function revertWatch(
     const theirs = answerSchema.parse(await json(answer).catch(() => null));
     if (theirs) return { ip, ours, theirs };
     if (answer.statusCode !== 404) throw new Error(`${ip} has status ${answer.statusCode}`);
-    // It has an earlier release, or an empty disk.
+    // It has an empty disk.
     return { ip, ours, theirs: { ...noStamps, isBooting: false, hasData: false, isAhead: false } };
   };
 

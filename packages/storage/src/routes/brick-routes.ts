@@ -49,7 +49,6 @@ export function clusterBricks(
   const ask = (node: Ip, path: string, answerMs = minuteMs) =>
     requestNode(machine)(node, path, answerMs);
   return {
-    /** An agent of 1.1.0 ignores the scope. */
     list: async (node: Ip, scope: ListingScope = {}): Promise<Listing> => {
       const query = new URLSearchParams(
         scope.only?.map((path): [string, string] => ['only', path]),

@@ -120,8 +120,7 @@ export type BrickSeed = ReturnType<typeof brickSeed>;
 async function markFullHeals(root: string, ids: ReadonlyMap<string, string>, file: string) {
   const text = await orWhenMissing(null, readFile(file, 'utf8'));
   const fullHeals = parseRecord(text, fullHealsSchema, file, 'the brick heals without a seed');
-  // The agent of an earlier release has packed this seed.
-  if (fullHeals === null) return;
+  if (fullHeals === null) throw new Error(`${file} is missing`);
   const { brickId, gfids } = fullHeals;
   for (const [path, gfid] of ids)
     if (gfids.includes(gfid)) await markFullHeal(join(root, path), brickId);

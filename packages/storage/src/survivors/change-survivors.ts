@@ -21,7 +21,6 @@ import type { StaleMarks } from './stale-marks.ts';
 export type BrickChange =
   | {
       readonly marks: readonly MarkChange[];
-      /** An agent of 1.5.0 ignores these two. */
       readonly record?: RepairRecord;
       readonly generation?: Generation;
     }

@@ -78,10 +78,8 @@ export async function removeOrphans({ machine }: OrphanContext): Promise<readonl
     const statuses = await Promise.all(nodes.map((node) => agents.status(node)));
     const trees = await Promise.all(nodes.map((node) => survivors.list(node, true)));
     const ownEntries = trees[0]?.entries ?? new Map();
-    // Also beside an earlier release, which lists nothing: its upgrade waits for the end of the heal.
     const marks = findStrandedMarks(ownEntries, [...otherBricks.values()]);
     if (marks.length > 0) await survivors.change(self, { marks });
-    if (!trees.every((tree) => tree !== null)) return [];
     const bricks = trees.map(({ entries }, at) => ({
       entries,
       isComplete: statuses[at]?.brick?.complete === true,

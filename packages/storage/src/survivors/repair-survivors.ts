@@ -72,7 +72,7 @@ const nothingToDo: SurvivorResult = {
   isSettled: true,
 };
 
-/** @returns null if no brick is absent for all nodes, the others have no quorum, or one is barred or has an earlier release */
+/** @returns null if no brick is absent for all nodes, the others have no quorum, or one is barred or has 1.6.0 */
 export async function repairSurvivors(
   context: SurvivorContext,
   { mayRepair, from }: Options,

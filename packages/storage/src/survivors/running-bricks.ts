@@ -32,12 +32,8 @@ export function survivorPorts(machine: AskingMachine & { readonly mount: VolumeM
         absent: new Map(bricks.filter(([node]) => !connectedNodes.includes(node))),
       };
     },
-    /** Null if that node has a release before 1.5.0. */
-    list: (node: Ip, onlyDirectories: boolean): Promise<BrickTree | null> =>
-      ask(node, `/brick-tree${onlyDirectories ? '?directories' : ''}`, minuteMs).then(
-        parseTree,
-        (error: Error) => (error.cause === 404 ? null : Promise.reject(error)),
-      ),
+    list: (node: Ip, onlyDirectories: boolean): Promise<BrickTree> =>
+      ask(node, `/brick-tree${onlyDirectories ? '?directories' : ''}`, minuteMs).then(parseTree),
     findDamaged: (node: Ip, filePaths: readonly string[]) => askForDamage(machine, node, filePaths),
     pack: (node: Ip, entryPaths: readonly string[]): Promise<Readable> =>
       ask(node, '/brick-entries', 5 * minuteMs, entryPaths),

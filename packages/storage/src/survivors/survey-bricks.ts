@@ -33,10 +33,10 @@ export async function surveyBricks(
       if (!report) throw new UserError(`the agent on ${node} does not report on its brick`);
       const tree = await ports.list(node, false);
       const isArbiter = node === settings.storage.arbiter;
-      return tree && survivorOf(tree, { node, id, isArbiter, isComplete: report.complete });
+      return survivorOf(tree, { node, id, isArbiter, isComplete: report.complete });
     }),
   );
-  if (!survivors.every((brick) => brick !== null) || hasBarredBrick(survivors)) return null;
+  if (hasBarredBrick(survivors)) return null;
   const dataBricks = survivors.filter(({ isArbiter }) => !isArbiter);
   for (const brick of dataBricks) {
     const damagedPaths = await ports.findDamaged(brick.node, disputedFiles(brick, dataBricks));

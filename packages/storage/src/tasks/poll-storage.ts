@@ -129,7 +129,7 @@ async function writeReport(
   { files, isDegraded }: StoragePorts,
   report: StorageReport,
 ): Promise<void> {
-  // Agents of earlier releases take anything but a positive number for "complete".
+  // An unknown count must not look like zero to the other nodes.
   const record = { ...report, healPending: report.healPending ?? 1 };
   // While a brick is away, polls are frequent, and the volume's client leaks memory at each write.
   const isBrickAway = report.online.length < report.volume.bricks.length || isDegraded();

@@ -95,7 +95,6 @@ test.each<[string, Partial<typeof usual>, readonly string[]]>([
 test.each<[string, Partial<typeof usual>]>([
   ['that action is paused', { isPaused: true }],
   ['"init" is changing the cluster', { isLocked: true }],
-  ['has an earlier release', { status: { volumeClient: undefined } }],
   ['glusterd does not answer', { hasGlusterd: false }],
   ['the Swarm has no leader', { hasLeader: false }],
 ])('Krill and the mount stay, and a note says: %s', async (why, change) => {

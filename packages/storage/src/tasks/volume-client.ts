@@ -67,8 +67,6 @@ async function remountUnderLock(ports: StorageTaskPorts, settings: ClusterSettin
 
 async function findObstacle({ agents, pool }: StorageTaskPorts, { nodes }: ClusterSettings) {
   const answers = [...(await statusOfAll(nodes, agents))];
-  const [olderNode] = answers.find(([, { volumeClient }]) => volumeClient === undefined) ?? [];
-  if (olderNode !== undefined) return `${olderNode} has an earlier release`;
   if (!answers.some(([, { leadsSwarm }]) => leadsSwarm))
     return 'the Swarm has no leader that could start Krill again';
   const volume = await pool.volume(volumeName).catch(() => null);

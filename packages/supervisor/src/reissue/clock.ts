@@ -16,7 +16,7 @@ import type { Supervision } from '../supervision.ts';
 /** The wall clock minus the monotonic clock. It changes when the wall clock is stepped. */
 export const clockOffsetMs = (): number => Date.now() - monotonicMs();
 
-/** Null under an agent of an earlier release. */
+/** Null until the agent has reported. */
 export const readClock = ({ clock }: KrillPaths): Promise<ClockReport | null> =>
   readVolumeRecord(clock, clockReportSchema).catch(() => null);
 

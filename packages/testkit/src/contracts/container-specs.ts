@@ -1,10 +1,10 @@
 import type { ContainerSpec, SingletonSpec } from '@krillmanager/core';
 
-/** A program that does nothing until it is stopped. Like NGINX, it outlives SIGUSR1. */
+/** A program that does nothing until it is stopped. Like NGINX, it outlives SIGHUP. */
 export const idle = (image: string): ContainerSpec => ({
   name: 'idle',
   image,
-  argv: ['/bin/sh', '-c', 'trap "" USR1; exec /bin/sleep 100000'],
+  argv: ['/bin/sh', '-c', 'trap "" HUP; exec /bin/sleep 100000'],
   env: {},
   user: '1013:1013',
   capabilities: [],

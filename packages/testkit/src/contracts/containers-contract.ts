@@ -123,7 +123,7 @@ export function containersContract(make: () => Promise<ContainersSubject>): void
     });
 
     test('takes signals', async () => {
-      await subject.containers.signal('idle', 'SIGUSR1');
+      await subject.containers.signal('idle', 'SIGHUP');
       await expect(subject.containers.signal('nobody', 'SIGHUP')).rejects.toThrow(UserError);
     });
 

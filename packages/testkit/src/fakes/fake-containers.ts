@@ -140,7 +140,7 @@ export class FakeContainers implements Containers {
     container.startedAtMs = this.#host.clock.now();
   }
 
-  async signal(name: string, signal: 'SIGHUP' | 'SIGUSR1'): Promise<void> {
+  async signal(name: string, signal: 'SIGHUP'): Promise<void> {
     this.#find(name, `sending ${signal} to ${name}`);
     this.signals.push(`${name} ${signal}`);
   }

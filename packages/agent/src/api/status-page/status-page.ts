@@ -18,7 +18,7 @@ export interface PagePorts {
   /** Empty if this server is in no cluster. */
   readonly nodes: () => readonly Ip[];
   readonly self: () => Ip | null;
-  /** Null if the node's agent does not answer. An older agent has no history. */
+  /** Null if the node's agent does not answer. */
   readonly status: (ip: Ip) => Promise<NodeStatus | null>;
   readonly history: (ip: Ip) => Promise<History | null>;
   readonly ownHistory: () => History | null;

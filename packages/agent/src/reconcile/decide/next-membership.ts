@@ -117,8 +117,8 @@ function nextSwarmStep(view: View, volume: VolumeView, self: Ip): Action | null 
 function adoptServingStack({ localState, release }: View, { wanted }: VolumeView): Action {
   if (wanted === null) return { do: 'wait', for: 'the master to assign the serving stack' };
   if (localState.serving?.hash === wanted.hash) return { do: 'rest' };
-  // A rollback to 1.4.0 also assigns its containers to a node that is away. Their programs may be
-  // missing here, so the present ones stay until this node has that release.
+  // The programs of another release's containers may be missing here. So the current ones stay
+  // until this node has that release.
   const needsOtherRelease = wanted.release !== release && wanted.spec.containers.length > 0;
   return needsOtherRelease && localState.serving !== null
     ? { do: 'rest' }

@@ -26,7 +26,6 @@ const settingsOf = (keys: object) => ({
 
 test.each<[object, readonly string[]]>([
   [{}, []],
-  [{ krill: { bgp: false, ignoredRoutes: ['10.0.0.0/8 => 1'] } }, []],
   [{ krill: { bgp: false, settings: {} }, hold: { percent: 20 } }, []],
   [{ hold: { percent: 30, enabled: false } }, ['hold.enabled', 'hold.percent']],
   [{ krill: { bgp: true, settings: { a: 1 } } }, ['krill.bgp', 'krill.settings']],
@@ -38,38 +37,10 @@ test.each<[object, readonly string[]]>([
   expect(ignoredSettings(settingsOf(keys), configurationJsonSchema())).toEqual([]);
 });
 
-test('the comparison with BGP counts without its key, too', () => {
-  expect(ignoredSettings({ ...settingsOf({}), defaultsVersion: 2 }, schema)).toEqual(['krill.bgp']);
-});
-
 test('it gets settings that it can read as a configuration', () => {
   const settings = { ...settingsOf({ krill: { bgp: false } }), defaultsVersion: 2 };
   const known = knownSettings(settings, schema);
   expect(earlier.safeParse(servicesOf(settings)).success).toBe(false);
   expect(earlier.safeParse(servicesOf(known)).error).toBeUndefined();
-  expect(known).not.toHaveProperty('defaultsVersion');
   expect(knownSettings(settings, configurationJsonSchema())).toEqual(settings);
-});
-
-test('neither the limit of a hold nor its rule for emptied CAs blocks a rollback', () => {
-  const before = configurationSchema.extend({
-    hold: shape.hold.unwrap().omit({ maxDelayMinutes: true, emptiedCas: true }),
-  });
-  const itsSchema = z.toJSONSchema(before, { io: 'input' }) as SchemaNode;
-  const settings = {
-    ...settingsOf({ hold: { maxDelayMinutes: 10, emptiedCas: true } }),
-    defaultsVersion: 3,
-  };
-  expect(ignoredSettings(settings, itsSchema)).toEqual([]);
-  expect(before.safeParse(servicesOf(knownSettings(settings, itsSchema))).error).toBeUndefined();
-});
-
-test('the keys of serving never block a rollback', () => {
-  const before = configurationSchema.omit({ serving: true });
-  const itsSchema = z.toJSONSchema(before, { io: 'input' }) as SchemaNode;
-  const settings = settingsOf({
-    serving: { stayCurrent: true, waitForKrillSeconds: 60, limitUnsentData: true },
-  });
-  expect(ignoredSettings(settings, itsSchema)).toEqual([]);
-  expect(before.safeParse(servicesOf(knownSettings(settings, itsSchema))).error).toBeUndefined();
 });

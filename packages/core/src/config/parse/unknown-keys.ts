@@ -1,5 +1,4 @@
 import { canonicalJson, isObject } from '../../base/canonical-json.ts';
-import { comparesWithBgp } from '../changed-defaults.ts';
 import { servicesOf } from '../service-settings.ts';
 import type { ClusterSettings } from '../settings.ts';
 import { nodesAt, type SchemaNode } from './schema-tree.ts';
@@ -52,27 +51,8 @@ function keysInUse(value: unknown, path: Path): readonly string[] {
  * @param schema what its `config schema` prints
  */
 export function ignoredSettings(settings: ClusterSettings, schema: SchemaNode): readonly string[] {
-  // The comparison with BGP may be on without its key.
-  // A release that cannot ignore routes does not report them either.
-  const { ignoredRoutes: _i, ...krill } = { ...settings.krill, bgp: comparesWithBgp(settings) };
-  // The keys left out below are no reason to refuse an earlier release. Without `maxDelayMinutes`, a hold
-  // still ends before manifests expire. Without `emptiedCas`, fewer updates are held.
-  const { maxDelayMinutes: _, emptiedCas: _e, ...hold } = settings.hold;
-  // An earlier release only waits for a degraded node. The volume keeps its heal options.
-  const { shutOutDegraded: _s, fastHeal: _f, ...storage } = settings.storage;
-  // There, a node without the volume serves what it has, requests do not wait for Krill, and the
-  // kernel's settings stay.
-  const {
-    stayCurrent: _c,
-    waitForKrillSeconds: _w,
-    limitUnsentData: _u,
-    ...serving
-  } = settings.serving ?? {};
-  // There, every publisher counts as the operator's own.
-  const { publishers: _p, ...services } = servicesOf(settings);
-  return unknownIn({ ...services, krill, hold, storage, serving }, [], [schema]).flatMap(
-    ({ path, value, isChoice }) =>
-      isChoice ? [`${path.join('.')}: ${value}`] : keysInUse(value, path),
+  return unknownIn(servicesOf(settings), [], [schema]).flatMap(({ path, value, isChoice }) =>
+    isChoice ? [`${path.join('.')}: ${value}`] : keysInUse(value, path),
   );
 }
 
@@ -81,10 +61,8 @@ export function knownSettings(settings: ClusterSettings, schema: SchemaNode): Cl
   const unknownKeys = unknownIn(servicesOf(settings), [], [schema]).filter(
     ({ isChoice }) => !isChoice,
   );
-  // `defaultsVersion` was introduced together with `krill.bgp`.
-  const record = nodesAt(['krill', 'bgp'], schema).length > 0 ? [] : [['defaultsVersion']];
   const copy = JSON.parse(JSON.stringify(settings));
-  for (const path of [...unknownKeys.map((each) => each.path), ...record]) {
+  for (const { path } of unknownKeys) {
     const map = path.slice(0, -1).reduce((parent, key) => parent[key], copy);
     Reflect.deleteProperty(map, path.at(-1) ?? '');
   }

@@ -4,7 +4,7 @@
  *
  * Invariant: the remaining nodes have a quorum of the volume and of the Swarm, and current data of every
  * file. Only a node that reports counts as remaining. So the voters have a majority of the bricks, and any
- * two groups of voters share a node. That includes the groups of 1.3.0, which have all other nodes.
+ * two groups of voters share a node.
  */
 import type { Cause, HealthPicture, Ip, ShutOut } from '@krillmanager/core';
 import { failingScore, healthyScore } from '../thresholds.ts';

@@ -197,7 +197,6 @@ test.each<[readonly Change[], ShutOut | null]>([
   [[stalled, brick({ complete: false })], nodeA],
   [[stalled, null, null], null],
   [[stalled, null, brick({ complete: false })], null],
-  // An agent of 1.3.0 proposes nothing while a node is absent, and would set no rules.
   [[stalled, null, { proposal: null }], null],
 ])('of five bricks and managers, three complete ones have to stay: %#', (changes, shutOut) => {
   expect(decide(changes, { nodes: five, managers: 5 }).shutOut).toEqual(shutOut);

@@ -42,7 +42,6 @@ export function openPeerLink(options: LinkOptions, connect: Connect) {
     // A busy server is slow to answer, and a new handshake would make it busier.
     silentMs: 10_000,
     handshakeMs: 10_000,
-    // An agent before 1.2.0 refuses each time.
     retryMs: 2500,
     dialer,
     question: (askedAt) => lineOf({ askedAt, lacks: lacks() }, mtu()),
