@@ -4,7 +4,7 @@ groups:
     rules:
       # What relying parties get.
       - alert: KrillManagerContentEnds
-        # The limit follows timing_publish_hours_before_next. Releases before 1.1.0 may not give it.
+        # The limit follows timing_publish_hours_before_next. Without that metric, it is 4 hours.
         # Third parties may have short lifetimes. With only them, it waits until none is current, or all has expired.
         expr: >-
           krillmanager_content_end_timestamp_seconds - time()
@@ -50,7 +50,7 @@ groups:
           manual: "docs/runbooks/publishers-silent.md"
       - alert: KrillManagerRoasInvalid
         # A leftover is critical for its first hour: the parent may have taken the addresses by mistake.
-        # The last part is for releases before 1.1.0, which may name no CA.
+        # The last part is for a fault that names no CA.
         expr: >-
           (max by (cluster, ca, reason) (krillmanager_audit_problems)
           unless max by (cluster, ca, reason) (krillmanager_audit_problems)

@@ -47,9 +47,7 @@ test.each(pages)('the links of %s lead to files and headings', (page) => {
 
 /** Runbooks and decisions have their own lists, which the index and the site lead to. */
 const lists = { 'docs/runbooks': 'docs/troubleshooting.md', 'docs/adr': 'docs/adr/README.md' };
-/** These only forward the links of earlier releases. */
-const movedPages = pages.filter((page) => read(page).startsWith('# Moved: '));
-const manual = pages.filter((page) => page.startsWith('docs/') && !movedPages.includes(page));
+const manual = pages.filter((page) => page.startsWith('docs/'));
 const isInOwnList = (page: string): boolean =>
   dirname(page) in lists && !Object.values(lists).includes(page);
 
@@ -79,8 +77,8 @@ test("each page of the manual is in the site's navigation", () => {
 });
 
 /**
- * Operators keep their bookmarks and their copies of alerts, and agents of earlier releases run
- * during an upgrade. Each line of the file has a page of a release, and then its anchors.
+ * The messages and alerts of the previous release still appear during an upgrade, and after it in an
+ * operator's Prometheus. Each line of the file has a page that they link to, and then its anchors.
  */
 const released = read('packages/e2e/src/workspace/released-links.txt')
   .trim()
@@ -88,48 +86,13 @@ const released = read('packages/e2e/src/workspace/released-links.txt')
   .map((line) => line.split(' '))
   .map(([page = '', ...ids]) => ({ page, ids }));
 
-test.each(released)('$page still has the anchors that were released', ({ page, ids }) => {
-  const current = anchors(page);
-  expect(ids.filter((id) => !current.includes(id))).toEqual([]);
-});
-
-test.each(movedPages)('each anchor of %s leads on, and no page links to it', (moved) => {
-  expect(read(moved).match(/<a id="[^"]+"><\/a>(?!\[[^\]]+\]\([\w-]+\.md#)/g)).toBeNull();
-  expect(pages.filter((page) => linksOf(page).some(({ file }) => file === moved))).toEqual([]);
-});
-
-/** What the alerts and messages of 1.0.0 name by title. */
-const releasedHeadings = [
-  'A CA does not reach its parent or repository',
-  'A clock is wrong',
-  'A disk fills up',
-  'A node dies',
-  'A node stays behind the others',
-  'All manifests of a node have expired',
-  'An update is held',
-  'Backup',
-  'Certificates',
-  'From Debian 12 to 13',
-  'krillsync does not take what Krill writes',
-  'Logs',
-  'Look',
-  'Look from outside',
-  'Removing it all',
-  "Restoring Krill's data",
-  'The process of a copy ends',
-  'Upgrading',
-  'What happens when …',
-  'What the agent answers',
-  'When Krill does not start',
-];
-
-test('each heading that a release names is in operations.md, or has a link there', () => {
-  const page = 'docs/operations.md';
-  const leadsOn = (heading: string): boolean =>
-    read(page).includes(`<a id="${anchor(heading)}"></a>[${heading}](`);
-  const lost = releasedHeadings.filter((each) => !headings(page).includes(each) && !leadsOn(each));
-  expect(lost).toEqual([]);
-});
+test.each(released)(
+  '$page still has the anchors that the previous release links to',
+  ({ page, ids }) => {
+    const current = anchors(page);
+    expect(ids.filter((id) => !current.includes(id))).toEqual([]);
+  },
+);
 
 test.each(pages)('the files that %s names exist', (page) => {
   const named = /`((?:packages|scripts|templates|docker|bench|docs)\/[\w./-]*\w)\/?(?=[ `])/g;
