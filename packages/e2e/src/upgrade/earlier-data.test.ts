@@ -63,7 +63,7 @@ const withoutTlsCa: Conditions = {
     krillData: {
       ...krillData,
       readSecret: async (backup, path) =>
-        path === onVolume.authority ? null : krillData.readSecret(backup, path),
+        path === onVolume.tlsCa ? null : krillData.readSecret(backup, path),
     },
   }),
 };
