@@ -75,7 +75,8 @@ function checkTlsReadiness(ip: Ip, observed: Observed, { self }: Desired): reado
       hint: 'move glusterfs.* out of /usr/lib/ssl and /etc/ssl there, and run "systemctl restart krillmanager-agent". To use them instead, set storage.tls to false',
     });
   }
-  const hasKey = Boolean(facts.storageTls?.certificate);
+  if (!facts.storageTls) return [];
+  const hasKey = facts.storageTls.certificate !== null;
   // This server creates its key when the plan runs.
   if (hasKey || ip === self) return [];
   return finding(`${ip} has no key for GlusterFS`, {
