@@ -364,7 +364,7 @@ describe('beside a node that is shut out', () => {
 
   test('an interrupted upgrade that leaves it out still rolls back', async () => {
     const world = await prepare();
-    const current = 'current';
+    const current = 'between';
     world.releases.set(current, { ...release, release: current });
     await krillmanager(world, h1, `upgrade ${current}`);
     await shutOut(world);

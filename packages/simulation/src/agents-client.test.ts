@@ -91,7 +91,7 @@ test.each([
 
 test.each([
   ['is of another TLS CA', async () => answeringNotFound(await identityOf(peer, otherCa, scratch))],
-  ['refuses ours', () => agent({ identity: { ...peers, authority: otherCa.certificate } })],
+  ['refuses ours', () => agent({ identity: { ...peers, tlsCa: otherCa.certificate } })],
 ])('only an unverified membership comes from a server that %s', async (_what, open) => {
   const client = await clientOf(await open());
   expect(await client.status(peer)).toBeNull();
