@@ -127,10 +127,9 @@ export async function runAgent(
   logger.info({ release: release.release }, 'agent started');
 
   if (machine.role === 'member') await admission.start();
-  const closeAdmission = () => admission.close(release.release);
   // At once: the loop may hang in the volume until systemd kills the agent.
-  signal.addEventListener('abort', closeAdmission, { once: true });
-  cleanUps.defer(closeAdmission);
+  signal.addEventListener('abort', admission.close, { once: true });
+  cleanUps.defer(admission.close);
 
   // The link connects after the loop's first observation.
   cleanUps.defer(link.close);

@@ -141,7 +141,7 @@ export function watchAdmission(ports: AdmissionPorts) {
       );
       timer = setInterval(tick, everyMs, hasHeartbeats);
     },
-    close: async (_ownRelease: string): Promise<void> => {
+    close: async (): Promise<void> => {
       clearInterval(timer);
       await bars.release();
     },
