@@ -763,6 +763,14 @@ upgrade:
     - packages/plan/src/{scopes/plan-release,scopes/plan-defaults,steps/release}
     - "{scripts/release,scripts/earlier-release,scripts/images.d/pins,templates/units,docker}"
     - packages/health/src/{heartbeats,shut-out/health-frames}
+upgrade-cleartext:
+  needs: [hosts]
+  releases: ["82ac80ef"]
+  minutes: 4
+  proves: A server of the previous release with a remote without encryption is upgraded and rolled back. The remote gets no backup until the operator allows that
+  paths:
+    - packages/backup/src/{retention/cleartext-remote,tasks/check-encryption}
+    - "{scripts/release,packages/cli/src/upgrade}"
 upgrade-command:
   needs: [hosts, routinator]
   minutes: 5
