@@ -3,7 +3,8 @@
  * a disk. The agent turns them into events, and the next supervisor on this node counts them against
  * its budgets.
  */
-import { readFileSync, renameSync, writeFileSync } from 'node:fs';
+
+import { readFileSync } from 'node:fs';
 import {
   type Actions,
   automaticActions,
@@ -16,6 +17,7 @@ import {
   type SupervisorAction,
 } from '@krillmanager/core';
 import type { KrillPaths } from './paths.ts';
+import { replaceFileSync } from './records.ts';
 import type { Supervision } from './supervision.ts';
 
 export interface Actor extends Pick<Supervision, 'log'> {
@@ -57,8 +59,7 @@ export const actionsOf = (actor: Actor): Actions => ({
     const droppedActions = allActions.filter((each) => each.code === code).slice(0, -maxCount);
     const actions = allActions.filter((each) => !droppedActions.includes(each));
     try {
-      writeFileSync(`${paths.actions}.new`, JSON.stringify({ actions }), { mode: 0o644 });
-      renameSync(`${paths.actions}.new`, paths.actions);
+      replaceFileSync(paths.actions, JSON.stringify({ actions }));
     } catch (error) {
       log(`that event is not recorded: ${messageOf(error)}`);
     }

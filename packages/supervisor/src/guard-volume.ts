@@ -44,9 +44,7 @@ export async function assertOwnVolume({
     throw new StartRefusal(
       'krill-unprepared',
       'the volume has no sentinel: nothing was prepared for Krill here',
-      {
-        todo: 'run "krillmanager init"',
-      },
+      { todo: 'run "krillmanager init"' },
     );
   }
   if (sentinel.id !== clusterId) {

@@ -104,9 +104,7 @@ export function decideStart(evidence: Evidence): Permission {
       throw new StartRefusal(
         'krill-state-unknown',
         `its recorded state, ${JSON.stringify(state)}, is not known`,
-        {
-          todo: 'install the release that wrote it, on all nodes',
-        },
+        { todo: 'install the release that wrote it, on all nodes' },
       );
   }
 }

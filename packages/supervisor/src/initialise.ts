@@ -6,8 +6,7 @@ import { rm, writeFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type ClusterSettings, type KrillSettings, repositoryUris } from '@krillmanager/core';
 import { writeDurably } from '@krillmanager/host';
-import type { KrillApi } from '@krillmanager/krill-api';
-import { ifAnswered } from '@krillmanager/krill-api';
+import { ifAnswered, type KrillApi } from '@krillmanager/krill-api';
 import { krillc } from './krill/krill-process.ts';
 import type { KrillPaths } from './paths.ts';
 
@@ -36,9 +35,9 @@ interface Initialisation {
 
 /** Creates what the mode needs in the running Krill, then records the state on the volume. */
 export async function completeInitialisation(initialisation: Initialisation): Promise<void> {
-  const { paths, settings, signal } = initialisation;
+  const { paths, settings, api, signal } = initialisation;
   const { krill } = settings;
-  if (krill.mode === 'testbed') await keepTrustAnchor(initialisation);
+  if (krill.mode === 'testbed') await keepTrustAnchor(paths.trustAnchor, api, signal);
   else await makeRepositoryAndCa(krill, initialisation);
   const state = JSON.stringify({ state: 'initialised' });
   await writeDurably(paths.state, state, { mode: 0o600, signal });
@@ -54,19 +53,13 @@ export async function awaitAnswer<T>(run: () => Promise<T>, signal: AbortSignal)
   }
 }
 
-export async function keepTrustAnchor({
-  paths,
-  api,
-  signal,
-}: Pick<Initialisation, 'api' | 'signal'> & {
-  readonly paths: Pick<KrillPaths, 'trustAnchor'>;
-}): Promise<void> {
+export async function keepTrustAnchor(directory: string, api: KrillApi, signal: AbortSignal) {
   const locator = await awaitAnswer(() => api.trustAnchor('ta.tal'), signal);
   const certificate = await awaitAnswer(() => api.trustAnchor('ta.cer'), signal);
   const writeOptions = { mode: 0o644, signal };
   const base64 = certificate.toString('base64');
-  await writeDurably(`${paths.trustAnchor}/ta.cer.b64`, base64, writeOptions);
-  await writeDurably(`${paths.trustAnchor}/ta.tal`, locator.toString('utf8'), writeOptions);
+  await writeDurably(`${directory}/ta.cer.b64`, base64, writeOptions);
+  await writeDurably(`${directory}/ta.tal`, locator.toString('utf8'), writeOptions);
 }
 
 /**

@@ -4,6 +4,7 @@ import { basename } from 'node:path';
 import {
   describeEmptyFiles,
   type Fault,
+  type FaultCode,
   fault,
   field,
   hourMs,
@@ -44,14 +45,22 @@ export async function replaceRecord(path: string, record: object): Promise<void>
 export const report = ({ refusal }: KrillPaths, content: KrillRefusal): Promise<void> =>
   replaceRecord(refusal, content);
 
+/** Reports a wait that ends by itself. Without this, `status` would show no Krill and no reason. */
+export const reportWait = (paths: KrillPaths, code: FaultCode, because: string, todo: string) =>
+  report(paths, { code, because, todo, startOver: false, waits: true, atMs: Date.now() });
+
+/** Replaces a file on the node's tmpfs as a whole. */
+export function replaceFileSync(path: string, text: string): void {
+  writeFileSync(`${path}.new`, text, { mode: 0o644 });
+  renameSync(`${path}.new`, path);
+}
+
 /**
  * Tells the agent that Krill was killed. If the volume's client hangs, the agent kills it, and with it
  * all calls that wait for it. Synchronous, because the supervisor is about to exit.
  */
-export function reportKilled({ killed }: KrillPaths, because: string): void {
-  writeFileSync(`${killed}.new`, because, { mode: 0o644 });
-  renameSync(`${killed}.new`, killed);
-}
+export const reportKilled = ({ killed }: KrillPaths, because: string): void =>
+  replaceFileSync(killed, because);
 
 /** Krill may have many CAs that share a parent that does not answer. */
 const maxFaults = 5;

@@ -1,6 +1,6 @@
 import { writeFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
-import { canonicalJson, type KrillRefusal } from '@krillmanager/core';
+import { canonicalJson } from '@krillmanager/core';
 import { readSettings } from './guard-settings.ts';
 import type { KrillPaths } from './paths.ts';
 import { refusalEveryMs, refusalMs } from './policy.ts';
@@ -18,12 +18,13 @@ export async function refuse(
   refusal: StartRefusal,
   checkAgain: () => Promise<unknown>,
 ): Promise<number> {
-  log(`Krill is not started: ${refusal.message}; ${refusal.todo}`);
-  await writeFile(paths.waiting, refusal.message);
+  const { faultCode: code, message: because, todo, startOver } = refusal;
+  log(`Krill is not started: ${because}; ${todo}`);
+  await writeFile(paths.waiting, because);
   const deadlineMs = performance.now() + refusalMs;
   let atMs = Date.now();
   do {
-    await report(paths, { ...reportOf(refusal), atMs }).catch((error: unknown) =>
+    await report(paths, { code, because, todo, startOver, atMs }).catch((error: unknown) =>
       log(String(error)),
     );
     await pause(refusalEveryMs, undefined, { signal }).catch(() => undefined);
@@ -35,18 +36,6 @@ export async function refuse(
   );
   return signal.aborted ? 0 : 1;
 }
-
-const reportOf = ({
-  faultCode,
-  message,
-  todo,
-  startOver,
-}: StartRefusal): Omit<KrillRefusal, 'atMs'> => ({
-  code: faultCode,
-  because: message,
-  todo,
-  startOver,
-});
 
 async function stillApplies(
   refusal: StartRefusal,

@@ -104,28 +104,27 @@ const volumeIsFull = new StartRefusal('volume-full', 'the volume is full', {
 });
 
 async function superviseUnderLocks(supervision: Supervision): Promise<number> {
-  const { signal } = supervision;
+  const { paths, log, signal } = supervision;
   const keeper = keepLocks(await acquireLocks(supervision), supervision.majoritySeen);
   try {
     const whileLocked = AbortSignal.any([signal, keeper.lost]);
     await awaitShutOutKrill(supervision, whileLocked);
     const revertRisk = await awaitWitnesses(supervision, whileLocked);
     const prepareSignal = withVolumeTimeout(signal, keeper.lost);
-    const startPlan = await unlessAborted(
-      prepareSignal,
-      prepare(supervision, revertRisk, prepareSignal),
-    );
+    const preparation = prepare(supervision, revertRisk, prepareSignal);
+    const startPlan = await unlessAborted(prepareSignal, preparation);
     // With thousands of CAs, this takes longer than the deadline for an answer of the volume.
     const timeout = abortAfter(
       maxStallMs,
       `Krill's data was not read within ${maxStallMs / 1000} s`,
     );
     const repairSignal = AbortSignal.any([signal, keeper.lost, timeout]);
-    const repairResult = await unlessAborted(
-      repairSignal,
-      repairData(supervision, startPlan, repairSignal),
-    );
-    await adoptMovedRepository(supervision, whileLocked);
+    const repair = repairData(supervision, startPlan, repairSignal);
+    const repairResult = await unlessAborted(repairSignal, repair);
+    // Writing a large record may take longer than the deadline for an answer of the volume, too.
+    const adoption = adoptRepository(paths.data, whileLocked, `${paths.data}/repo`);
+    const formerPath = await unlessAborted(whileLocked, adoption);
+    if (formerPath !== null) log(`Krill's data was moved: its repository was in ${formerPath}`);
     return await runKrill(supervision, keeper, { ...startPlan, ...repairResult });
   } finally {
     // The child processes that hold the locks die with this one. If one dies during a request, it
@@ -150,18 +149,6 @@ function repairData(
       `repaired what an interrupted Krill has left: ${what}`,
     );
   return prepareData(paths.data, { publishes, suspends, onRepair }, signal);
-}
-
-/** Writing a large record may take longer than the deadline for an answer of the volume. */
-async function adoptMovedRepository(
-  { paths, log }: Supervision,
-  signal: AbortSignal,
-): Promise<void> {
-  const formerPath = await unlessAborted(
-    signal,
-    adoptRepository(paths.data, signal, `${paths.data}/repo`),
-  );
-  if (formerPath !== null) log(`Krill's data was moved: its repository was in ${formerPath}`);
 }
 
 /** Repeats the start checks that need no locks. @throws StartRefusal if one still fails */

@@ -40,10 +40,7 @@ export function openExportSocket(
   server.on('error', (error) => log(`Krill's data cannot be copied: ${messageOf(error)}`));
   rmSync(paths.exports, { force: true });
   server.listen(paths.exports, () => chmodSync(paths.exports, 0o600));
-  const close = (): void => {
-    server.close();
-    server.closeAllConnections();
-  };
+  const close = (): void => server.close().closeAllConnections();
   if (signal.aborted) close();
   signal.addEventListener('abort', close, { once: true });
 }

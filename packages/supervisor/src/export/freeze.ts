@@ -12,7 +12,7 @@ const pollIntervalMs = 5;
  * `timeoutMs` at the latest.
  */
 export const freezeOf =
-  (krill: Pick<KrillProcess, 'pid' | 'freeze' | 'thaw'>, proc = '/proc'): Freeze =>
+  (krill: Pick<KrillProcess, 'pid' | 'freeze' | 'thaw'>): Freeze =>
   async () => {
     let isFrozen = true;
     const release = (): boolean => {
@@ -26,7 +26,7 @@ export const freezeOf =
     krill.freeze();
     try {
       // A thread that writes to the volume stops only when that write has returned.
-      while (isFrozen && !(await isStopped(`${proc}/${krill.pid}`))) await pause(pollIntervalMs);
+      while (isFrozen && !(await isStopped(`/proc/${krill.pid}`))) await pause(pollIntervalMs);
       return { release };
     } catch (error) {
       release();

@@ -5,7 +5,8 @@
  *
  * Invariant: a kill waits for nothing.
  */
-import { existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+
+import { existsSync, rmSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -14,6 +15,7 @@ import { countConnections, tcpAnswers } from '@krillmanager/host';
 import { actionsOf } from '../actions.ts';
 import type { KrillPaths } from '../paths.ts';
 import { openCallsMs, portClosedMs } from '../policy.ts';
+import { replaceFileSync } from '../records.ts';
 import type { Supervision } from '../supervision.ts';
 import type { KrillProcess } from './krill-process.ts';
 
@@ -29,12 +31,8 @@ export function withPhases(
   const enter = (nextPhase: KrillPhase | null): void => {
     phase = nextPhase;
     try {
-      if (phase === null) {
-        rmSync(paths.phase, { force: true });
-        return;
-      }
-      writeFileSync(`${paths.phase}.new`, JSON.stringify({ phase }), { mode: 0o644 });
-      renameSync(`${paths.phase}.new`, paths.phase);
+      if (phase === null) rmSync(paths.phase, { force: true });
+      else replaceFileSync(paths.phase, JSON.stringify({ phase }));
     } catch (error) {
       log(`Krill's phase is not reported: ${messageOf(error)}`);
     }

@@ -45,6 +45,7 @@ export async function runKrill(
   startPlan: StartPlan,
 ): Promise<number> {
   const { paths, log, signal } = supervision;
+  const { settings } = startPlan;
   // A Krill that does not answer yet counts as healthy, because reading large data takes long.
   await writeFile(paths.waiting, 'Krill is starting');
   log(startMessages[startPlan.as]);
@@ -57,39 +58,32 @@ export async function runKrill(
     dump.read(line);
   };
   const child = startKrill(paths.configuration, {
-    environment: krillEnvironment(startPlan.settings),
-    ...(comparesWithBgp(startPlan.settings) && { onLine }),
+    environment: krillEnvironment(settings),
+    ...(comparesWithBgp(settings) && { onLine }),
   });
-  const krill = withPhases(child, krillPortOf(startPlan.settings), supervision);
+  const krill = withPhases(child, krillPortOf(settings), supervision);
   const exitSignal = exitSignalOf(krill);
   keeper.lost.addEventListener('abort', () => killNow(krill, keeper, supervision), { once: true });
   signal.addEventListener('abort', () => krill.stop(), { signal: exitSignal });
-  const publishes = startPlan.settings.krill.mode !== 'third-party';
-  const [capabilities, renewalMs] = [krillCapabilities(), manifestRenewalMs(startPlan.settings)];
+  const running = {
+    ...supervision,
+    ...startPlan,
+    publishes: settings.krill.mode !== 'third-party',
+    can: krillCapabilities(),
+    renewalMs: manifestRenewalMs(settings),
+    serviceUri: serviceUriOf(settings),
+  };
   // A killed Krill may hang in the volume, while the next one already writes its files.
   const mayWrite = AbortSignal.any([exitSignal, keeper.lost]);
-  const reissue = reissueCas({ ...supervision, can: capabilities, renewalMs }, mayWrite);
-  const reissuer = new Reissuer({ ...supervision, publishes, reissue }, exitSignal);
-  const publishers = new PublisherGuard(
-    { ...supervision, ...startPlan, can: capabilities },
-    exitSignal,
-  );
-  const suspensions = new StaleSuspensions({ ...supervision, can: capabilities }, exitSignal);
-  const workarounds = new UnpatchedWorkarounds(
-    { ...supervision, publishes, can: capabilities, renewalMs },
-    mayWrite,
-  );
-  const postpone = exchangePostponer(
-    { ...supervision, serviceUri: serviceUriOf(startPlan.settings) },
-    mayWrite,
-  );
+  const reissuer = new Reissuer({ ...running, reissue: reissueCas(running, mayWrite) }, exitSignal);
+  const publishers = new PublisherGuard(running, exitSignal);
+  const suspensions = new StaleSuspensions(running, exitSignal);
+  const workarounds = new UnpatchedWorkarounds(running, mayWrite);
+  const postpone = exchangePostponer(running, mayWrite);
   const faultWatch = watchKrill(supervision, startPlan, exitSignal, async () => {
-    const allFindings = [
-      reissuer.findings,
-      suspensions.findings,
-      publishers.findings,
-      workarounds.findings,
-    ];
+    const allFindings = [reissuer, suspensions, publishers, workarounds].map(
+      (each) => each.findings,
+    );
     const notes = [...allFindings.flatMap((each) => each.notes), ...(await dump.notes())];
     return { faults: allFindings.flatMap((each) => each.faults), notes };
   });
@@ -103,12 +97,12 @@ export async function runKrill(
   const backgroundTasks =
     failure === undefined
       ? [
-          watchCa(supervision, startPlan.settings.krill, exitSignal),
+          watchCa(supervision, settings.krill, exitSignal),
           reissuer.run(everyMs),
           publishers.run(everyMs / 4),
           repeat(exitSignal, everyMs, () => suspensions.poll()),
           repeat(exitSignal, everyMs / 4, () => workarounds.poll()),
-          ...(capabilities.worksWhileWaiting ? [] : [repeat(exitSignal, everyMs / 4, postpone)]),
+          ...(running.can.worksWhileWaiting ? [] : [repeat(exitSignal, everyMs / 4, postpone)]),
         ]
       : [];
   const { code, how: exit } = await krill.ended;
@@ -125,7 +119,7 @@ export async function runKrill(
   if (startPlan.hasNewSettings && (await orWhenMissing(null, stat(paths.former))) !== null) {
     throw new RefusalAfterStart('krill-settings-fail', `it exits with its new settings (${how})`, {
       todo: 'see why in "krillmanager logs krill"; "krillmanager init" brings the former ones back',
-      settings: startPlan.settings,
+      settings,
     });
   }
   await reportExit(supervision, { code, how }, AbortSignal.any([signal, keeper.lost]));
@@ -199,15 +193,11 @@ async function awaitStart(
   const signal = AbortSignal.any([exitSignal, stallSignal]);
   try {
     if (as !== 'run') {
-      const isResumed = as === 'resume';
-      const initialisation = completeInitialisation({
-        paths,
-        settings,
-        api,
+      const resumed = as === 'resume';
+      await unlessAborted(
         signal,
-        resumed: isResumed,
-      });
-      await unlessAborted(signal, initialisation);
+        completeInitialisation({ paths, settings, api, signal, resumed }),
+      );
       log('Krill is initialised');
     } else {
       const beganMs = performance.now();
@@ -237,11 +227,14 @@ const startMessages: Readonly<Record<StartPlan['as'], string>> = {
 /** A test bed is never resumed. If a resumed initialisation fails too, starting over may help. */
 function initialisationRefusal(error: unknown, { as, settings }: StartPlan): StartRefusal {
   const because = `its initialisation failed: ${error instanceof Error ? error.message : error}`;
-  if (settings.krill.mode === 'testbed' || as === 'resume') {
-    const remedy = 'remove the cause and run "krillmanager init": it offers to start over';
-    return new RefusalAfterStart('krill-init-failed', because, { todo: remedy, startOver: true });
-  }
   const remedy =
-    'remove the cause: the initialisation and "krillmanager init" then go on by themselves';
-  return new RefusalAfterStart('krill-init-failed', because, { todo: remedy });
+    settings.krill.mode === 'testbed' || as === 'resume'
+      ? {
+          todo: 'remove the cause and run "krillmanager init": it offers to start over',
+          startOver: true,
+        }
+      : {
+          todo: 'remove the cause: the initialisation and "krillmanager init" then go on by themselves',
+        };
+  return new RefusalAfterStart('krill-init-failed', because, remedy);
 }

@@ -1,16 +1,12 @@
 import { writeFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { FaultCode } from '@krillmanager/core';
 import { abortAfter, unlessAborted } from '@krillmanager/host';
 import type { NotHeld } from '@krillmanager/krill-locks/lock-holder';
 import { acquireEveryMs, unreachableMs } from '@krillmanager/krill-locks/timing';
 import { TwoLocks } from '@krillmanager/krill-locks/two-locks';
 import { longWaitMs } from '../policy.ts';
-import { report } from '../records.ts';
+import { reportWait } from '../records.ts';
 import type { Supervision } from '../supervision.ts';
-
-/** `paths` has the paths of the supervisor's files, and `log` writes to its log. */
-type Contender = Pick<Supervision, 'paths' | 'log' | 'signal'>;
 
 /**
  * Waits until this supervisor holds the two locks on the shared volume, which allow it to run
@@ -21,7 +17,7 @@ type Contender = Pick<Supervision, 'paths' | 'log' | 'signal'>;
  * @throws the signal's reason if it is aborted
  */
 export async function acquireLocks(
-  { paths, log, signal }: Contender,
+  { paths, log, signal }: Pick<Supervision, 'paths' | 'log' | 'signal'>,
   reportAfterMs = longWaitMs,
 ): Promise<TwoLocks> {
   const startedAt = performance.now();
@@ -50,7 +46,8 @@ export async function acquireLocks(
     }
     const isLongWait = performance.now() - startedAt >= reportAfterMs;
     // An unreachable volume is another fault, and soon ends this container.
-    if (isLongWait && outcome.why === 'taken') await reportWait(paths, because);
+    if (isLongWait && outcome.why === 'taken')
+      await reportWait(paths, 'krill-locked', because, remedy).catch(() => undefined);
     await pause(acquireEveryMs, undefined, { signal });
   }
 }
@@ -60,20 +57,8 @@ const describeWait = ({ why, detail }: NotHeld): string =>
     ? 'another Krill holds the locks: waiting until they are free'
     : describeUnreachable(detail);
 
-const code: FaultCode = 'krill-locked';
 const remedy =
   'if it stays so, restart the server that ran Krill last: it may never release the locks';
-
-/** Without this report, `status` would show no Krill and no reason. */
-const reportWait = (paths: Contender['paths'], because: string): Promise<void> =>
-  report(paths, {
-    code,
-    because,
-    todo: remedy,
-    startOver: false,
-    waits: true,
-    atMs: Date.now(),
-  }).catch(() => undefined);
 
 const describeUnreachable = (detail: string): string =>
   `the locks on the volume cannot be reached: ${detail}`;

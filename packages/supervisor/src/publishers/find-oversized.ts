@@ -48,19 +48,13 @@ const totalOf = (
   cost: (each: PublisherSize) => number,
 ): number => Object.values(publishers).reduce((sum, each) => sum + cost(each), 0);
 
-interface MemoryLimit {
-  readonly key: keyof Room['limits'];
-  readonly bytes: number;
-  readonly cost: (each: PublisherSize) => number;
-}
-
-function memoryLimits({ krillMiB, krillRsyncTreeMiB }: Room['limits']): readonly MemoryLimit[] {
+function memoryLimits({ krillMiB, krillRsyncTreeMiB }: Room['limits']) {
   const total = { key: 'krillMiB', bytes: krillMiB * mebibyte, cost: heapBytes } as const;
   if (krillRsyncTreeMiB === undefined) return [total];
   return [
-    { ...total, cost: (each) => heapBytes(each) + treeBytes(each) },
+    { ...total, cost: (each: PublisherSize) => heapBytes(each) + treeBytes(each) },
     { key: 'krillRsyncTreeMiB', bytes: krillRsyncTreeMiB * mebibyte, cost: treeBytes },
-  ];
+  ] as const;
 }
 
 /** The publishers that would not fit any more if they grew to three times their size, largest first. */

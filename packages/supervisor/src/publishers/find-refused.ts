@@ -145,15 +145,13 @@ export function findLarge(
 ): readonly LargeObject[] {
   const largeObjects = objects
     .filter(({ bytes }) => bytes >= objectWarningBytes && bytes <= objectMaxBytes)
-    .toSorted((a, b) => b.bytes - a.bytes)
-    .map(({ uri, bytes }) => ({
-      uri,
-      bytes,
-      publisher: publisherAt(uri, base, publishers) ?? 'ta',
-    }));
-  return [...Map.groupBy(largeObjects, ({ publisher }) => publisher).values()].flatMap(
-    (ownObjects) => ownObjects.slice(0, 1),
-  );
+    .toSorted((a, b) => b.bytes - a.bytes);
+  const largestByPublisher = new Map<string, LargeObject>();
+  for (const { uri, bytes } of largeObjects) {
+    const publisher = publisherAt(uri, base, publishers) ?? 'ta';
+    largestByPublisher.getOrInsert(publisher, { uri, bytes, publisher });
+  }
+  return [...largestByPublisher.values()];
 }
 
 const isDirectory = (uri: string): boolean => uri.endsWith('/');

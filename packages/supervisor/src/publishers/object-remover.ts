@@ -97,14 +97,9 @@ export class ObjectRemover {
     const { stats, localNames } = repository;
     const publishers = directoryOwners(stats);
     const maxUriLength = defaultOf('maxUriLength', this.#context.settings);
+    const base = stats.rsync_base;
     const find = (anchorUris: readonly string[]) =>
-      findRefused(
-        snapshot.objects,
-        stats.rsync_base,
-        publishers,
-        maxUriLength,
-        new Set(anchorUris),
-      );
+      findRefused(snapshot.objects, base, publishers, maxUriLength, new Set(anchorUris));
     const byDirectory = find([]);
     // A stranger named "ta" can write into any directory, so only Krill knows which objects it has.
     const hasForeignAnchor = publishers.has('ta') && !localNames.has('ta');
@@ -112,10 +107,7 @@ export class ObjectRemover {
       hasForeignAnchor && byDirectory.length > 0
         ? find(await this.#context.api.publishedUris('ta'))
         : byDirectory;
-    this.#problems = {
-      ...this.#problems,
-      large: findLarge(snapshot.objects, stats.rsync_base, publishers),
-    };
+    this.#problems = { ...this.#problems, large: findLarge(snapshot.objects, base, publishers) };
     const names = refusals.map(({ publisher }) => publisher);
     for (const notifications of [this.#awaitedSince, this.#removingSince])
       for (const publisher of notifications.keys())
@@ -126,9 +118,7 @@ export class ObjectRemover {
       const obstacle =
         this.#obstacle(offender, repository, notification) ??
         (await this.#remove(snapshot, offender, repository, notification).catch(
-          (error: unknown) => ({
-            failure: messageOf(error).slice(0, 200),
-          }),
+          (error: unknown) => ({ failure: messageOf(error).slice(0, 200) }),
         ));
       entries.push({ ...offender, obstacle });
     }

@@ -1,4 +1,3 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import {
   defaultOf,
   type Fault,
@@ -7,14 +6,14 @@ import {
   outgrownIntervalNotes,
   sessionAndSerial,
 } from '@krillmanager/core';
-import { unlessAborted } from '@krillmanager/host';
+import { repeat } from '@krillmanager/host';
 import {
   hasTrustAnchor,
   openSnapshot,
   readNotification,
   type SnapshotObject,
 } from '@krillmanager/krill-data';
-import { GrowthWatch } from './growth-watch.ts';
+import { growthWatch } from './growth-watch.ts';
 import type { GuardContext, Repository } from './guard-context.ts';
 import { ObjectRemover } from './object-remover.ts';
 import { findOwnPublishers } from './own-publishers.ts';
@@ -36,7 +35,7 @@ const recheckMs = minuteMs;
 export class PublisherGuard {
   readonly #context: GuardContext;
   readonly #exitSignal: AbortSignal;
-  readonly #growth: GrowthWatch;
+  readonly #growth: ReturnType<typeof growthWatch>;
   readonly #remover: ObjectRemover;
   readonly #writeList: ReturnType<typeof publisherListWriter>;
   #failures = { count: 0, why: '' };
@@ -48,7 +47,7 @@ export class PublisherGuard {
   constructor(context: GuardContext, exitSignal: AbortSignal) {
     this.#context = context;
     this.#exitSignal = exitSignal;
-    this.#growth = new GrowthWatch(context);
+    this.#growth = growthWatch(context);
     this.#remover = new ObjectRemover(context, exitSignal);
     this.#writeList = publisherListWriter(context, exitSignal);
   }
@@ -68,20 +67,15 @@ export class PublisherGuard {
   /** Polls until Krill exits. Never rejects. */
   async run(everyMs: number): Promise<void> {
     if (this.#context.settings.krill.mode === 'third-party') return;
-    while (!this.#exitSignal.aborted) {
-      try {
-        await unlessAborted(this.#exitSignal, this.poll());
-        this.#failures = { count: 0, why: '' };
-      } catch (error) {
-        this.#failures = { count: this.#failures.count + 1, why: messageOf(error) };
-      }
-      await pause(everyMs, undefined, { signal: this.#exitSignal }).catch(() => undefined);
-    }
+    await repeat(this.#exitSignal, everyMs, async () => {
+      const why = await this.poll().then(() => null, messageOf);
+      this.#failures = { count: why === null ? 0 : this.#failures.count + 1, why: why ?? '' };
+    });
   }
 
   /** Checks Krill's latest snapshot once. A removal is confirmed by the next check. */
   async poll(): Promise<void> {
-    const { paths, log } = this.#context;
+    const { paths, log, settings } = this.#context;
     const notification = await readNotification(paths.data);
     if (notification === null) return;
     const isChecked = notification === this.#lastCheck.notification;
@@ -105,16 +99,12 @@ export class PublisherGuard {
     }).catch((error: unknown) => log(`cannot list the publishers: ${messageOf(error)}`));
     await this.#remover.dropDeltas();
     this.#lastCheck = { notification, atMs: performance.now() };
-    if (defaultOf('pruneCopies', this.#context.settings))
-      await dropFormerPublishers(
-        paths.removed,
-        this.#problems.removals,
-        repository.stats.publishers,
-      );
+    if (defaultOf('pruneCopies', settings))
+      await dropFormerPublishers(paths.removed, this.#problems.removals, repository.stats);
   }
 
   get #problems(): PublisherProblems {
-    return { ...this.#remover.problems, ...this.#growth.problems };
+    return { ...this.#remover.problems, ...this.#growth.problems() };
   }
 
   async #readRepository(): Promise<Repository> {

@@ -41,24 +41,17 @@ interface Observation {
   readonly refusals: ReadonlyMap<string, string>;
 }
 
-export function publisherListWriter(
-  {
-    api,
-    paths,
-  }: Pick<Supervision, 'api'> & { readonly paths: Pick<KrillPaths, 'data' | 'publisherList'> },
-  exitSignal: AbortSignal,
-) {
+interface Krill extends Pick<Supervision, 'api'> {
+  readonly paths: Pick<KrillPaths, 'data' | 'publisherList'>;
+}
+
+export function publisherListWriter({ api, paths }: Krill, exitSignal: AbortSignal) {
   let list: PublisherList | null = null;
   /** The mtime of the directory of all CAs. It changes when a CA is added or deleted. */
   let lastCasStamp: number | undefined;
 
-  return async ({
-    version,
-    stats,
-    manifests,
-    localNames,
-    refusals,
-  }: Observation): Promise<void> => {
+  return async (observation: Observation): Promise<void> => {
+    const { version, stats, manifests, localNames, refusals } = observation;
     list ??= parseOrNull(
       await orWhenMissing(null, readText(paths.publisherList)),
       publisherListSchema,

@@ -1,23 +1,18 @@
 import { rm } from 'node:fs/promises';
 import { field, parseOrNull, type RecordOf, recordOf } from '@krillmanager/core';
 import { orWhenMissing, readText, writeDurably } from '@krillmanager/host';
-import type { Actor } from '../actions.ts';
 import { leaveSession } from '../leave-session.ts';
-import type { KrillPaths } from '../paths.ts';
-import type { Supervision } from '../supervision.ts';
+import type { GuardContext } from './guard-context.ts';
 
 /** The publishers whose refused objects may be in the deltas of this session. */
 type RefusedRecord = RecordOf<typeof recordSchema>;
 const recordSchema = recordOf(() => ({ session: field.text, publishers: field.texts }));
 
-type Krill = Actor &
-  Pick<Supervision, 'api'> & { readonly paths: Pick<KrillPaths, 'refusedDeltas'> };
-
 /**
  * With a cache, rpki-client fails on some refused deltas for as long as they are listed. So a session has to
  * end once such an object is gone. That need is recorded on the volume, so that it survives a failover.
  */
-export function refusedDeltas(krill: Krill, signal: AbortSignal) {
+export function refusedDeltas(krill: GuardContext, signal: AbortSignal) {
   const path = krill.paths.refusedDeltas;
   let record: RefusedRecord | null | undefined;
   const load = async (): Promise<RefusedRecord | null> => {

@@ -3,6 +3,7 @@ import { mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { dayMs, field, mebibyte, type RecordOf, recordOf } from '@krillmanager/core';
 import { orWhenMissing, readText, writeDurably } from '@krillmanager/host';
+import type { RepositoryStats } from '@krillmanager/krill-api';
 import type { OpenSnapshot } from '@krillmanager/krill-data';
 import type { RefusedObjects } from './find-refused.ts';
 
@@ -68,17 +69,12 @@ export async function keepCopy(
 }
 
 async function dropOldCopies(publisherDirectory: string, newest: string): Promise<void> {
-  const paths = (await readdir(publisherDirectory)).filter((name) => name.endsWith('.xml'));
-  const copies = await Promise.all(
-    paths.map(async (name) => ({
-      path: join(publisherDirectory, name),
-      ...(await stat(join(publisherDirectory, name))),
-    })),
-  );
+  const names = (await readdir(publisherDirectory)).filter((name) => name.endsWith('.xml'));
+  const paths = names.map((name) => join(publisherDirectory, name));
+  const copies = await Promise.all(paths.map(async (path) => ({ path, ...(await stat(path)) })));
+  copies.sort((a, b) => b.mtimeMs - a.mtimeMs);
   let bytes = 0;
-  for (const [index, { path, size }] of copies
-    .toSorted((a, b) => b.mtimeMs - a.mtimeMs)
-    .entries()) {
+  for (const [index, { path, size }] of copies.entries()) {
     bytes += size;
     if (path !== newest && (bytes > keptBytes || index >= keptCount)) await rm(path);
   }
@@ -104,10 +100,10 @@ export async function readRemovals(directory: string): Promise<readonly Removal[
 export async function dropFormerPublishers(
   directory: string,
   removals: readonly Removal[],
-  currentPublishers: object,
+  { publishers }: RepositoryStats,
 ): Promise<void> {
   for (const { publisher, atMs } of removals) {
-    if (Object.hasOwn(currentPublishers, publisher) || Date.now() - atMs < keptMs) continue;
+    if (Object.hasOwn(publishers, publisher) || Date.now() - atMs < keptMs) continue;
     await rm(join(directory, directoryOf(publisher)), { recursive: true, force: true });
   }
 }

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { ClockReport, FaultCode } from '@krillmanager/core';
 import {
+  type ClockReport,
   clockAwaitedMs,
   clockReportSchema,
   durationText,
@@ -10,7 +10,7 @@ import {
 import { monotonicMs } from '@krillmanager/host';
 import type { KrillPaths } from '../paths.ts';
 import { refusalEveryMs } from '../policy.ts';
-import { readVolumeRecord, report } from '../records.ts';
+import { readVolumeRecord, reportWait } from '../records.ts';
 import type { Supervision } from '../supervision.ts';
 
 /** The wall clock minus the monotonic clock. It changes when the wall clock is stepped. */
@@ -31,20 +31,12 @@ export async function awaitClock({ paths, log, signal }: Supervision): Promise<v
   const isAwaited = async () =>
     monotonicMs() < endMs && (await readClock(paths))?.state === 'awaited';
   if (!(await isAwaited())) return;
-  const code: FaultCode = 'clock-awaited';
   const because = 'the clock is not synchronised yet';
   const remedy = `see "timedatectl"; Krill starts ${durationText(clockAwaitedMs)} after the boot at the latest`;
   log(`waiting: ${because}`);
   await writeFile(paths.waiting, because);
   do {
-    await report(paths, {
-      code,
-      because,
-      todo: remedy,
-      startOver: false,
-      waits: true,
-      atMs: Date.now(),
-    });
+    await reportWait(paths, 'clock-awaited', because, remedy);
     await pause(refusalEveryMs, undefined, { signal });
   } while (await isAwaited());
 }

@@ -1,5 +1,4 @@
-import type { ReissueRecord } from '@krillmanager/core';
-import { reissueSchema } from '@krillmanager/core';
+import { type ReissueRecord, reissueSchema } from '@krillmanager/core';
 import { writeDurably } from '@krillmanager/host';
 import { raiseAnchor } from '@krillmanager/krill-data';
 import type { KrillPaths } from '../paths.ts';

@@ -1,6 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
-import type { ReissueRecord } from '@krillmanager/core';
 import {
   allNodesWereDown,
   budgetFault,
@@ -11,6 +10,7 @@ import {
   hasClockJumped,
   messageOf,
   minuteMs,
+  type ReissueRecord,
   reissueOrderSchema,
   reissuePace,
 } from '@krillmanager/core';
@@ -133,10 +133,8 @@ export class Reissuer {
   async #advanceRound(because: Reason, nowMs: number): Promise<void> {
     const { paths } = this.#krill;
     if (this.#round === null) {
-      actionsOf(this.#krill).record(
-        'reissue',
-        `reissuing all manifests: ${this.#explain(because)}`,
-      );
+      const actions = actionsOf(this.#krill);
+      actions.record('reissue', `reissuing all manifests: ${this.#explain(because)}`);
       if (this.#aheadMs > toleratedMs) await advanceTasks(paths.data, this.#aheadMs, Date.now());
       this.#round = { remainingCas: await this.#listCas(), isRepeat: false, dueMs: nowMs };
     }

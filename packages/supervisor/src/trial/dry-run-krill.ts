@@ -36,8 +36,7 @@ export async function dryRunKrill(
     const address = String(keys['service_uri']);
     const { publishing: publishingCas, warnings } = await tryCas(await listCas(data), api, address);
     if (settings.krill.mode === 'repository') await tryRepository(api);
-    if (settings.krill.mode === 'testbed')
-      await keepTrustAnchor({ paths: { trustAnchor }, api, signal });
+    if (settings.krill.mode === 'testbed') await keepTrustAnchor(trustAnchor, api, signal);
     if (!exercises) return { refusal: null, warnings };
     const withRoa = await exerciseKrill({ paths: { data }, api }, settings, publishingCas, signal);
     return { refusal: null, warnings, withRoa };

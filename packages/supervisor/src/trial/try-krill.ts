@@ -1,8 +1,7 @@
 import { cp, mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
-import type { KrillTrial } from '@krillmanager/core';
-import { keptSigners } from '@krillmanager/core';
+import { type KrillTrial, keptSigners } from '@krillmanager/core';
 import { orWhenMissing } from '@krillmanager/host';
 import {
   type KrillKeys,

@@ -23,11 +23,9 @@ export function followManifests(data: string): () => Promise<ReadonlySet<string>
     const repeats = changedStamps.filter(
       ([uri, stamp]) => !isFirst && mayRepeat(stamp, stamps.get(uri)),
     );
-    [lastNotification, stamps, suspectUris] = [
-      notification,
-      currentStamps,
-      new Set(repeats.map(([uri]) => uri)),
-    ];
+    lastNotification = notification;
+    stamps = currentStamps;
+    suspectUris = new Set(repeats.map(([uri]) => uri));
     return settledUris;
   };
 }

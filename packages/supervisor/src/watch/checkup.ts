@@ -1,6 +1,5 @@
 import { type Fault, fault, type KrillCapabilities } from '@krillmanager/core';
-import type { Issue, KrillApi } from '@krillmanager/krill-api';
-import { ifAnswered } from '@krillmanager/krill-api';
+import { type Issue, ifAnswered, type KrillApi } from '@krillmanager/krill-api';
 import { actionsOf } from '../actions.ts';
 import { type ExchangingKrill, type Wait, waitFinder } from '../exchanges/find-waits.ts';
 import { leaveSession } from '../leave-session.ts';

@@ -65,10 +65,8 @@ export function hangDetector(everyMs: number, hasHsm: boolean) {
     // elsewhere.
     if (!hasAnswered || silentMs < reportSilenceAfterMs) return nothingToReport;
     if (isWorking) return busyVerdict(silentMs, silenceText);
-    return {
-      faults: [fault('krill-silent', ...describeIdle(silenceText, state, hasHsm))],
-      notes: [],
-    };
+    const [what, remedy] = describeIdle(state, hasHsm);
+    return { faults: [fault('krill-silent', `${silenceText}, ${what}`, remedy)], notes: [] };
   };
 }
 
@@ -90,17 +88,10 @@ function busyVerdict(silentMs: number, silenceText: string): Verdict {
   return { faults: [fault('krill-silent', what, remedy)], notes: [], isBusy: true };
 }
 
-function describeIdle(
-  silenceText: string,
-  state: Activity['state'],
-  hasHsm: boolean,
-): [string, string] {
+function describeIdle(state: Activity['state'], hasHsm: boolean): [what: string, remedy: string] {
   if (state === 'storage')
-    return [
-      `${silenceText}, because it waits for the volume`,
-      'see the disks and links of all nodes',
-    ];
+    return ['because it waits for the volume', 'see the disks and links of all nodes'];
   if (state === 'asleep' && hasHsm)
-    return [`${silenceText}, and may be waiting for its HSM`, `see the HSM, and ${seeLog}`];
-  return [`${silenceText}, and does nothing`, `wait: it is replaced after ${durationText(hangMs)}`];
+    return ['and may be waiting for its HSM', `see the HSM, and ${seeLog}`];
+  return ['and does nothing', `wait: it is replaced after ${durationText(hangMs)}`];
 }

@@ -1,6 +1,5 @@
 import { type Fault, fault, type RepositoryVersion, sessionAndSerial } from '@krillmanager/core';
-import type { KrillApi } from '@krillmanager/krill-api';
-import { ifAnswered } from '@krillmanager/krill-api';
+import { ifAnswered, type KrillApi } from '@krillmanager/krill-api';
 import { publishedCa, readNotification, readPendingPublishing } from '@krillmanager/krill-data';
 import type { KrillPaths } from '../paths.ts';
 

@@ -1,8 +1,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { type CaProgress, dayMs, type KrillSettings } from '@krillmanager/core';
 import { readText, unlessAborted, writeDurably } from '@krillmanager/host';
-import type { CaInfo, KrillApi } from '@krillmanager/krill-api';
-import { ifAnswered } from '@krillmanager/krill-api';
+import { type CaInfo, ifAnswered, type KrillApi } from '@krillmanager/krill-api';
 import { replaceRecord } from '../records.ts';
 import type { Supervision } from '../supervision.ts';
 
@@ -17,16 +16,14 @@ export async function watchCa(
   signal: AbortSignal,
 ): Promise<void> {
   if (krill.mode === 'testbed') return;
-  const poll =
+  const poll: () => Promise<CaReport | { readonly publishers: number } | null> =
     krill.mode === 'repository'
-      ? () => countPublishers(api)
-      : caChecker(krill.ca, { paths, api, signal });
+      ? async () => ({ publishers: (await api.publishers()).length })
+      : caChecker(krill.ca, { paths, api }, signal);
   let isComplete = false;
   while (!signal.aborted) {
     // Krill continues to run after any failure here, and the next check may succeed.
-    const report = await unlessAborted<CaReport | PublisherCount | null>(signal, poll()).catch(
-      () => null,
-    );
+    const report = await unlessAborted(signal, poll()).catch(() => null);
     // Not abortable: the caller removes this local file at the end, and no late write may bring it back.
     if (report !== null) {
       isComplete = 'publishers' in report ? report.publishers > 0 : report.lacks === null;
@@ -38,55 +35,36 @@ export async function watchCa(
   }
 }
 
-interface PublisherCount {
-  readonly publishers: number;
-}
-
-const countPublishers = async (api: KrillApi): Promise<PublisherCount> => ({
-  publishers: (await api.publishers()).length,
-});
-
-function caChecker(configuredCa: string, { paths, api, signal }: CaContext) {
+function caChecker(
+  configuredCa: string,
+  { paths, api }: Pick<Supervision, 'paths' | 'api'>,
+  signal: AbortSignal,
+) {
   let ca = configuredCa;
   let isComplete = false;
+  /** The request changes if the CA gets another identity. */
+  const keepRequest = async (what: 'child' | 'publisher', path: string): Promise<void> => {
+    const request = await ifAnswered(api.request(ca, what));
+    if (request === null) return;
+    const storedRequest = await readText(path).catch(() => '');
+    if (storedRequest === request.toString('utf8')) return;
+    await writeDurably(path, request, { mode: 0o600, signal });
+  };
   return async (): Promise<CaReport | null> => {
     const report = await judgeCa(api, { ca, isComplete, nowMs: Date.now() });
     if (report === null) {
-      ca = (await onlyCa(api)) ?? ca;
+      // The configured name may have changed since Krill made its CA.
+      const [first = ca, ...others] = await api.cas();
+      if (others.length === 0) ca = first;
       return null;
     }
     const { lacks } = report;
     isComplete = lacks === null;
-    if (lacks === 'repository') await keepRequest('publisher', ca, { paths, api, signal });
-    if (lacks === 'repository' || lacks === 'parent') {
-      await keepRequest('child', ca, { paths, api, signal });
-    }
+    if (lacks === 'repository') await keepRequest('publisher', paths.publisherRequest);
+    if (lacks === 'repository' || lacks === 'parent')
+      await keepRequest('child', paths.childRequest);
     return report;
   };
-}
-
-/** The configured name may have changed since Krill made its CA. */
-async function onlyCa(api: KrillApi): Promise<string | null> {
-  const [only = null, ...others] = await api.cas();
-  return others.length === 0 ? only : null;
-}
-
-interface CaContext extends Pick<Supervision, 'paths' | 'api'> {
-  readonly signal: AbortSignal;
-}
-
-/** The request changes if the CA gets another identity. */
-async function keepRequest(
-  what: 'child' | 'publisher',
-  ca: string,
-  { paths, api, signal }: CaContext,
-): Promise<void> {
-  const request = await ifAnswered(api.request(ca, what));
-  if (request === null) return;
-  const path = what === 'child' ? paths.childRequest : paths.publisherRequest;
-  const storedRequest = await readText(path).catch(() => '');
-  if (storedRequest === request.toString('utf8')) return;
-  await writeDurably(path, request, { mode: 0o600, signal });
 }
 
 interface CaReport extends CaProgress {
@@ -117,7 +95,7 @@ export async function judgeCa(
   const expiries = expiriesOf(info);
   const remainingMs = ({ at }: CertificateExpiry) => Date.parse(at) - nowMs;
   const describeExpiry = ({ parent, at }: CertificateExpiry) =>
-    `the certificate of Krill's CA ${ca} from its parent ${parent} expires at ${at}`;
+    `the certificate of Krill's CA ${ca} from its parent ${parent} expires at ${at}, and the parent has not renewed it. See "krillc parents statuses", and ask the parent`;
   const missingStep = findMissingStep(info, expiries);
   const routes =
     missingStep === null && !isComplete && needsRoa(info)
@@ -129,14 +107,9 @@ export async function judgeCa(
     lacks: missingStep ?? (routes?.length === 0 ? 'roas' : null),
     notes: expiries
       .filter((expiry) => remainingMs(expiry) > 0 && remainingMs(expiry) < soonMs)
-      .map(
-        (expiry) =>
-          `${describeExpiry(expiry)}, and the parent has not renewed it. See ${parentAdvice}`,
-      ),
+      .map(describeExpiry),
   };
 }
-
-const parentAdvice = '"krillc parents statuses", and ask the parent';
 
 interface CertificateExpiry {
   readonly parent: string;
