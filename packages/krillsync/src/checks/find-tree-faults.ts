@@ -10,7 +10,7 @@ import { basename, join, resolve } from 'node:path';
 import type { Notification } from '@krillmanager/rrdp/notification';
 import type { Version } from '@krillmanager/rrdp/rrdp-root';
 import { scanFile } from '@krillmanager/rrdp/scan-file';
-import { type ObjectSink, objectHandler } from '@krillmanager/rrdp/scan-objects';
+import { ignoreObjects, type ObjectSink, objectHandler } from '@krillmanager/rrdp/scan-objects';
 import { messageOf, unlessCode } from '../krillsync-error.ts';
 import {
   findRepeated,
@@ -89,16 +89,29 @@ async function compareWithSnapshot(setup: Setup, tree: NewTree, version: Version
 
 /** Checks that the tree has each object of the snapshot at `path`, and nothing else. */
 async function compareEntries(
-  setup: Setup,
-  tree: NewTree,
+  { stateDir, rrdpDir, stop, progress }: Setup,
+  { root, includesHost }: NewTree,
   version: Version,
   path: string,
   repeatedUris: RepeatedUris,
 ): Promise<readonly string[]> {
-  const { stateDir, stop } = setup;
-  const { root } = tree;
   const skippedCount = readState(stateDir).trees.get(basename(root))?.skipped?.count ?? 0;
-  const { faults, objectCount } = await compareContents(setup, tree, version, path, repeatedUris);
+  /** One for each object that is invalid, or whose file is missing or differs. */
+  const faults: string[] = [];
+  let objectCount = 0;
+  const publish: ObjectSink['publish'] = (uri, content) => {
+    objectCount += 1;
+    progress?.show(`${objectCount} objects of the tree compared`);
+    const file = join(root, treePath(uri, includesHost));
+    if (!hasContent(file, content)) faults.push(`${file} is not what is published as ${uri.text}`);
+  };
+  const onInvalidObject = ({ message }: Error): void => {
+    objectCount += 1;
+    faults.push(message);
+  };
+  const sink = lastEntries({ ...ignoreObjects, publish }, repeatedUris);
+  const handler = objectHandler('snapshot', path, version, sink, onInvalidObject);
+  await scanFile(join(rrdpDir, path), path, handler, stop);
   const { fileCount, specialFileFaults } = await inspectFileTypes(root, stop);
   // Each object that was skipped when the tree was built explains one fault and one missing file.
   // Those alone are not reported, because a repair would skip them again.
@@ -109,43 +122,6 @@ async function compareEntries(
     faults.push(`${root} has ${fileCount} files, but ${objectCount} objects are published`);
   }
   return [...faults, ...specialFileFaults];
-}
-
-/** Gives one fault for each object that is invalid, or whose file is missing or differs. */
-async function compareContents(
-  { rrdpDir, stop, progress }: Setup,
-  { root, includesHost }: NewTree,
-  version: Version,
-  path: string,
-  repeatedUris: RepeatedUris,
-) {
-  const faults: string[] = [];
-  let objectCount = 0;
-  const sink: ObjectSink = {
-    publish(uri, content) {
-      objectCount += 1;
-      progress?.show(`${objectCount} objects of the tree compared`);
-      const file = join(root, treePath(uri, includesHost));
-      if (!hasContent(file, content)) {
-        faults.push(`${file} is not what is published as ${uri.text}`);
-      }
-    },
-    // Only deltas withdraw objects.
-    withdraw() {},
-  };
-  const onInvalidObject = ({ message }: Error): void => {
-    objectCount += 1;
-    faults.push(message);
-  };
-  const handler = objectHandler(
-    'snapshot',
-    path,
-    version,
-    lastEntries(sink, repeatedUris),
-    onInvalidObject,
-  );
-  await scanFile(join(rrdpDir, path), path, handler, stop);
-  return { faults, objectCount };
 }
 
 /** Counts regular files. Links and special files are faults: a link could expose other files. */

@@ -30,8 +30,7 @@ export async function estimateLoss(
   await scan((uri, base64) => {
     const fate = fateOf(uri, base64);
     const loss = fate === 'unchanged' ? 0 : payloadsOf(uri, base64).length;
-    const point = points.get(directoryOf(uri)) ?? emptyPoint();
-    points.set(directoryOf(uri), point);
+    const point = points.getOrInsertComputed(directoryOf(uri), emptyPoint);
     point.hasManifest ||= uri.endsWith('.mft');
     point.keepsUri ||= fate !== 'withdrawn';
     point.maxLoss += loss;

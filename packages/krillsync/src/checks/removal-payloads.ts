@@ -35,20 +35,17 @@ export async function comparePayloads(
     }),
   );
   // Several objects may have the same payload. These tables let it count once.
-  const [servedPayloads, lostPayloads, lostInPoints] = [
-    new KeyTable(),
-    new KeyTable(),
-    new KeyTable(),
-  ];
+  const servedPayloads = new KeyTable();
+  const lostPayloads = new KeyTable();
+  const lostInPoints = new KeyTable();
   const lossByKind = new Map<string, { lost: number; of: number }>();
   const lossByPoint = new Map(
     [...vanishedPoints, ...emptiedPoints].map((uri) => [uri, { lost: 0, lostVrps: 0 }]),
   );
   const servedSink = payloadSink((uri, what, keys) => {
     const isReplaced = what !== 'ROA payloads' && offeredUris.has(uri);
-    const loss = lossByKind.get(what) ?? { lost: 0, of: 0 };
+    const loss = lossByKind.getOrInsert(what, { lost: 0, of: 0 });
     const point = lossByPoint.get(directoryOf(uri));
-    lossByKind.set(what, loss);
     for (const key of keys) {
       loss.of += Number(servedPayloads.set(key));
       if (isReplaced || offeredPayloads.has(key)) continue;

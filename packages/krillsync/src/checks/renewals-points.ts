@@ -22,14 +22,12 @@ export interface PointChange {
 }
 
 export async function comparePoints(
-  servedSnapshotPath: string,
-  offeredSnapshotPath: string,
+  servedSnapshot: string,
+  offeredSnapshot: string,
   stop: AbortSignal,
 ) {
-  const [before, after] = [
-    await readPoints(servedSnapshotPath, stop),
-    await readPoints(offeredSnapshotPath, stop),
-  ];
+  const before = await readPoints(servedSnapshot, stop);
+  const after = await readPoints(offeredSnapshot, stop);
   return [...before].map(([point, servedPoint]): PointChange => {
     const { manifests, refused, bytes } = after.get(point) ?? emptyPoint();
     return {
@@ -53,11 +51,7 @@ const emptyPoint = () => ({
 
 async function readPoints(snapshot: string, stop: AbortSignal) {
   const points = new Map<string, ReturnType<typeof emptyPoint>>();
-  const pointOf = (uri: string) => {
-    const point = points.get(directoryOf(uri)) ?? emptyPoint();
-    points.set(directoryOf(uri), point);
-    return point;
-  };
+  const pointOf = (uri: string) => points.getOrInsertComputed(directoryOf(uri), emptyPoint);
   const uris: string[] = [];
   const addObject = (uri: string, body: Buffer): void => {
     const point = pointOf(uri);

@@ -3,10 +3,9 @@
 import { type ExecFileException, execFile } from 'node:child_process';
 import { chmodSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { errorCode, KrillsyncError, messageOf } from '../krillsync-error.ts';
+import { hasCode, KrillsyncError, messageOf } from '../krillsync-error.ts';
 import { childEnv } from '../update/gate.ts';
 
-const validator = 'rpki-client';
 const runMaxMinutes = 15;
 
 export interface ObjectFault {
@@ -36,30 +35,23 @@ export async function runRpkiClient(dir: string, tals: readonly string[], stop: 
   for (const path of [dir, cache, output]) chmodSync(path, 0o777);
   const offline = ['-R', '-e', '/bin/false'];
   const args = [...offline, '-j', '-d', cache, ...tals.flatMap((tal) => ['-t', tal]), output];
-  const { error, stderrLines } = await execRpkiClient(args, stop);
+  const options = { env: childEnv(), timeout: runMaxMinutes * 60_000, maxBuffer: 64 * 1024 * 1024 };
+  const { promise, resolve } = Promise.withResolvers<[ExecFileException | null, string]>();
+  execFile('rpki-client', args, { ...options, signal: stop }, (error, _, stderr) =>
+    resolve([error, stderr]),
+  );
+  const [error, stderr] = await promise;
+  if (hasCode(error, ['ENOENT', 'EACCES']))
+    throw new KrillsyncError('local', `cannot run rpki-client: ${messageOf(error)}`, {
+      cause: error,
+    });
   stop.throwIfAborted();
+  const stderrLines = stderr.split('\n').filter((line) => line !== '');
   if (error) return `rpki-client ${describeExit(error, stderrLines)}`;
   const counts = readValidCounts(join(output, 'json'));
   return counts
     ? { faults: stderrLines.flatMap(parseFaultLine), ...counts }
     : 'rpki-client left no result';
-}
-
-function execRpkiClient(
-  args: readonly string[],
-  signal: AbortSignal,
-): Promise<{ error: ExecFileException | null; stderrLines: readonly string[] }> {
-  const timeout = runMaxMinutes * 60_000;
-  const options = { env: childEnv(), timeout, signal, maxBuffer: 64 * 1024 * 1024 };
-  return new Promise((resolve, reject) => {
-    execFile(validator, args, options, (error, _, stderr) => {
-      if (error && ['ENOENT', 'EACCES'].includes(errorCode(error) ?? '')) {
-        const message = `cannot run rpki-client: ${messageOf(error)}`;
-        return reject(new KrillsyncError('local', message, { cause: error }));
-      }
-      resolve({ error, stderrLines: stderr.split('\n').filter((line) => line !== '') });
-    });
-  });
 }
 
 /** rpki-client has several processes. If one is killed, another one reports it. */
@@ -82,9 +74,7 @@ function parseFaultLine(line: string): readonly ObjectFault[] {
   return path === undefined || what === undefined ? [] : [{ path, what }];
 }
 
-function readValidCounts(
-  path: string,
-): Pick<ValidatorRun, 'validCertificates' | 'validManifests'> | undefined {
+function readValidCounts(path: string) {
   try {
     const { metadata } = JSON.parse(readFileSync(path, 'utf8'));
     const count = (name: string): number => Number(metadata[name] ?? 0);

@@ -35,7 +35,11 @@ export async function runKrillsync(argv: readonly string[], io: KrillsyncIo): Pr
       return 0;
     }
     const code = await dispatch(parseOptions(argv, io), io);
-    await requireOutputWritten(stdoutError);
+    // If the result cannot be written, the command must fail.
+    await settled();
+    const lastError = stdoutError();
+    if (lastError)
+      throw new KrillsyncError('local', `cannot write to stdout: ${lastError.message}`);
     return code;
   } catch (error) {
     textLog(io.stderr, 'error').error(messageOf(error));
@@ -60,13 +64,6 @@ function watchErrors(output: TextOutput): () => Error | undefined {
     });
   }
   return () => lastError;
-}
-
-/** If the result cannot be written, the command must fail. */
-async function requireOutputWritten(stdoutError: () => Error | undefined): Promise<void> {
-  await settled();
-  const lastError = stdoutError();
-  if (lastError) throw new KrillsyncError('local', `cannot write to stdout: ${lastError.message}`);
 }
 
 type StateDirInvocation = Extract<Invocation, { stateDir: string }>;

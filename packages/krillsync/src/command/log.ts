@@ -22,9 +22,9 @@ export const levelOf = (verbosity: number): Level =>
  * terminal.
  */
 export function textLog(output: TextOutput, level: Level): Log {
-  const maxLevel = levels.indexOf(level === 'silent' ? 'error' : level);
+  const maxLevel = level === 'silent' ? -1 : levels.indexOf(level);
   const writerFor = (messageLevel: (typeof levels)[number]) => (message: string) => {
-    const isShown = level !== 'silent' && levels.indexOf(messageLevel) <= maxLevel;
+    const isShown = levels.indexOf(messageLevel) <= maxLevel;
     if (isShown) output.write(`krillsync: ${messageLevel}: ${message.replace(/\p{Cc}+/gu, ' ')}\n`);
   };
   return {

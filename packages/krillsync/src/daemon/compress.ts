@@ -29,12 +29,8 @@ export async function compressServed(setup: CompressSetup, cache: SnapshotCache 
   let [files, bytes] = [0, 0];
   for (const { path } of servedNotification ? filesOf(servedNotification) : []) {
     if (stop.aborted) break;
-    const size = await compressFile(
-      rrdpDir,
-      path,
-      path === servedNotification?.snapshot.path ? cache : {},
-      stop,
-    );
+    const isSnapshot = path === servedNotification?.snapshot.path;
+    const size = await compressFile(setup, path, isSnapshot ? cache : {});
     if (size !== undefined) files += 1;
     bytes += size ?? 0;
   }
@@ -43,12 +39,7 @@ export async function compressServed(setup: CompressSetup, cache: SnapshotCache 
 }
 
 /** @returns the size of the new copy; undefined if it exists already or the original is gone. */
-async function compressFile(
-  rrdpDir: string,
-  path: string,
-  cache: SnapshotCache,
-  stop: AbortSignal,
-) {
+async function compressFile({ rrdpDir, stop }: CompressSetup, path: string, cache: SnapshotCache) {
   const [source, target] = [join(rrdpDir, path), join(rrdpDir, path + compressedSuffix)];
   const stats = statSync(source, { throwIfNoEntry: false });
   if (!stats || statSync(target, { throwIfNoEntry: false })?.mtimeMs === stats.mtimeMs) {

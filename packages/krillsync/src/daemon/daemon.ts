@@ -1,4 +1,5 @@
 import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
 import { pino } from 'pino';
 import { peerBarrier } from '../barrier/create-barrier.ts';
 import { createSetup, pollMsOf } from '../command/create-setup.ts';
@@ -57,7 +58,7 @@ export async function daemon(options: Options, io: KrillsyncIo): Promise<number>
     await compressor?.idle();
     process.removeAllListeners('SIGHUP');
     barrier?.close();
-    server?.close();
+    server?.close().closeAllConnections();
   }
   log.info('stopped');
   return 0;
@@ -82,20 +83,15 @@ function jsonLog(output: TextOutput, level: Level): Log {
   };
 }
 
-const notifier = 'systemd-notify';
-
 /** Shows the daemon's status in `systemctl status`, if systemd started it with `Type=notify`. */
 function systemdStatus(log: Log): (text: string, ...flags: readonly string[]) => void {
   let lastStatus = '';
-  let queue = Promise.resolve();
+  let queue: Promise<unknown> = Promise.resolve();
   /** Node has no Unix datagram sockets, so systemd's own program sends the message. */
   const notify = (args: readonly string[]) =>
-    new Promise<void>((resolve) => {
-      execFile(notifier, args, (error) => {
-        if (error) log.warn(`cannot tell systemd: ${error.message}`);
-        resolve();
-      });
-    });
+    promisify(execFile)('systemd-notify', args).catch((error: Error) =>
+      log.warn(`cannot tell systemd: ${error.message}`),
+    );
   return (text, ...flags) => {
     if (process.env.NOTIFY_SOCKET === undefined || text === lastStatus) return;
     lastStatus = text;

@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { createServer, type Server } from 'node:http';
 import { isHeld } from '../checks/hold-files.ts';
 import type { Validity } from '../checks/validity.ts';
 import { type ErrorKind, KrillsyncError, messageOf } from '../krillsync-error.ts';
@@ -91,7 +91,7 @@ const headOf = (name: string, help: string): string =>
 export async function serveMetrics(
   { host, port }: { readonly host: string; readonly port: number },
   text: () => string,
-): Promise<{ close(): void }> {
+): Promise<Server> {
   const server = createServer({ requestTimeout: 10_000 }, (request, response) => {
     const isKnown = request.url === '/metrics' && ['GET', 'HEAD'].includes(request.method ?? '');
     response.statusCode = isKnown ? 200 : 404;
@@ -106,10 +106,5 @@ export async function serveMetrics(
     const message = `cannot serve metrics at ${host}:${port}: ${messageOf(cause)}`;
     throw new KrillsyncError('local', message, { cause });
   }
-  return {
-    close() {
-      server.close();
-      server.closeAllConnections();
-    },
-  };
+  return server;
 }

@@ -33,21 +33,6 @@ export interface WatchOptions {
 export async function watch(setup: Setup, options: WatchOptions): Promise<void> {
   makeDirectories(setup.stateDir);
   (setup.followsPeers ? parkHold : resumeHold)(setup.stateDir);
-  const watcher = createWatcher(setup, options);
-  options.onCheckAgain?.(watcher.checkAgain);
-  setup.source.onChange?.(watcher.endPause);
-  const heartbeat = setInterval(watcher.reportHealth, healthEveryMs);
-  try {
-    // A hanging read from a network file system must not prevent the exit.
-    await Promise.race([watcher.run(), once(setup.stop, 'abort')]);
-  } finally {
-    clearInterval(heartbeat);
-    watcher.endPause();
-    watcher.reportHealth();
-  }
-}
-
-function createWatcher(setup: Setup, options: WatchOptions) {
   const { stop } = setup;
   const { pollMs, monotonicMs = () => performance.now() } = options;
   const health = healthKeeper(setup);
@@ -64,34 +49,35 @@ function createWatcher(setup: Setup, options: WatchOptions) {
     health.noteFailure(fault, message);
   };
 
+  // The validity is checked even without updates, because the served objects grow older.
+  const checks = [source.checkSource, source.catchUp, served.findModules, served.findValidity];
   let pause = new AbortController();
   const endPause = (): void => pause.abort();
-  return {
-    endPause,
-    reportHealth: health.report,
-    checkAgain(): void {
-      source.askAgain();
-      endPause();
-    },
-    async run(): Promise<void> {
-      health.report();
-      while (!stop.aborted) {
-        // Created before the check, so that a request during the check skips the next pause.
-        pause = new AbortController();
-        // The validity is checked even without updates, because the served objects grow older.
-        for (const check of [
-          source.checkSource,
-          source.catchUp,
-          served.findModules,
-          served.findValidity,
-        ]) {
-          await check().catch((error) => stop.aborted || onFailure(error));
-        }
-        // Jitter, so that the nodes of a cluster do not read the disk at the same instant.
-        const ms = pollMs * (1 + (Math.random() * 2 - 1) * pollJitter);
-        const { signal } = pause;
-        await sleep(Math.min(ms, timerMaxSeconds * 1000), undefined, { signal }).catch(() => {});
-      }
-    },
+  const run = async (): Promise<void> => {
+    health.report();
+    while (!stop.aborted) {
+      // Created before the check, so that a request during the check skips the next pause.
+      pause = new AbortController();
+      for (const check of checks) await check().catch((error) => stop.aborted || onFailure(error));
+      // Jitter, so that the nodes of a cluster do not read the disk at the same instant.
+      const ms = pollMs * (1 + (Math.random() * 2 - 1) * pollJitter);
+      const { signal } = pause;
+      await sleep(Math.min(ms, timerMaxSeconds * 1000), undefined, { signal }).catch(() => {});
+    }
   };
+
+  options.onCheckAgain?.(() => {
+    source.askAgain();
+    endPause();
+  });
+  setup.source.onChange?.(endPause);
+  const heartbeat = setInterval(health.report, healthEveryMs);
+  try {
+    // A hanging read from a network file system must not prevent the exit.
+    await Promise.race([run(), once(stop, 'abort')]);
+  } finally {
+    clearInterval(heartbeat);
+    endPause();
+    health.report();
+  }
 }

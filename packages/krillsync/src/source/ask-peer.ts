@@ -8,7 +8,7 @@ import { followLimits } from '../limits.ts';
 import type { PeerState } from './choose-peer.ts';
 import { type HttpsOptions, httpsFetcher, wholeBody } from './https-fetch.ts';
 import { httpsSource, sourceCache } from './https-source.ts';
-import type { Source } from './source.ts';
+import { type Source, wholeFile } from './source.ts';
 
 export interface PeerOptions extends Pick<HttpsOptions, 'caFile' | 'userAgent' | 'localAddress'> {
   /** The URI of the RRDP directory, with the name that all peers have in their certificate. */
@@ -67,9 +67,7 @@ export function peerClient(address: string, options: PeerOptions): () => Promise
   return async () => {
     const now = options.acceptsAny ? Date.now() / 1000 : await requireVolume();
     await using file = await source.open(notification.fileName);
-    const chunks: Buffer[] = [];
-    for await (const chunk of file.chunks()) chunks.push(Buffer.from(chunk));
-    const body = Buffer.concat(chunks);
+    const body = await wholeFile(file);
     const { session, serial } = parseNotification(file.location, body, notification);
     // Asked last, because a peer writes the hold record of an interim session before it serves it.
     const held = await fetchHeld();

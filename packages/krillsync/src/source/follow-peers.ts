@@ -10,20 +10,15 @@ import { readServed } from '../update/rrdp-directory.ts';
 import { shownTime } from '../update/switch-over.ts';
 import { type PeerOffer, type PeerOptions, peerClient } from './ask-peer.ts';
 import { peerChooser, type Served } from './choose-peer.ts';
-import type { Source } from './source.ts';
+import { fileInMemory, type Source } from './source.ts';
 
 export interface FollowOptions extends PeerOptions, Pick<Setup, 'rrdpDir' | 'log'> {
   /** The addresses of all nodes, if not all of them are asked. */
   readonly nodes?: readonly string[];
 }
 
-interface FollowedPeers extends Pick<Setup, 'source' | 'barrier' | 'followsPeers'> {
-  /** Whether a peer reported a hold when they were last asked. */
-  readonly isHeldByPeer: () => boolean;
-}
-
 /** The source and the barrier of a node without the volume. choose-peer.ts has the rules. */
-export function followPeers(addresses: readonly string[], options: FollowOptions): FollowedPeers {
+export function followPeers(addresses: readonly string[], options: FollowOptions) {
   const { notification, stateDir, nodes = addresses } = options;
   const clients = addresses.map((address) =>
     peerClient(address, { ...options, localAddress: () => ownAddressFor(address, nodes) }),
@@ -67,31 +62,21 @@ export function followPeers(addresses: readonly string[], options: FollowOptions
     tryEach,
     async stamp() {
       unreadOffer = await poll();
-      return JSON.stringify([
-        unreadOffer.session,
-        unreadOffer.serial,
-        unreadOffer.time,
-        unreadOffer.held,
-      ]);
+      const { session, serial, time, held } = unreadOffer;
+      return JSON.stringify([session, serial, time, held]);
     },
     async open(path) {
       if (path !== notification.fileName) return tryEach((peer) => peer.open(path));
       const { address, time, body } = unreadOffer ?? (await poll());
       unreadOffer = undefined;
-      return {
-        location: address,
-        mtime: time,
-        async *chunks() {
-          yield body;
-        },
-        async [Symbol.asyncDispose]() {},
-      };
+      return fileInMemory(address, time, body);
     },
   };
   return {
     source,
     barrier: adoptFrom(() => chosenOffer, stateDir),
-    followsPeers: true,
+    followsPeers: true as const,
+    /** Whether a peer reported a hold when they were last asked. */
     isHeldByPeer: () => offers.some(({ held }) => held !== undefined),
   };
 }

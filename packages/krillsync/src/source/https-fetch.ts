@@ -223,15 +223,8 @@ function statusError(url: URL, status: number): SourceError {
   return isRequestError ? new RequestRefused(message, { status }) : refuse(message, { status });
 }
 
-export async function wholeBody(
-  url: URL,
-  response: IncomingMessage,
-  maxBytes: number,
-): Promise<Buffer> {
-  const chunks: Buffer[] = [];
-  for await (const chunk of bodyOf(url, response, maxBytes)) chunks.push(chunk);
-  return Buffer.concat(chunks);
-}
+export const wholeBody = async (url: URL, response: IncomingMessage, maxBytes: number) =>
+  Buffer.concat(await Array.fromAsync(bodyOf(url, response, maxBytes)));
 
 /** Reads a body in chunks. Limits the announced and the real size, before and after unpacking. */
 export async function* bodyOf(

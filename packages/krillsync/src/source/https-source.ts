@@ -13,7 +13,7 @@ import {
   RequestRefused,
   wholeBody,
 } from './https-fetch.ts';
-import type { Source, SourceFile } from './source.ts';
+import { fileInMemory, type Source, type SourceFile } from './source.ts';
 
 interface HttpsSourceOptions extends HttpsOptions {
   /** The URI of the files' directory. It ends in a slash. */
@@ -63,14 +63,7 @@ export function httpsSource(options: HttpsSourceOptions): Source {
       if (path !== notification) return openFile(new URL(path, base));
       const { lastModified, body } = unreadAnswer ?? (await fetchNotification());
       unreadAnswer = undefined;
-      return {
-        location: url.href,
-        mtime: secondsOf(lastModified),
-        async *chunks() {
-          yield body;
-        },
-        async [Symbol.asyncDispose]() {},
-      };
+      return fileInMemory(url.href, secondsOf(lastModified), body);
     },
     async stamp() {
       unreadAnswer = await fetchNotification();

@@ -4,7 +4,7 @@ import { networkInterfaces } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { refuse, SourceError } from '@krillmanager/rrdp/source-error';
 import { originsLimits } from '../limits.ts';
-import { headBytes, type Source } from './source.ts';
+import { fileInMemory, headBytes, type Source, wholeFile } from './source.ts';
 
 interface OriginsOptions {
   /** URIs of directories that have the same repository. */
@@ -62,9 +62,7 @@ async function readOriginOffer(
 ): Promise<Offer> {
   const stamp = await source.stamp(notification);
   await using file = await source.open(notification);
-  const chunks: Buffer[] = [];
-  for await (const chunk of file.chunks()) chunks.push(Buffer.from(chunk));
-  const body = Buffer.concat(chunks);
+  const body = await wholeFile(file);
   // If no origin has an intact notification, the update reports what is wrong with it.
   const head = isIntact(body) ? body.toString('latin1', 0, headBytes) : '';
   const session = /session_id\s*=\s*["']([^"']*)/.exec(head)?.[1] ?? '';
@@ -149,9 +147,8 @@ export function severalOrigins(options: OriginsOptions): Source {
     throw candidates.map((source) => failures.get(source))[0];
   };
 
-  const requestOffer = (source: Source): Promise<Offer> => {
-    const request =
-      pendingRequests.get(source) ??
+  const requestOffer = (source: Source): Promise<Offer> =>
+    pendingRequests.getOrInsertComputed(source, () =>
       readOriginOffer(source, notification, isIntact)
         .then((offer) => {
           answers.push(offer);
@@ -163,10 +160,8 @@ export function severalOrigins(options: OriginsOptions): Source {
           answeringSources.delete(source);
           throw error;
         })
-        .finally(() => pendingRequests.delete(source));
-    pendingRequests.set(source, request);
-    return request;
-  };
+        .finally(() => pendingRequests.delete(source)),
+    );
 
   const choose = async (): Promise<Offer> => {
     const requests = (await sources()).map(requestOffer);
@@ -200,14 +195,7 @@ export function severalOrigins(options: OriginsOptions): Source {
       if (path !== notification) return tryEach((origin) => origin.open(path));
       const { body, mtime, location } = isUnread && newest ? newest.offer : await choose();
       isUnread = false;
-      return {
-        location,
-        mtime,
-        async *chunks() {
-          yield body;
-        },
-        async [Symbol.asyncDispose]() {},
-      };
+      return fileInMemory(location, mtime, body);
     },
   };
 }

@@ -30,6 +30,22 @@ export interface Source {
   tryEach?<T>(read: (origin: Source) => Promise<T>): Promise<T>;
 }
 
+export const fileInMemory = (
+  location: string,
+  mtime: number | undefined,
+  body: Buffer,
+): SourceFile => ({
+  location,
+  mtime,
+  async *chunks() {
+    yield body;
+  },
+  async [Symbol.asyncDispose]() {},
+});
+
+export const wholeFile = async (file: SourceFile): Promise<Buffer> =>
+  Buffer.concat(await Array.fromAsync(file.chunks(), (chunk) => Buffer.from(chunk)));
+
 /** `read` has to check what it reads. It may be called again, with another origin. */
 export const fromAnyOrigin = <T>(source: Source, read: (origin: Source) => Promise<T>) =>
   source.tryEach?.(read) ?? read(source);

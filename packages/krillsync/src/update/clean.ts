@@ -161,12 +161,11 @@ function listUnused({ rsync }: Setup, { files, oldTrees }: State): readonly Unus
   const current = rsync && currentTree(rsync.dir);
   // The state may come from another rsync directory.
   const treesOnDisk = new Set(rsync ? treesIn(rsync.dir) : []);
-  const trees = [...oldTrees].filter(([name]) => treesOnDisk.has(name) && name !== current);
-  const unusedEntries: UnusedEntry[] = trees.map(([name, since]) => ({
-    kind: 'tree',
-    name,
-    since,
-  }));
+  const unusedEntries: UnusedEntry[] = [];
+  for (const [name, since] of oldTrees) {
+    if (treesOnDisk.has(name) && name !== current)
+      unusedEntries.push({ kind: 'tree', name, since });
+  }
   for (const [name, { unreferencedSince: since }] of files) {
     if (since !== null) unusedEntries.push({ kind: 'file', name, since });
   }
