@@ -7,8 +7,11 @@ import { layout } from './layout.ts';
 import { parseCaManifests } from './manifests.ts';
 
 /** The handles of all CAs. */
-export async function listCas(data: string): Promise<readonly string[]> {
-  const entries = await orWhenMissing([], readdir(join(data, layout.cas), { withFileTypes: true }));
+export const listCas = (data: string): Promise<readonly string[]> => listEntities(data, layout.cas);
+
+/** The names of the directories in one of Krill's stores. */
+export async function listEntities(data: string, store: string): Promise<readonly string[]> {
+  const entries = await orWhenMissing([], readdir(join(data, store), { withFileTypes: true }));
   // Beside them are commands that are not saved yet, and `version` and `.locks` of earlier Krills.
   return entries
     .filter((each) => each.isDirectory() && each.name[0] !== '.')

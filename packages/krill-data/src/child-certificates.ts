@@ -4,7 +4,7 @@ import { mebibyte, type ResourceSet } from '@krillmanager/core';
 import { orWhenMissing } from '@krillmanager/host';
 import { z } from 'zod';
 import { layout } from './layout.ts';
-import { readStored } from './stored-json.ts';
+import { commandPath, readStored } from './stored-json.ts';
 
 /** An active child for whose key Krill still keeps a suspended certificate. */
 export interface StaleSuspension {
@@ -90,7 +90,10 @@ export class ChildCertificates {
   /** @throws UnknownData */
   async findStale(): Promise<readonly StaleSuspension[]> {
     if (this.#tooLarge !== null) throw this.#tooLarge;
-    const first = await orWhenMissing(null, stat(join(this.#data, this.#command(0))));
+    const first = await orWhenMissing(
+      null,
+      stat(join(this.#data, commandPath(this.#directory, 0))),
+    );
     const createdMs = first?.mtimeMs ?? null;
     if (createdMs !== this.#createdMs) await this.#readSnapshot();
     this.#createdMs = createdMs;
@@ -113,10 +116,6 @@ export class ChildCertificates {
       });
     }
     return stale;
-  }
-
-  #command(version: number): string {
-    return join(this.#directory, `command-${version}.json`);
   }
 
   #requireSmall(file: string, bytes: number): void {
@@ -148,7 +147,7 @@ export class ChildCertificates {
 
   /** @returns false if there is no further command */
   async #readCommand(): Promise<boolean> {
-    const file = this.#command(this.#version);
+    const file = commandPath(this.#directory, this.#version);
     const bytes = await orWhenMissing(null, readFile(join(this.#data, file)));
     if (bytes === null) return false;
     // A command with many ROAs is large.

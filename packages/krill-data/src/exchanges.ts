@@ -1,9 +1,9 @@
-import { readdir, rename } from 'node:fs/promises';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { orWhenMissing, readText } from '@krillmanager/host';
 import { layout } from './layout.ts';
 import { withStoreLock } from './store-lock.ts';
-import { parseTasks, type Task } from './tasks.ts';
+import { parseTasks, reschedule, type Task } from './tasks.ts';
 
 /** A task in which a CA calls its parent or its repository. */
 export interface Exchange {
@@ -40,11 +40,10 @@ export function postponeTasks(
   untilMs: number,
   signal: AbortSignal,
 ): Promise<void> {
-  const path = (name: string): string => join(data, layout.pendingTasks, name);
   return withStoreLock(data, layout.tasks, signal, async () => {
-    for (const [index, { name, kind }] of tasks.toSorted((a, b) => a.dueMs - b.dueMs).entries()) {
+    for (const [index, task] of tasks.toSorted((a, b) => a.dueMs - b.dueMs).entries()) {
       signal.throwIfAborted();
-      await orWhenMissing(undefined, rename(path(name), path(`${untilMs + index}-${kind}`)));
+      await orWhenMissing(undefined, reschedule(data, task, untilMs + index));
     }
   });
 }

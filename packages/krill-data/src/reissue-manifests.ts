@@ -1,4 +1,4 @@
-import { readdir, readFile, rename } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { orWhenMissing, writeDurably } from '@krillmanager/host';
@@ -6,8 +6,8 @@ import { readRunningTasks } from './exchanges.ts';
 import { layout } from './layout.ts';
 import { findManifests, type Revision, raiseTo, setNextUpdate } from './manifests.ts';
 import { withStoreLock } from './store-lock.ts';
-import { UnknownData } from './stored-json.ts';
-import { readPending, type Task } from './tasks.ts';
+import { listCommands, UnknownData } from './stored-json.ts';
+import { readPending, reschedule, type Task } from './tasks.ts';
 
 // Krill has no call that sets a manifest's number, or that reissues one CA. But it reads a CA's objects
 // from their file each time, and a regular task renews the manifests that are about to expire.
@@ -69,14 +69,10 @@ const isDue = ({ next_update }: Revision, renewalMs: number): boolean =>
 
 /** Krill keeps the trust anchor of a test bed in memory. So call this before it starts. */
 export async function raiseAnchor(data: string, least: number, signal: AbortSignal): Promise<void> {
-  const names = await orWhenMissing([], readdir(join(data, layout.anchorSigner)));
-  const raise = (name: string) =>
-    changeManifests(data, join(layout.anchorSigner, name), (all) => raiseTo(all, least), signal);
-  const newestFirst = names
-    .filter((name) => /^command-\d+\.json$/.test(name))
-    .toSorted((a, b) => b.localeCompare(a, 'en', { numeric: true }));
-  for (const name of newestFirst) if (await raise(name)) break;
-  await raise('snapshot.json');
+  const raise = (file: string) => changeManifests(data, file, (all) => raiseTo(all, least), signal);
+  const commands = await orWhenMissing([], listCommands(data, layout.anchorSigner));
+  for (const { file } of commands.toReversed()) if (await raise(file)) break;
+  await raise(join(layout.anchorSigner, 'snapshot.json'));
 }
 
 /**
@@ -85,7 +81,6 @@ export async function raiseAnchor(data: string, least: number, signal: AbortSign
  */
 export async function runTasksNow(data: string, kinds: readonly string[], signal: AbortSignal) {
   const isWanted = ({ kind }: Task): boolean => kinds.includes(kind);
-  const path = (name: string): string => join(data, layout.pendingTasks, name);
   const dueMs = Date.now();
   /** Repeats a check of the pending tasks, while none of these runs, until it succeeds. */
   const until = async (poll: (pending: readonly Task[]) => Promise<boolean>): Promise<void> => {
@@ -98,7 +93,7 @@ export async function runTasksNow(data: string, kinds: readonly string[], signal
   };
   // One that runs may have passed a CA already. A starting Krill has not made its tasks yet.
   await until(async (pending) => {
-    for (const { name, kind } of pending) await rename(path(name), path(`${dueMs}-${kind}`));
+    for (const task of pending) await reschedule(data, task, dueMs);
     return pending.length > 0;
   });
   await until(async (pending) => pending.every((task) => task.dueMs !== dueMs));

@@ -70,7 +70,7 @@ export async function readRepository(data: string): Promise<Repository | null> {
     ]),
   );
   for (const [publisher, elements] of Object.entries(rrdp.staged_elements ?? {})) {
-    const uris = objectsOf(publishers, publisher);
+    const uris = publishers.getOrInsert(publisher, new Set());
     for (const [uri, element] of Object.entries(elements)) {
       if ('Withdraw' in element) uris.delete(uri);
       else uris.add(uri);
@@ -133,13 +133,7 @@ export async function readWithoutObjects(file: string): Promise<string> {
 function apply(publishers: Publishers, change: Change): void {
   if (change.type === 'publisher_removed') publishers.delete(change.publisher);
   if (change.type !== 'rrdp_delta_staged') return;
-  const uris = objectsOf(publishers, change.publisher);
+  const uris = publishers.getOrInsert(change.publisher, new Set());
   for (const { uri } of change.delta.withdraws) uris.delete(uri);
   for (const { uri } of change.delta.publishes) uris.add(uri);
-}
-
-function objectsOf(publishers: Publishers, publisher: string): Set<string> {
-  const uris = publishers.get(publisher) ?? new Set();
-  publishers.set(publisher, uris);
-  return uris;
 }

@@ -69,6 +69,13 @@ const periodMs: Readonly<Record<string, number>> = {
 export const readPending = async (data: string): Promise<readonly Task[]> =>
   parseTasks(await orWhenMissing([], readdir(join(data, layout.pendingTasks))));
 
+/** Gives a pending task another time. */
+export const reschedule = (data: string, { name, kind }: Task, dueMs: number): Promise<void> =>
+  rename(
+    join(data, layout.pendingTasks, name),
+    join(data, layout.pendingTasks, `${dueMs}-${kind}`),
+  );
+
 /** What the clock showed when Krill last did a regular task. */
 export const readSchedulersTime = async (data: string): Promise<number> =>
   (await readPending(data)).reduce(
@@ -82,12 +89,11 @@ export const readSchedulersTime = async (data: string): Promise<number> =>
  * at worst restarts.
  */
 export async function advanceTasks(data: string, byMs: number, nowMs: number): Promise<void> {
-  const path = (name: string): string => join(data, layout.pendingTasks, name);
   const waiting = (await readPending(data)).filter(({ dueMs }) => dueMs > nowMs + minuteMs);
   // The regular ones go last. After a crash, they show that this is not done.
   const rank = ({ kind }: Task): number => Number(kind in periodMs);
   for (const task of waiting.toSorted((a, b) => rank(a) - rank(b))) {
     const dueMs = isPublishing(task) ? nowMs : Math.max(nowMs, task.dueMs - byMs);
-    await orWhenMissing(undefined, rename(path(task.name), path(`${dueMs}-${task.kind}`)));
+    await orWhenMissing(undefined, reschedule(data, task, dueMs));
   }
 }

@@ -103,9 +103,7 @@ async function readLastChanges(
   if (!wasFrozen) {
     throw new UserError(
       `the volume is slow: the last changes were not read in ${stoodStillMs} ms`,
-      {
-        hint: 'see "krillmanager status", then run the command again',
-      },
+      { hint: 'see "krillmanager status", then run the command again' },
     );
   }
   return { last, files, stoodStillMs };

@@ -2,10 +2,11 @@
  * A signer is Krill's record of one place with keys: its own files, or an HSM. Krill uses a key only
  * through the signer that lists it, and recognises each signer by a key of its own.
  */
-import { readdir } from 'node:fs/promises';
+
 import { join } from 'node:path';
 import { orWhenMissing } from '@krillmanager/host';
 import { z } from 'zod';
+import { listEntities } from '../cas.ts';
 import { layout } from '../layout.ts';
 import { listCommands, readStoredFile } from '../stored-json.ts';
 import { keyId } from './key-file.ts';
@@ -30,11 +31,9 @@ const firstCommand = z.object({
 
 /** The oldest first. @throws UnknownData */
 export async function readSigners(data: string): Promise<readonly Signer[]> {
-  const entries = readdir(join(data, layout.signers), { withFileTypes: true });
   const signers: Signer[] = [];
-  for (const entry of await orWhenMissing([], entries)) {
-    if (!entry.isDirectory()) continue;
-    const directory = join(layout.signers, entry.name);
+  for (const name of await listEntities(data, layout.signers)) {
+    const directory = join(layout.signers, name);
     const file = join(directory, 'command-0.json');
     const command = await orWhenMissing(null, readStoredFile(data, file, firstCommand));
     if (command === null) continue;

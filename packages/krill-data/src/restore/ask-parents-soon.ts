@@ -1,8 +1,5 @@
-import { rename } from 'node:fs/promises';
-import { join } from 'node:path';
-import { layout } from '../layout.ts';
 import { fewCas } from '../start/tidy-data.ts';
-import { readPending } from '../tasks.ts';
+import { readPending, reschedule } from '../tasks.ts';
 
 /**
  * A restore leaves out the CAs' last contacts with their parents. Until the next one, which may be
@@ -14,8 +11,5 @@ export async function askParentsSoon(data: string, nowMs: number): Promise<void>
     /^sync_.+_with_parent_/.test(kind),
   );
   if (contacts.length > fewCas) return;
-  const path = (name: string): string => join(data, layout.pendingTasks, name);
-  for (const { name, kind, dueMs } of contacts) {
-    if (dueMs > nowMs) await rename(path(name), path(`${nowMs}-${kind}`));
-  }
+  for (const task of contacts) if (task.dueMs > nowMs) await reschedule(data, task, nowMs);
 }

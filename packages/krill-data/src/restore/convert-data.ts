@@ -2,7 +2,6 @@ import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
   type ClusterSettings,
-  type ContainerSpec,
   type Containers,
   limits,
   mebibyte,
@@ -43,8 +42,23 @@ export async function convertData(
   await keepFromMappingKeys(join(data, layout.signers));
   const configuration = join(work, 'krill.conf');
   await writeFile(configuration, krillConf(settings), { mode: 0o600 });
-  const spec = upgradeSpec(release, settings, { data, configuration });
-  const { code, outputTail } = await runContainer(containers, spec);
+  const { code, outputTail } = await runContainer(containers, {
+    name: `krill-upgrade-${process.pid}`,
+    image: release.images.krill,
+    argv: ['krill', '--config', confPath],
+    env: { HOME: '/tmp', KRILL_UPGRADE_ONLY: '1' },
+    // The unpacked files belong to root.
+    user: '0:0',
+    capabilities: [],
+    mounts: [writable(data, '/var/krill/data'), readable(configuration, confPath), tmpfs('/tmp')],
+    memoryBytes: settings.limits.krillMiB * mebibyte,
+    pids: limits.krillPids,
+    nofile: limits.nofile,
+    stopSignal: 'SIGTERM',
+    stopGraceSeconds: 2,
+    isOffline: true,
+    health: null,
+  });
   // That Krill has read a stranger's data, and root edits the result.
   await removeLinks(data);
   if (code === 0) return;
@@ -77,33 +91,6 @@ admin_token = "unused"
 bgp_riswhois_enabled = false
 unix_socket_enabled = false
 `;
-
-interface Directories {
-  readonly data: string;
-  readonly configuration: string;
-}
-
-const upgradeSpec = (
-  release: Release,
-  settings: ClusterSettings,
-  { data, configuration }: Directories,
-): ContainerSpec => ({
-  name: `krill-upgrade-${process.pid}`,
-  image: release.images.krill,
-  argv: ['krill', '--config', confPath],
-  env: { HOME: '/tmp', KRILL_UPGRADE_ONLY: '1' },
-  // The unpacked files belong to root.
-  user: '0:0',
-  capabilities: [],
-  mounts: [writable(data, '/var/krill/data'), readable(configuration, confPath), tmpfs('/tmp')],
-  memoryBytes: settings.limits.krillMiB * mebibyte,
-  pids: limits.krillPids,
-  nofile: limits.nofile,
-  stopSignal: 'SIGTERM',
-  stopGraceSeconds: 2,
-  isOffline: true,
-  health: null,
-});
 
 const genericPrefix =
   /^(?:Krill failed to start: |Upgrade data migration failed with error: |Upgrade preparation failed because of: )+/;

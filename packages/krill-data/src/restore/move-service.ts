@@ -2,6 +2,7 @@ import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Domains, usualSettings } from '@krillmanager/core';
 import { orWhenMissing } from '@krillmanager/host';
+import { listEntities } from '../cas.ts';
 import { layout } from '../layout.ts';
 
 /** Krill's CAs record here where they publish, and where their parents are. */
@@ -58,12 +59,9 @@ export function describeMove(former: string | null, { krill }: Domains): readonl
 const isLoopback = (name: string): boolean => /^(?:localhost|127\..+|\[::1\])$/.test(name);
 
 async function directoriesOf(data: string): Promise<readonly string[]> {
-  const found = storesWithAddresses.map(async (name) => {
-    const entries = await orWhenMissing([], readdir(join(data, name), { withFileTypes: true }));
-    return entries
-      .filter((entry) => entry.isDirectory() && !entry.name.startsWith('.'))
-      .map((entry) => join(data, name, entry.name));
-  });
+  const found = storesWithAddresses.map(async (store) =>
+    (await listEntities(data, store)).map((name) => join(data, store, name)),
+  );
   return (await Promise.all(found)).flat();
 }
 

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
-import type { SharedFiles } from '@krillmanager/core';
 import {
   type KrillData,
   krillUid,
   onVolume,
   readableToAll,
+  type SharedFiles,
   type VolumeFiles,
 } from '@krillmanager/core';
 import {

@@ -60,16 +60,11 @@ async function findWithParentElsewhere(data: string, address: string): Promise<r
   if (cas.length === 0) return [];
   const top = join(data, layout.cas);
   // Few files of a long history name a parent. Exit code 1: none does.
-  const argv = [
-    'grep',
-    '--recursive',
-    '--files-with-matches',
-    '--null',
-    '-F',
-    '"parent_handle"',
-    top,
-  ] as const;
-  const { stdout } = await runCommand(argv, { accept: [1], timeoutMs: hourMs });
+  const grep = ['grep', '--recursive', '--files-with-matches', '--null', '-F'] as const;
+  const { stdout } = await runCommand([...grep, '"parent_handle"', top], {
+    accept: [1],
+    timeoutMs: hourMs,
+  });
   const found = new Set<string>();
   for (const file of stdout.split('\0').slice(0, -1)) {
     const text = await readFile(file, 'latin1');

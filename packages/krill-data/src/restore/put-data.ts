@@ -3,16 +3,19 @@ import { chmod, chown, lstat, mkdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { KrillData, Listing, SharedFiles } from '@krillmanager/core';
 import { allEnded, type FileAccess } from '@krillmanager/core';
-import { confinedFiles, copyDurably, filesBelow, orWhenMissing } from '@krillmanager/host';
+import {
+  confinedFiles,
+  copyDurably,
+  filesBelow,
+  hashFile,
+  orWhenMissing,
+} from '@krillmanager/host';
 import { isRestored, isWrittenOnce, layout } from '../layout.ts';
-import { findUnchanged } from './find-unchanged.ts';
 
 /** Each file waits for about 15 round trips. cli/src/main.ts gives `restore` as many threads. */
 const filesAtATime = 32;
 
 export type Owner = Omit<FileAccess, 'mode'>;
-
-type Progress = Parameters<KrillData['stage']>[2];
 
 /**
  * Copies data of a Krill to a directory on the volume. A failure leaves nothing.
@@ -22,7 +25,7 @@ export async function putData(
   data: string,
   to: string,
   owner: Owner,
-  progress: Progress,
+  progress: Parameters<KrillData['stage']>[2],
   shared: SharedFiles = nothingShared,
 ): Promise<void> {
   const remove = async (): Promise<void> => {
@@ -49,18 +52,35 @@ export async function putData(
             return new Set();
           });
     let done = linked.size;
-    await inParallel(
-      spreadOverDirectories(files.filter((file) => !linked.has(file))),
-      async (file) => {
-        await copyDurably(join(data, file), join(to, file), { ...owner, mode: 0o600 });
-        done += 1;
-        progress(done, files.length);
-      },
-    );
+    const copies = spreadOverDirectories(files.filter((file) => !linked.has(file)));
+    await inParallel(copies, async (file) => {
+      await copyDurably(join(data, file), join(to, file), { ...owner, mode: 0o600 });
+      done += 1;
+      progress(done, files.length);
+    });
   } catch (error) {
     await remove();
     throw error;
   }
+}
+
+/** Krill replaces these every day, and a restore edits some of them in place. */
+const alwaysCopied = [layout.caObjects, layout.repository, layout.tasks];
+
+/**
+ * Most of a backup is keys and history, which the volume still has. Both directories can share such a file,
+ * because Krill never writes to an existing one.
+ * @param current the files of Krill's data that are equal on all bricks. So no corrupt one is taken over
+ */
+async function findUnchanged(data: string, files: readonly string[], current: Listing) {
+  const unchanged = new Map<string, string>();
+  for (const file of files) {
+    const entry = current.get(file);
+    if (entry === undefined || alwaysCopied.some((directory) => file.startsWith(`${directory}/`)))
+      continue;
+    if (entry.endsWith(` ${await hashFile(join(data, file))}`)) unchanged.set(file, entry);
+  }
+  return unchanged;
 }
 
 const nothingShared: SharedFiles = {
@@ -126,13 +146,11 @@ async function makeDirectories(
   // krillsync runs as another user. It must reach the repository and nothing else.
   await chmod(root, 0o711);
   const creations = new Map([['.', Promise.resolve()]]);
-  const ensureDirectory = (directory: string): Promise<void> => {
-    const creation =
-      creations.get(directory) ??
-      ensureDirectory(dirname(directory)).then(() => makeDirectory(join(root, directory), owner));
-    creations.set(directory, creation);
-    return creation;
-  };
+  const ensureDirectory = (directory: string): Promise<void> =>
+    creations.getOrInsertComputed(directory, async () => {
+      await ensureDirectory(dirname(directory));
+      await makeDirectory(join(root, directory), owner);
+    });
   await inParallel([...new Set(files.map(dirname))], ensureDirectory);
 }
 
