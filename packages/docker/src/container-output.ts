@@ -1,7 +1,6 @@
 import { addAbortSignal, type Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import type { OnceStreams } from '@krillmanager/core';
-import { UserError } from '@krillmanager/core';
+import { type OnceStreams, UserError } from '@krillmanager/core';
 import type Dockerode from 'dockerode';
 import type { Container } from 'dockerode';
 import { type DockerSocket, dockerFailure, Engine, statusOf } from './engine.ts';

@@ -40,13 +40,10 @@ export const containerState = (inspected: ContainerInspectInfo): ContainerState 
 export function listedState(container: ContainerInspectInfo): ContainerState {
   const state = containerState(container);
   const { name } = state;
-  if (isNamed(container, successorName(name))) return { ...state, name: successor(name) };
-  return isNamed(container, retiredName(name)) ? { ...state, name: retired(name) } : state;
+  // Docker's names begin with a slash.
+  if (container.Name === `/${successorName(name)}`) return { ...state, name: successor(name) };
+  return container.Name === `/${retiredName(name)}` ? { ...state, name: retired(name) } : state;
 }
-
-/** Docker's names begin with a slash. */
-const isNamed = (container: ContainerInspectInfo, name: string): boolean =>
-  container.Name === `/${name}`;
 
 /** The fields that this file reads, as far as a listing has them. It lacks the time of the start. */
 export const fromListing = ({ Id, Names, Labels, State }: ContainerInfo): ContainerInspectInfo =>

@@ -24,7 +24,7 @@ export const successorName = (name: string): string => containerName(successor(n
 /** The name of a replaced container until it has finished its open requests. */
 export const retiredName = (name: string): string => containerName(retired(name));
 
-const environment = (env: Readonly<Record<string, string>>): string[] =>
+export const environment = (env: Readonly<Record<string, string>>): string[] =>
   Object.entries(env).map(([name, value]) => `${name}=${value}`);
 
 const hostConfig = (spec: ContainerSpec): HostConfig => ({
@@ -100,23 +100,16 @@ export function healthConfig(check: HealthCheck | null): HealthConfig | undefine
   };
 }
 
-const bind = ({ source, target, readOnly }: BindMount): MountSettings => ({
-  Type: 'bind',
-  Source: source,
-  Target: target,
-  ReadOnly: readOnly,
-});
-
-const tmpfs = ({ target, sizeBytes, mode }: TmpfsMount): MountSettings => ({
-  Type: 'tmpfs',
-  Source: '',
-  Target: target,
-  TmpfsOptions: { SizeBytes: sizeBytes, Mode: mode },
-});
+function mountSetting(mount: BindMount | TmpfsMount): MountSettings {
+  if (mount.type === 'bind')
+    return { Type: 'bind', Source: mount.source, Target: mount.target, ReadOnly: mount.readOnly };
+  const TmpfsOptions = { SizeBytes: mount.sizeBytes, Mode: mount.mode };
+  return { Type: 'tmpfs', Source: '', Target: mount.target, TmpfsOptions };
+}
 
 /**
  * The same for containers and services. Docker does not create a missing source for these mounts,
  * as it does for `-v`. So a bind fails if the volume is not mounted, and does not start empty.
  */
 export const mountSettings = (mounts: readonly (BindMount | TmpfsMount)[]): MountSettings[] =>
-  mounts.map((mount) => (mount.type === 'bind' ? bind(mount) : tmpfs(mount)));
+  mounts.map(mountSetting);

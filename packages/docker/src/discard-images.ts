@@ -5,7 +5,7 @@
 import { ownerLabel } from '@krillmanager/core';
 import type { ContainerInfo } from 'dockerode';
 import { containerName, swarmServiceLabel } from './create-options.ts';
-import { type Engine, statusOf } from './engine.ts';
+import { type Engine, unlessStatus } from './engine.ts';
 
 export async function discardImages(
   engine: Engine,
@@ -45,6 +45,4 @@ export async function discardImages(
   await removeContainers();
 }
 
-function unlessGoneOrInUse(error: unknown): void {
-  if (statusOf(error) !== 404 && statusOf(error) !== 409) throw error;
-}
+export const unlessGoneOrInUse = unlessStatus(404, 409);

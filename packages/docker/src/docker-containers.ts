@@ -10,7 +10,7 @@ import type { ContainerInfo } from 'dockerode';
 import { runAttached } from './container-output.ts';
 import { containerState, fromListing, listedState } from './container-state.ts';
 import { containerName, onceOptions, swarmServiceLabel } from './create-options.ts';
-import { discardImages } from './discard-images.ts';
+import { discardImages, unlessGoneOrInUse } from './discard-images.ts';
 import { type DockerSocket, Engine, statusOf } from './engine.ts';
 import { namedContainers, replaceContainer, succeedsIn } from './named-containers.ts';
 import { loadTimeoutMs, settleTimeoutMs } from './policy.ts';
@@ -125,10 +125,7 @@ export function dockerContainers(socket: DockerSocket): Containers {
     },
     removeImage: async (ref) => {
       const removed = engine.ask(`removing ${ref}`, (docker) => docker.getImage(ref).remove());
-      await removed.catch((error: unknown) => {
-        // 404: it is missing. 409: a container has it.
-        if (statusOf(error) !== 404 && statusOf(error) !== 409) throw error;
-      });
+      await removed.catch(unlessGoneOrInUse);
     },
     discardImages: (refs, keep) => discardImages(engine, refs, keep),
     runOnce: async (spec, streams) => {
@@ -159,13 +156,10 @@ interface Info {
   readonly Swarm?: { readonly LocalNodeState: string };
 }
 
-/** The fields of GET /version that we read. */
-interface Version {
-  readonly Version: string;
-  readonly ApiVersion: string;
-}
-
-export function engineInfo(info: Info, version: Version): EngineInfo {
+export function engineInfo(
+  info: Info,
+  version: Record<'Version' | 'ApiVersion', string>,
+): EngineInfo {
   const security = (info.SecurityOptions ?? []).flatMap((option) => option.split(','));
   const hasNftables = info.FirewallBackend?.Driver.startsWith('nftables');
   return {
@@ -185,8 +179,7 @@ export function engineInfo(info: Info, version: Version): EngineInfo {
  * @throws UserError with dockerd's message if it could not load the archive.
  */
 export async function awaitImageLoad(what: string, report: AsyncIterable<unknown>): Promise<void> {
-  let text = '';
-  for await (const chunk of report) text += String(chunk);
+  const text = (await Array.fromAsync(report, (chunk) => String(chunk))).join('');
   for (const line of text.split('\n').filter((each) => each.trim() !== '')) {
     const { errorDetail, stream = '' } = Object(JSON.parse(line));
     // containerd's image store reports this failure only as progress.

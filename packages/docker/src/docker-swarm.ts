@@ -9,7 +9,7 @@ import {
 import type Dockerode from 'dockerode';
 import { nanoseconds } from './create-options.ts';
 import { type DockerSocket, Engine } from './engine.ts';
-import { askMembership, type LedEngine, ledEngine } from './led-engine.ts';
+import { askMembership, ledEngine } from './led-engine.ts';
 import {
   heartbeatSeconds,
   leaderTimeoutMs,
@@ -26,6 +26,8 @@ import { swarmServices } from './swarm-services.ts';
 export function dockerSwarm(socket: DockerSocket): Swarm {
   const engine = new Engine(socket);
   const leaderEngine = ledEngine(engine);
+  const inspect = () =>
+    leaderEngine.ask<SwarmObject>('looking at the Swarm', (docker) => docker.swarmInspect());
   return {
     ...ownMembership(engine),
     hasAutolock: async () => {
@@ -36,7 +38,14 @@ export function dockerSwarm(socket: DockerSocket): Swarm {
       );
       return Spec.EncryptionConfig?.AutoLockManagers === true;
     },
-    ...joinTokens(leaderEngine),
+    joinToken: async () => new Secret((await inspect()).JoinTokens.Worker),
+    rotateToken: async () => {
+      const { Version, Spec } = await inspect();
+      const _query = { version: Version.Index, rotateWorkerToken: true };
+      await leaderEngine.ask('rotating the join token', (docker) =>
+        docker.swarmUpdate({ _query, _body: Spec }),
+      );
+    },
     ...swarmNodes(leaderEngine),
     ...swarmServices(leaderEngine),
     tryReplication: swarmReplication(socket),
@@ -101,21 +110,6 @@ export function ownMembership(
       const swarmRequest = joinRequest(managers, token, advertise);
       await change(`joining the Swarm of ${managers.join(', ')}`, (docker) =>
         docker.swarmJoin(swarmRequest),
-      );
-    },
-  };
-}
-
-function joinTokens(engine: LedEngine): Pick<Swarm, 'joinToken' | 'rotateToken'> {
-  const inspect = () =>
-    engine.ask<SwarmObject>('looking at the Swarm', (docker) => docker.swarmInspect());
-  return {
-    joinToken: async () => new Secret((await inspect()).JoinTokens.Worker),
-    rotateToken: async () => {
-      const { Version, Spec } = await inspect();
-      const _query = { version: Version.Index, rotateWorkerToken: true };
-      await engine.ask('rotating the join token', (docker) =>
-        docker.swarmUpdate({ _query, _body: Spec }),
       );
     },
   };

@@ -108,6 +108,13 @@ export function statusOf(error: unknown): number | null {
   return statusCode ?? Object(cause).statusCode ?? null;
 }
 
+/** A handler for `catch`, for which these statuses are no failure. */
+export const unlessStatus =
+  (...statuses: readonly number[]) =>
+  (error: unknown): void => {
+    if (!statuses.includes(statusOf(error) ?? 0)) throw error;
+  };
+
 /** Turns any error of a request into a message for the operator. */
 export function dockerFailure(what: string, socketPath: string, error: unknown): UserError {
   if (error instanceof UserError) return error;

@@ -1,4 +1,4 @@
-import { type Ip, isIp, messageOf, parseIp, type SwarmMembership } from '@krillmanager/core';
+import { isIp, messageOf, parseIp, type SwarmMembership } from '@krillmanager/core';
 import { type Engine, statusOf, until } from './engine.ts';
 import { electionTimeoutMs } from './policy.ts';
 
@@ -53,10 +53,6 @@ interface SwarmInfo {
   readonly Cluster?: { readonly ID: string } | null;
 }
 
-const orNull = (text: string | undefined): string | null => text || null;
-
-const address = (text: string): Ip | null => (isIp(text) ? parseIp(text) : null);
-
 /**
  * dockerd restarts its Swarm node after a failure, but then reports the state "error" until its own
  * next start. It clears only the message, which a manager also uses to say that it has no leader.
@@ -69,9 +65,9 @@ const hasRecovered = (info: SwarmInfo): boolean =>
 /** Without `leader`, which takes a second request. */
 export const membership = (info: SwarmInfo): Omit<SwarmMembership, 'leader'> => ({
   state: hasRecovered(info) ? 'active' : info.LocalNodeState || 'inactive',
-  nodeId: orNull(info.NodeID),
-  clusterId: orNull(info.Cluster?.ID),
+  nodeId: info.NodeID || null,
+  clusterId: info.Cluster?.ID || null,
   manager: info.ControlAvailable,
-  address: address(info.NodeAddr),
-  problem: orNull(info.Error),
+  address: isIp(info.NodeAddr) ? parseIp(info.NodeAddr) : null,
+  problem: info.Error || null,
 });

@@ -8,7 +8,7 @@ import {
   retiredName,
   successorName,
 } from './create-options.ts';
-import { type Engine, statusOf, until } from './engine.ts';
+import { type Engine, statusOf, unlessStatus, until } from './engine.ts';
 import { handoverTimeoutMs, settleTimeoutMs, stopMarginMs } from './policy.ts';
 
 /** The containers of one dockerd, by Docker's name or id. */
@@ -29,10 +29,8 @@ export function namedContainers(engine: Engine) {
       (docker) => docker.getContainer(Id).stop(),
       grace + stopMarginMs,
     );
-    await stopped.catch((error: unknown) => {
-      // 304: the container had already stopped. 404: it was also removed.
-      if (statusOf(error) !== 304 && statusOf(error) !== 404) throw error;
-    });
+    // 304: the container had already stopped. 404: it was also removed.
+    await stopped.catch(unlessStatus(304, 404));
   };
 
   /** Stops and removes the container if it exists. */
@@ -144,10 +142,8 @@ async function handOver(
   await engine.ask(`retiring the old ${name}`, async (docker) => {
     const old = docker.getContainer(Id);
     await old.update({ RestartPolicy: { Name: 'no' } });
-    await old.kill({ signal: stopSignal }).catch((error: unknown) => {
-      // 409: the container has already exited.
-      if (statusOf(error) !== 409) throw error;
-    });
+    // 409: the container has already exited.
+    await old.kill({ signal: stopSignal }).catch(unlessStatus(409));
     await old.rename({ name: retiredName(name) });
   });
 }

@@ -12,7 +12,13 @@ import type {
   ServiceSpec,
   ContainerSpec as TaskContainer,
 } from 'dockerode';
-import { containerName, healthConfig, mountSettings, nanoseconds } from './create-options.ts';
+import {
+  containerName,
+  environment,
+  healthConfig,
+  mountSettings,
+  nanoseconds,
+} from './create-options.ts';
 import { until } from './engine.ts';
 import type { LedEngine } from './led-engine.ts';
 import { logMaxFiles, logMaxSize, settleTimeoutMs } from './policy.ts';
@@ -83,7 +89,7 @@ const container = (spec: SingletonSpec): TaskContainer => ({
   // briefly.
   Labels: { [specHashLabel]: specHash(spec) },
   ...(spec.argv.length > 0 && { Command: [...spec.argv] }),
-  Env: Object.entries(spec.env).map(([name, value]) => `${name}=${value}`),
+  Env: environment(spec.env),
   ...(spec.user !== null && { User: spec.user }),
   Init: true,
   ReadOnly: true,
