@@ -23,10 +23,9 @@ export const leaveEvent = (local: HostFiles, event: NewEvent): Promise<void> =>
     .catch(() => undefined);
 
 export async function takeEvents(local: HostFiles, take: (event: NewEvent) => void): Promise<void> {
-  // Other names are those of files that are being written.
-  for (const name of (await local.list(paths.eventInbox)).filter((each) =>
-    each.endsWith('.json'),
-  )) {
+  for (const name of await local.list(paths.eventInbox)) {
+    // Other names are those of files that are being written.
+    if (!name.endsWith('.json')) continue;
     const path = `${paths.eventInbox}/${name}`;
     const event = parseOrNull(await local.read(path), newEventSchema);
     await local.remove(path);

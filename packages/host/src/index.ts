@@ -106,7 +106,7 @@ export { abortAfter, repeat, unlessAborted } from './system/abortable.ts';
 export { monotonicMs, readTimeSync, systemClock } from './system/clock.ts';
 export { type ContainerUsage, containerUsage } from './system/container-usage.ts';
 export { isProcessRunning } from './system/is-process-running.ts';
-export { keepMemorySmall } from './system/memory-keeper.ts';
+export { keepMemorySmall, withSmallMemory } from './system/memory-keeper.ts';
 export { type MountEntry, mountAt } from './system/mount-table.ts';
 export { rarely } from './system/rarely.ts';
 export { removeSyncedWrites, timeSyncedWrite } from './system/synced-write.ts';

@@ -3,7 +3,7 @@ import type { FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
-import { closeAll, openLogFiles } from './log-file.ts';
+import { openLogFiles } from './log-file.ts';
 
 /** The listing's own descriptor is gone when it is read. */
 const openBelow = (directory: string) =>
@@ -18,11 +18,12 @@ const openBelow = (directory: string) =>
 test('no file stays open after a disk error, which would end the process later', async () => {
   const directory = temporaryDirectory();
   for (const name of ['a.log-1', 'a.log-2', 'a.log']) writeFileSync(join(directory, name), '');
-  const files = await openLogFiles(directory, 'a.log');
+  const log = await openLogFiles(directory, 'a.log');
+  const { files } = log;
   expect(openBelow(directory)).toHaveLength(3);
   const prototype: FileHandle = Object.getPrototypeOf(files[0]?.file);
   const stats = await prototype.stat.call(files[0]?.file);
-  await closeAll(files);
+  await log.disposeAsync();
 
   const stat = jest.spyOn(prototype, 'stat');
   stat.mockResolvedValueOnce(stats).mockRejectedValueOnce(new Error('EIO'));

@@ -83,10 +83,7 @@ export interface OpenLogFile {
 }
 
 /** A log with its rotated files, the oldest first. Open files survive a rotation. */
-export async function openLogFiles(
-  directory: string,
-  name: string,
-): Promise<readonly OpenLogFile[]> {
+export async function openLogFiles(directory: string, name: string) {
   for (;;) {
     // Node exits if it garbage-collects an open file, so every path but the `return` closes the files.
     await using handles = new AsyncDisposableStack();
@@ -101,13 +98,9 @@ export async function openLogFiles(
     // If a rotation happens in between, a file may be missing.
     const isSame = (await namesOf(directory, name)).join() === names.join();
     if (!isSame || files.length < names.length) continue;
-    handles.move();
-    return files;
+    return Object.assign(handles.move(), { files });
   }
 }
-
-export const closeAll = async (files: readonly OpenLogFile[]): Promise<void> =>
-  void (await Promise.all(files.map(({ file }) => file.close())));
 
 /** The names of a log and its rotated files, the oldest first. */
 export async function namesOf(directory: string, name: string): Promise<readonly string[]> {
@@ -167,18 +160,15 @@ export function fileLog({ directory, name, clock, signal }: FileLogOptions) {
 
   /** Applies `read` to what was written since the last read. */
   async function* readNew<T>(read: (part: Part) => AsyncIterable<T>): AsyncGenerator<T> {
-    const files = await openLogFiles(directory, name);
-    try {
-      // The inode of a removed file may belong to a new one.
-      const inodes = new Set(files.map(({ inode }) => inode));
-      for (const inode of readTo.keys()) if (!inodes.has(inode)) readTo.delete(inode);
-      for (const opened of files) {
-        const end = readTo.get(opened.inode) ?? 0;
-        const from = end <= opened.size ? end : 0;
-        if (from < opened.size) yield* read({ opened, from, to: opened.size });
-      }
-    } finally {
-      await closeAll(files);
+    await using log = await openLogFiles(directory, name);
+    const { files } = log;
+    // The inode of a removed file may belong to a new one.
+    const inodes = new Set(files.map(({ inode }) => inode));
+    for (const inode of readTo.keys()) if (!inodes.has(inode)) readTo.delete(inode);
+    for (const opened of files) {
+      const end = readTo.get(opened.inode) ?? 0;
+      const from = end <= opened.size ? end : 0;
+      if (from < opened.size) yield* read({ opened, from, to: opened.size });
     }
   }
 
@@ -186,19 +176,16 @@ export function fileLog({ directory, name, clock, signal }: FileLogOptions) {
     /** The existing lines, with some more than requested. */
     past: async function* (query: Pick<LogQuery, 'tail' | 'since' | 'until'>): LogStream {
       const { tail, since, until } = query;
-      const files = await openLogFiles(directory, name);
-      try {
-        for (const { inode, size } of files) readTo.set(inode, size);
-        const parts = await Promise.all(
-          files
-            .filter((file) => since === null || file.changedAtMs >= Date.parse(since) - skewMs)
-            .map((opened) => partBetween(opened, since, until)),
-        );
-        for (const part of tail === null ? parts : await lastParts(parts, tail)) {
-          yield* entries(part);
-        }
-      } finally {
-        await closeAll(files);
+      await using log = await openLogFiles(directory, name);
+      const { files } = log;
+      for (const { inode, size } of files) readTo.set(inode, size);
+      const parts = await Promise.all(
+        files
+          .filter((file) => since === null || file.changedAtMs >= Date.parse(since) - skewMs)
+          .map((opened) => partBetween(opened, since, until)),
+      );
+      for (const part of tail === null ? parts : await lastParts(parts, tail)) {
+        yield* entries(part);
       }
     },
     /** The raw lines since the last call of any of these three functions. */

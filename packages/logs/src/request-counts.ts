@@ -1,5 +1,4 @@
-import type { Metric } from '@krillmanager/core';
-import { accessLogOf, type Clock, krillTlsName, paths } from '@krillmanager/core';
+import { accessLogOf, type Clock, krillTlsName, type Metric, paths } from '@krillmanager/core';
 import { sharedAnswer } from '@krillmanager/peers/limit-answers';
 import { fileLog } from './log-file.ts';
 
@@ -22,45 +21,29 @@ export function requestCounts(clock: Clock, directory: string = paths.accessLogs
   const counts = new Map<string, { readonly kind: RequestKind; requests: number; bytes: number }>();
   const note = ({ transport, file, status, client, bytes }: Request): void => {
     const key = `${transport} ${file} ${status} ${client}`;
-    const count = counts.get(key);
-    if (count === undefined) {
-      counts.set(key, { kind: { transport, file, status, client }, requests: 1, bytes });
-    } else {
-      count.requests += 1;
-      count.bytes += bytes;
-    }
+    const kind = { transport, file, status, client };
+    const count = counts.getOrInsert(key, { kind, requests: 0, bytes: 0 });
+    count.requests += 1;
+    count.bytes += bytes;
   };
   const readers = [
     newLines(directory, 'nginx', clock, (lines) => lines.flatMap(httpsRequest)),
-    newLines(directory, 'rsyncd', clock, rsyncRequests()),
+    newLines(directory, 'rsyncd', clock, rsyncRequests),
   ];
   const read = async (): Promise<void> => {
     for (const reader of readers) for await (const requests of reader()) requests.forEach(note);
   };
+  const samplesOf = (measure: 'requests' | 'bytes'): Metric['samples'] =>
+    [...counts.values()].map((count) => [{ ...count.kind }, count[measure]]);
   return {
     // If a log cannot be read, its rotation reports that.
     poll: sharedAnswer(() => read().catch(() => undefined), clock, 0),
-    metrics: (): readonly Metric[] => {
-      const all = [...counts.values()];
-      const [requests, bytes] = ['Requests of clients.', 'Bytes that clients got.'];
-      return [
-        sum('requests_total', requests, all, (count) => count.requests),
-        sum('sent_bytes_total', bytes, all, (count) => count.bytes),
-      ];
-    },
+    metrics: (): readonly Metric[] => [
+      { name: 'requests_total', help: 'Requests of clients.', samples: samplesOf('requests') },
+      { name: 'sent_bytes_total', help: 'Bytes that clients got.', samples: samplesOf('bytes') },
+    ],
   };
 }
-
-const sum = <Count extends { readonly kind: RequestKind }>(
-  name: string,
-  help: string,
-  counts: readonly Count[],
-  measure: (count: Count) => number,
-): Metric => ({
-  name,
-  help,
-  samples: counts.map((count) => [{ ...count.kind }, measure(count)]),
-});
 
 function newLines(
   directory: string,
@@ -116,22 +99,20 @@ const clientOf = (agent: string): string =>
 const refusalPattern = /^(max connections|unknown module|rsync denied)/;
 
 /** rsync does not name its program. It logs the bytes of a transfer first, and then a failure. */
-function rsyncRequests() {
-  return (lines: readonly string[]): readonly Request[] => {
-    const transferByPid = new Map<string, Request>();
-    const others: Request[] = [];
-    const common = { transport: 'rsync', file: 'tree', client: 'other' } as const;
-    for (const line of lines) {
-      const [, process = '', text = ''] = /^\S+ \S+ \[(\d+)\] (.*)/.exec(line) ?? [];
-      const sent = /^sent (\d+) bytes/.exec(text)?.[1];
-      const bytes = transferByPid.get(process)?.bytes ?? 0;
-      if (sent !== undefined)
-        transferByPid.set(process, { ...common, status: 'ok', bytes: Number(sent) });
-      else if (refusalPattern.test(text)) others.push({ ...common, status: 'refused', bytes });
-      else if (text.startsWith('rsync error:')) {
-        transferByPid.set(process, { ...common, status: 'failed', bytes });
-      }
+function rsyncRequests(lines: readonly string[]): readonly Request[] {
+  const transferByPid = new Map<string, Request>();
+  const others: Request[] = [];
+  const common = { transport: 'rsync', file: 'tree', client: 'other' } as const;
+  for (const line of lines) {
+    const [, process = '', text = ''] = /^\S+ \S+ \[(\d+)\] (.*)/.exec(line) ?? [];
+    const sent = /^sent (\d+) bytes/.exec(text)?.[1];
+    const bytes = transferByPid.get(process)?.bytes ?? 0;
+    if (sent !== undefined)
+      transferByPid.set(process, { ...common, status: 'ok', bytes: Number(sent) });
+    else if (refusalPattern.test(text)) others.push({ ...common, status: 'refused', bytes });
+    else if (text.startsWith('rsync error:')) {
+      transferByPid.set(process, { ...common, status: 'failed', bytes });
     }
-    return [...transferByPid.values(), ...others];
-  };
+  }
+  return [...transferByPid.values(), ...others];
 }

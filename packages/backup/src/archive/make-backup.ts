@@ -80,7 +80,17 @@ export const makeBackup = (file: string, source: BackupSource): Promise<Backup> 
       const objects = (await readRepository(data))?.objects.size ?? 0;
       source.progress(`packing ${objects} objects`);
       const { parts = [], hashes = {} } = (await source.history?.complete(content)) ?? {};
-      await writeList(content, { ...source, objects }, missingKeys, hashes);
+      const { release, now, cluster } = source;
+      const list: BackupList = {
+        format: 1,
+        release,
+        madeAt: now.toISOString(),
+        cluster,
+        objects,
+        ...(missingKeys.length > 0 && { missingKeys: missingKeys.map(({ id }) => id) }),
+        files: { ...(await hashesOf(content)), ...hashes },
+      };
+      await writeFile(join(content, backupList), JSON.stringify(list, null, 1), { mode: 0o600 });
       const others = (await readdir(content)).filter((name) => name !== backupList);
       const archiveContent = { directory: content, names: [backupList, ...others], parts };
       return missingKeys.length === 0
@@ -142,28 +152,10 @@ async function copySettings(
   const source = [`--directory=${volume}`, ...excludes, ...settingsPaths];
   // Exit code 1: a file was replaced meanwhile, and its whole former content was read.
   await runTar(['--create', `--file=${archive}`, ...source], { accept: [1], timeoutMs: 30_000 });
-  await runTar([
-    '--extract',
-    `--file=${archive}`,
-    `--directory=${join(workDir, 'content', volumePart)}`,
-  ]);
+  const content = join(workDir, 'content');
+  await runTar(['--extract', `--file=${archive}`, `--directory=${join(content, volumePart)}`]);
   if (configuration === null) return;
-  await writeFile(join(workDir, 'content', configurationPart), configuration, { mode: 0o600 });
-}
-
-async function writeList(
-  content: string,
-  { release, cluster, now, objects }: BackupSource & Pick<BackupList, 'objects'>,
-  missingKeys: readonly KrillKey[],
-  packedHashes: BackupList['files'],
-): Promise<void> {
-  const about = { format: 1, release, madeAt: now.toISOString(), cluster, objects } as const;
-  const list: BackupList = {
-    ...about,
-    ...(missingKeys.length > 0 && { missingKeys: missingKeys.map(({ id }) => id) }),
-    files: { ...(await hashesOf(content)), ...packedHashes },
-  };
-  await writeFile(join(content, backupList), JSON.stringify(list, null, 1), { mode: 0o600 });
+  await writeFile(join(content, configurationPart), configuration, { mode: 0o600 });
 }
 
 /** e.g. backup-20261121-153012.tgz, in UTC. */

@@ -69,10 +69,8 @@ export async function openBackup(
       : { data: join(content, volumePart, onVolume.krillData), configuration: null };
   if (!(await orWhenMissing(null, stat(data)))?.isDirectory())
     throw new UserError(`${file} contains no data of a Krill`, { hint: 'take another backup' });
-  refuseLinks(
-    file,
-    links.map((link) => relative(data, join(content, link))),
-  );
+  const linksInData = links.map((link) => relative(data, join(content, link)));
+  refuseLinks(file, linksInData);
   const damage = await findDamage(data);
   if (damage !== null) {
     throw new UserError(`Krill's data in ${file} is damaged: ${damage}`, {
@@ -192,11 +190,6 @@ async function verify(file: string, content: string, list: BackupList): Promise<
 /** Krill writes a task or a state of a CA at every change. */
 async function lastChange(data: string): Promise<number> {
   const names = [layout.caObjects, layout.pendingTasks, layout.repository, layout.cas];
-  const times = names.map((name) =>
-    orWhenMissing(
-      0,
-      stat(join(data, name)).then(({ mtimeMs }) => mtimeMs),
-    ),
-  );
-  return Math.max(...(await Promise.all(times)));
+  const stats = await Promise.all(names.map((name) => orWhenMissing(null, stat(join(data, name)))));
+  return Math.max(...stats.map((each) => each?.mtimeMs ?? 0));
 }

@@ -64,10 +64,8 @@ export async function openPackedHistory(cache: string, data: string) {
 
   const pack = async (content: string, paths: readonly string[]): Promise<void> => {
     const files = paths.flatMap((path): PartRecord['files'] => {
-      const [fingerprint, copy] = [
-        fingerprintOf(path),
-        readFileSync(join(content, inArchive(path))),
-      ];
+      const fingerprint = fingerprintOf(path);
+      const copy = readFileSync(join(content, inArchive(path)));
       // A restore may have replaced the data since the copy.
       return copy.equals(readFileSync(join(data, path)))
         ? [[path, fingerprint, hash('sha256', copy)]]
@@ -75,18 +73,15 @@ export async function openPackedHistory(cache: string, data: string) {
     });
     const part = join(cache, `${process.pid}.new`);
     await mkdir(cache, { recursive: true, mode: 0o700 });
-    await writeArchivePart(
-      part,
-      content,
-      files.map(([path]) => inArchive(path)),
-    );
+    const members = files.map(([path]) => inArchive(path));
+    await writeArchivePart(part, content, members);
     const record = { sha256: await hashFile(part), files };
     const text = JSON.stringify(record);
     const name = hash('sha256', text);
     await rename(part, partFile(name));
     await writeFile(join(cache, `${name}.json`), text, { mode: 0o600 });
     add(name, record);
-    for (const [path] of files) unlinkSync(join(content, inArchive(path)));
+    for (const member of members) unlinkSync(join(content, member));
   };
 
   return {

@@ -1,5 +1,4 @@
-import type { Clock, HostFiles } from '@krillmanager/core';
-import { hourMs } from '@krillmanager/core';
+import { type Clock, type HostFiles, hourMs } from '@krillmanager/core';
 
 /** A backup in `backup.directory`. */
 export interface MadeBackup {

@@ -2,23 +2,13 @@ import { type IncomingMessage, request } from 'node:http';
 import { basename, dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import {
-  exitCodes,
-  type Ip,
-  mebibyte,
-  paths,
-  supervisorReports,
-  UserError,
-} from '@krillmanager/core';
-import type { Route } from '@krillmanager/host';
-import { errorCode, keepMemorySmall, withoutLinks } from '@krillmanager/host';
+import { exitCodes, type Ip, paths, supervisorReports, UserError } from '@krillmanager/core';
+import { errorCode, type Route, withoutLinks, withSmallMemory } from '@krillmanager/host';
 import { type AskingMachine, askNode } from '@krillmanager/peers/cluster-port/ask-agent';
 import { exportAtRest } from './export-at-rest.ts';
 
 export const exportPath = '/krill-copy';
 const socket = `${paths.supervisor}/${supervisorReports.exports}`;
-const collectEveryMs = 100;
-const minGrowthBytes = 16 * mebibyte;
 
 /** GET /krill-copy on the cluster port: an export of Krill's data; 404 if Krill does not run here. */
 export const exportRoute =
@@ -27,10 +17,9 @@ export const exportRoute =
     const answer = await askSupervisor(socketPath);
     response.writeHead(answer?.statusCode ?? 404).flushHeaders();
     if (answer === null) return void response.end();
-    const stopCollecting = keepMemorySmall(collectEveryMs, minGrowthBytes);
-    await pipeline(answer, response, { signal })
-      .finally(() => answer.destroy())
-      .finally(stopCollecting);
+    await withSmallMemory(() => pipeline(answer, response, { signal })).finally(() =>
+      answer.destroy(),
+    );
   };
 
 /** Null if no supervisor listens, because Krill does not run on this node. */

@@ -240,7 +240,7 @@ testWithViews("rclone gets no file behind a link among Krill's messages", async 
 
 test('a link is no access log', async () => {
   plant('nginx.log-1', 'secret');
-  expect(await openLogFiles(volume, 'nginx.log')).toEqual([]);
+  expect((await openLogFiles(volume, 'nginx.log')).files).toEqual([]);
 });
 
 test('a report reads the token in the brick, but not through a link', async () => {

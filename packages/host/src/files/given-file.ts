@@ -46,7 +46,13 @@ const othersMask = 0o077;
  * @throws UserError (usage)
  */
 export async function readSecretFile(what: string, file: string): Promise<string> {
-  await using opened = await openSecretFile(what, file);
+  const flags = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
+  await using opened = await open(file, flags).catch((cause: unknown) => {
+    const code = errorCode(cause);
+    const hint =
+      code === 'ELOOP' ? 'give the file itself, not a link' : 'write it, or correct its name';
+    throw usageError(`${what}: ${file} cannot be read: ${code}`, hint, cause);
+  });
   const { mode, uid } = await opened.stat();
   const isOurs = uid === (process.getuid?.() ?? uid);
   if (!isOurs || (mode & othersMask) !== 0 || (mode & constants.S_IFMT) !== constants.S_IFREG) {
@@ -63,17 +69,6 @@ export async function readSecretFile(what: string, file: string): Promise<string
       cause,
     );
   });
-}
-
-async function openSecretFile(what: string, file: string) {
-  try {
-    return await open(file, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
-  } catch (cause) {
-    const code = errorCode(cause);
-    const hint =
-      code === 'ELOOP' ? 'give the file itself, not a link' : 'write it, or correct its name';
-    throw usageError(`${what}: ${file} cannot be read: ${code}`, hint, cause);
-  }
 }
 
 const minSecretLength = 32;

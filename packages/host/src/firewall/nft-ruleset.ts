@@ -34,7 +34,7 @@ export function nftRuleset(
   chain input {
     type filter hook input priority filter - 5; policy accept;
     iifname "lo" accept
-    ${[...peerRules(former, [formerMembersPort]), ...rulesOf(scope, worldPorts(ports), serverPorts(ports)), ...balancerRules(scope, ports, networks)].join('\n    ')}
+    ${[...peerRules(former, [formerMembersPort]), ...rulesOf(scope, ports), ...balancerRules(scope, ports, networks)].join('\n    ')}
   }
   chain output {
     type filter hook output priority filter - 5; policy accept;
@@ -57,14 +57,11 @@ function onlyRoot(scope: Scope, ports: ServedPorts): readonly string[] {
 
 const isSyn = 'tcp flags & (fin | syn | rst | ack) == syn';
 
-const rulesOf = (
-  scope: Scope,
-  open: readonly PortRange[],
-  internalPorts: readonly PortRange[],
-): readonly string[] =>
-  scope === 'world'
-    ? accept([...open, ...internalPorts])
-    : [...accept(open), ...peerRules(scope, internalPorts), ...drop(internalPorts)];
+function rulesOf(scope: Scope, ports: ServedPorts): readonly string[] {
+  const [open, internalPorts] = [worldPorts(ports), serverPorts(ports)];
+  if (scope === 'world') return accept([...open, ...internalPorts]);
+  return [...accept(open), ...peerRules(scope, internalPorts), ...drop(internalPorts)];
+}
 
 /** The port for PROXY protocol, with a rule for each network: those of one set must not overlap. */
 function balancerRules(
@@ -124,5 +121,5 @@ export const worldPorts = ({ http, https, rrdp, rsync }: ServedPorts): readonly 
   [http, https, rrdp ?? [], rsync, agentPort].flat().map((first) => ({ protocol: 'tcp', first }));
 
 /** e.g. "24007-24008" */
-export const rangeText = ({ first, last }: PortRange, internalPorts = '-'): string =>
-  last === undefined ? String(first) : `${first}${internalPorts}${last}`;
+export const rangeText = ({ first, last }: PortRange, separator = '-'): string =>
+  last === undefined ? String(first) : `${first}${separator}${last}`;

@@ -167,10 +167,7 @@ export function closingChains(json: string): readonly string[] {
   const { nftables }: { nftables: { chain?: Record<string, string> }[] } = JSON.parse(json);
   return nftables
     .flatMap(({ chain }) => (chain === undefined ? [] : [chain]))
-    .filter(
-      ({ hook, policy, table }) => hook === 'input' && policy === 'drop' && table !== ownTable,
-    )
+    .filter(({ hook, policy }) => hook === 'input' && policy === 'drop')
+    .filter(({ table }) => table !== 'krillmanager')
     .map(({ family, table, name }) => `${family} ${table} ${name}`);
 }
-
-const ownTable = 'krillmanager';

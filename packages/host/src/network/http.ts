@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { request as http, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
+import { request as http, type IncomingMessage } from 'node:http';
 import { request as https, type RequestOptions } from 'node:https';
 import type { SecureContext } from 'node:tls';
 import { mebibyte } from '@krillmanager/core';
@@ -17,14 +17,8 @@ export interface HttpQuestion extends RequestOptions {
   readonly inspect?: (answer: IncomingMessage) => void;
 }
 
-export interface HttpAnswer {
-  readonly status: number;
-  readonly headers: IncomingHttpHeaders;
-  readonly body: Buffer;
-}
-
 /** A short request, over a connection of its own. @throws Error unless the whole answer comes in time */
-export async function askHttp(url: string, question: HttpQuestion): Promise<HttpAnswer> {
+export async function askHttp(url: string, question: HttpQuestion) {
   const {
     timeoutMs,
     connectTimeoutMs,

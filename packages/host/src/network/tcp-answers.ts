@@ -1,6 +1,6 @@
+import { once } from 'node:events';
 import { createConnection } from 'node:net';
-
-type Answer = 'accepted' | 'refused' | 'none';
+import { errorCode } from '../files/read-text.ts';
 
 /** True if a program accepts a connection within a second. */
 export const tcpAnswers = async (host: string, port: number): Promise<boolean> =>
@@ -10,18 +10,15 @@ export const tcpAnswers = async (host: string, port: number): Promise<boolean> =
 export const tcpReaches = async (host: string, port: number): Promise<boolean> =>
   (await probePort(host, port)) !== 'none';
 
-function probePort(host: string, port: number): Promise<Answer> {
-  return new Promise((resolve) => {
-    const socket = createConnection({ host, port, timeout: 1000 });
-    const finish = (answer: Answer): void => {
-      socket.destroy();
-      resolve(answer);
-    };
-    socket
-      .on('connect', () => finish('accepted'))
-      .on('timeout', () => finish('none'))
-      .on('error', (error: NodeJS.ErrnoException) =>
-        finish(error.code === 'ECONNREFUSED' ? 'refused' : 'none'),
-      );
-  });
+async function probePort(host: string, port: number): Promise<'accepted' | 'refused' | 'none'> {
+  const socket = createConnection({ host, port, timeout: 1000 });
+  socket.on('timeout', () => socket.destroy(new Error('no answer')));
+  try {
+    await once(socket, 'connect');
+    return 'accepted';
+  } catch (error) {
+    return errorCode(error) === 'ECONNREFUSED' ? 'refused' : 'none';
+  } finally {
+    socket.destroy();
+  }
 }

@@ -1,5 +1,4 @@
-import type { ReleaseChange } from '@krillmanager/core';
-import { paths } from '@krillmanager/core';
+import { paths, type ReleaseChange } from '@krillmanager/core';
 
 export const changeUnit = 'krillmanager-release.service';
 export const changeUnitFile = `/etc/systemd/system/${changeUnit}`;

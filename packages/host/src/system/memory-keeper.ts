@@ -2,12 +2,6 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { mebibyte, minuteMs } from '@krillmanager/core';
 
-type Collect = (options: {
-  readonly type: 'major';
-  readonly execution: 'sync';
-  readonly flavor: 'last-resort';
-}) => void;
-
 /** Below this growth, collecting is not worth it: it took a third of the agent's processor time. */
 const minGrowthBytes = 4 * mebibyte;
 
@@ -19,7 +13,7 @@ const minGrowthBytes = 4 * mebibyte;
  */
 export function keepMemorySmall(everyMs = minuteMs, minGrowth = minGrowthBytes): () => void {
   setFlagsFromString('--expose-gc');
-  const collect = runInNewContext('gc') as Collect;
+  const collect = runInNewContext('gc') as (options: object) => void;
   let rssAfterCollection = 0;
   const timer = setInterval(() => {
     if (process.memoryUsage.rss() - rssAfterCollection < minGrowth) return;
@@ -28,4 +22,10 @@ export function keepMemorySmall(everyMs = minuteMs, minGrowth = minGrowthBytes):
   }, everyMs);
   timer.unref();
   return () => clearInterval(timer);
+}
+
+/** For a long stream. Otherwise V8 lets the agent grow by 200 MB before it frees the sent data. */
+export async function withSmallMemory(send: () => Promise<void>): Promise<void> {
+  const stopCollecting = keepMemorySmall(100, 16 * mebibyte);
+  await send().finally(stopCollecting);
 }

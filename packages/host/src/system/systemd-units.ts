@@ -54,23 +54,15 @@ export async function notifySystemd(state: SystemdState): Promise<void> {
 }
 
 /** What {@link rememberedSince} reads from the machine. */
-interface UnitTimes {
+const thisMachine = {
   /** systemd keeps the id of a unit's start here, in a link that exists until the unit ends. */
-  readonly links: string;
-  /** When a unit became active, in microseconds of CLOCK_MONOTONIC; 0 if it is not active. */
-  readonly activeSinceMicros: (unit: string) => Promise<number>;
-  /** CLOCK_MONOTONIC, as in systemd's timestamps. systemd's dates are text in local time. */
-  readonly monotonicMicros: () => number;
-  /** Milliseconds since the epoch. */
-  readonly nowMs: () => number;
-}
-
-const thisMachine: UnitTimes = {
   links: '/run/systemd/units',
-  activeSinceMicros: async (unit) => {
+  /** When a unit became active, in microseconds of CLOCK_MONOTONIC; 0 if it is not active. */
+  activeSinceMicros: async (unit: string) => {
     const property = '--property=ActiveEnterTimestampMonotonic';
     return Number((await runCommand(systemctl('show', '--value', property, unit))).stdout.trim());
   },
+  /** CLOCK_MONOTONIC, as in systemd's timestamps. systemd's dates are text in local time. */
   monotonicMicros: () => Number(process.hrtime.bigint() / 1000n),
   nowMs: Date.now,
 };

@@ -26,42 +26,27 @@ export async function clusterLogs(
   const { settings } = await localStore(machine.local).load();
   const nodes = settings?.nodes ?? [];
   const self = ownAddress(nodes, machine.addresses());
-  const localNodeLog = await ownLog(machine, self, query, signal);
+  const localNodeLog = await nodeLog(self, async () => {
+    // A service that has never run here can start here later only in a cluster.
+    const mayHaveLog =
+      self !== null || (await localLog(machine, { ...query, follow: false }, signal));
+    return mayHaveLog ? localLog(machine, query, signal) : null;
+  });
   if (self === null) return [localNodeLog];
   const identity = await readIdentity(machine.local);
   const others = nodes.filter((ip) => ip !== self);
-  const remoteLogs = others.map(async (peer): Promise<NodeLog> => {
-    const missingLog = { ip: peer, entries: null };
-    if (identity === null) {
-      return { ...missingLog, problem: 'the agent of this server has no certificate yet' };
-    }
-    try {
-      const entries = await remoteLog({ self, peer, port: clusterPort, identity }, query);
-      return { ip: peer, entries, problem: null };
-    } catch (error) {
-      return { ...missingLog, problem: messageOf(error) };
-    }
-  });
+  const remoteLogs = others.map((peer) =>
+    nodeLog(peer, async () => {
+      if (identity === null) throw new Error('the agent of this server has no certificate yet');
+      return remoteLog({ self, peer, port: clusterPort, identity }, query);
+    }),
+  );
   return [localNodeLog, ...(await Promise.all(remoteLogs))];
 }
 
-/** If a daemon is down here, the logs of the other nodes are still shown. */
-async function ownLog(
-  machine: LogPorts,
-  ip: Ip | null,
-  query: LogQuery,
-  signal: AbortSignal,
-): Promise<NodeLog> {
-  try {
-    // A service that has never run here can start here later only in a cluster.
-    const mayHaveLog =
-      ip !== null || (await localLog(machine, { ...query, follow: false }, signal));
-    return {
-      ip,
-      entries: mayHaveLog ? await localLog(machine, query, signal) : null,
-      problem: null,
-    };
-  } catch (error) {
-    return { ip, entries: null, problem: messageOf(error) };
-  }
-}
+/** If one node fails, the logs of the others are still shown. */
+const nodeLog = (ip: Ip | null, open: () => Promise<LogStream | null>): Promise<NodeLog> =>
+  open().then(
+    (entries) => ({ ip, entries, problem: null }),
+    (error: unknown) => ({ ip, entries: null, problem: messageOf(error) }),
+  );

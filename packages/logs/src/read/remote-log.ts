@@ -1,8 +1,6 @@
 import { once } from 'node:events';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { mebibyte } from '@krillmanager/core';
-import type { Route } from '@krillmanager/host';
-import { keepMemorySmall, linesOf } from '@krillmanager/host';
+import { linesOf, type Route, withSmallMemory } from '@krillmanager/host';
 import { askAgent } from '@krillmanager/peers/cluster-port/ask-agent';
 import type { Dial } from '@krillmanager/peers/cluster-port/cluster-port';
 import { type LogQuery, type LogStream, parseEntry, parseQuery, queryText } from '../log-entry.ts';
@@ -31,9 +29,6 @@ async function* entriesOf(answer: IncomingMessage): LogStream {
   if (!answer.complete) throw new Error('the connection was lost');
 }
 
-const collectEveryMs = 100;
-const minGrowthBytes = 16 * mebibyte;
-
 /** GET /logs on the cluster port: one JSON object a line; 404 if the service has not run here. */
 export const logsRoute =
   (ports: LogPorts): Route =>
@@ -41,13 +36,7 @@ export const logsRoute =
     const log = await localLog(ports, parseQuery(query), signal);
     if (log === null) return void response.writeHead(404).end();
     response.writeHead(200, { 'content-type': 'application/jsonl' }).flushHeaders();
-    // Otherwise V8 lets the agent grow by 200 MB before it frees the sent data.
-    const stopCollecting = keepMemorySmall(collectEveryMs, minGrowthBytes);
-    try {
-      await send(log, response, signal);
-    } finally {
-      stopCollecting();
-    }
+    await withSmallMemory(() => send(log, response, signal));
   };
 
 async function send(log: LogStream, response: ServerResponse, signal: AbortSignal): Promise<void> {

@@ -7,7 +7,6 @@ import { accessLogs, hourMs, type LogSettings } from '@krillmanager/core';
 import { filesBelow, orWhenMissing } from '@krillmanager/host';
 import { lineTime } from '../log-entry.ts';
 import {
-  closeAll,
   linesBetween,
   type OpenLogFile,
   openLogFiles,
@@ -50,25 +49,21 @@ export async function packLogs(packing: Packing, maxBytes: number): Promise<numb
   let bytes = 0;
   const current: Record<string, number> = {};
   for (const name of accessLogs) {
-    const files = await openLogFiles(packing.from, name);
-    try {
-      for (const file of files) {
-        const [firstLine = ''] = (await textAt(file.file, 0)).split('\n');
-        // Lines that are not complete yet wait.
-        const { start: end } = await startOfLast(file.file, file.size, 0);
-        let at = state.packed[firstLine] ?? 0;
-        while (at < end && bytes < maxBytes) {
-          const to = await packHour({ ...packing, state }, name, { ...file, size: end }, at);
-          bytes += to - at;
-          at = to;
-          const next = Math.max(state.next + 1, packing.now());
-          state = { next, packed: { ...state.packed, [firstLine]: at } };
-          await packing.save(state);
-        }
-        if (at > 0) current[firstLine] = at;
+    await using log = await openLogFiles(packing.from, name);
+    for (const file of log.files) {
+      const [firstLine = ''] = (await textAt(file.file, 0)).split('\n');
+      // Lines that are not complete yet wait.
+      const { start: end } = await startOfLast(file.file, file.size, 0);
+      let at = state.packed[firstLine] ?? 0;
+      while (at < end && bytes < maxBytes) {
+        const to = await packHour({ ...packing, state }, name, { ...file, size: end }, at);
+        bytes += to - at;
+        at = to;
+        const next = Math.max(state.next + 1, packing.now());
+        state = { next, packed: { ...state.packed, [firstLine]: at } };
+        await packing.save(state);
       }
-    } finally {
-      await closeAll(files);
+      if (at > 0) current[firstLine] = at;
     }
   }
   // Deleted log files are forgotten.
