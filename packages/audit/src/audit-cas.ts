@@ -11,8 +11,7 @@
  * Invariant: what could not be validated is reported as unchecked, never as valid.
  */
 
-import type { CaAudit } from '@krillmanager/core';
-import { hourMs, lostDirectory, minuteMs } from '@krillmanager/core';
+import { type CaAudit, hourMs, lostDirectory, minuteMs } from '@krillmanager/core';
 import {
   type CertifiedKey,
   checkKeys,

@@ -8,7 +8,6 @@
  */
 
 import { createHash } from 'node:crypto';
-import type { Ip } from '@krillmanager/core';
 import {
   type AuditRecord,
   auditEveryMs,
@@ -16,6 +15,7 @@ import {
   auditProblems,
   auditSchema,
   type CaAudit,
+  type Ip,
   messageOf,
   noAudit,
   notificationName,

@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Clock } from '@krillmanager/core';
-import { isFresh } from '@krillmanager/core';
+import { type Clock, isFresh } from '@krillmanager/core';
 
 /**
  * One question serves all callers that arrive before its answer, and those that arrive soon after

@@ -48,7 +48,10 @@ export async function askOverRrdp(
   client: Client,
 ): Promise<RrdpResult> {
   try {
-    const { answer, notified, problem } = await fetchNotification(address, { uri, read }, client);
+    // Relying parties accept gzip, and a cache keeps that copy apart from the plain one.
+    const request = { url: uri, method: 'GET', gzip: true } as const;
+    const answer = await fetchFrom(address, request, client, wholeBody);
+    const [notified, problem] = readAnswer(answer, read);
     const { headers, certificate, ms } = answer;
     const [certificateError, snapshotError] = await Promise.all([
       certificateProblem(address, uri, answer, client),
@@ -70,19 +73,6 @@ export async function askOverRrdp(
   } catch (error) {
     return withoutAnswer(address, error);
   }
-}
-
-/** @throws Error if there is no answer */
-async function fetchNotification(address: string, { uri, read }: Source, client: Client) {
-  // Relying parties accept gzip, and a cache keeps that copy apart from the plain one.
-  const answer = await fetchFrom(
-    address,
-    { url: uri, method: 'GET', gzip: true },
-    client,
-    wholeBody,
-  );
-  const [notified, problem] = readAnswer(answer, read);
-  return { answer, notified, problem };
 }
 
 const noRoute = ['ENETUNREACH', 'EAFNOSUPPORT', 'EADDRNOTAVAIL'];

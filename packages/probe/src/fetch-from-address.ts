@@ -100,8 +100,7 @@ async function fetchOnce<T>(
   });
   try {
     asked.end();
-    const [response]: IncomingMessage[] = await once(asked, 'response', { signal });
-    if (response === undefined) throw new Error('no answer');
+    const [response] = (await once(asked, 'response', { signal })) as [IncomingMessage];
     const answer = elapsedMs();
     // Read first, because the connection may be gone once the body is read.
     const presented = presentedBy(response.socket as TLSSocket);

@@ -1,14 +1,8 @@
 import { table } from '@krillmanager/core';
 import type { ProbeResult } from './probe.ts';
 
-export function probeText({
-  ok,
-  uri,
-  addresses,
-  problems,
-  notes,
-  validUntil,
-}: ProbeResult): string {
+export function probeText(result: ProbeResult): string {
+  const { ok, uri, addresses, problems, notes, validUntil } = result;
   const remarks = [
     ...problems.map((problem) => `  ✗ ${problem}`),
     ...addresses.flatMap((each) =>

@@ -7,50 +7,48 @@ type Sample = Metric['samples'][number];
 
 /** The result as metrics in Prometheus' text format. Times are in seconds since 1970. */
 export function probeMetrics({ ok, uri, validUntil, addresses }: ProbeResult): Promise<string> {
-  const each = (measure: (result: ProbeResult['addresses'][number]) => Sample[1]): Sample[] =>
-    addresses.map((result) => {
-      const { address, transport } = result;
-      return [{ uri, address, transport }, measure(result)];
-    });
-  return metricsText([
-    metric('ok', '1 if relying parties get the same from all addresses.', [[{ uri }, Number(ok)]]),
-    metric('run_timestamp_seconds', 'When the probe ended.', [[{ uri }, Date.now() / 1000]]),
-    metric('valid_until_timestamp_seconds', 'When the first of the valid manifests expires.', [
-      [{ uri }, secondsOf(validUntil)],
+  const metric = (name: string, help: string, value: Sample[1]): Metric => ({
+    name: `probe_${name}`,
+    help,
+    samples: [[{ uri }, value]],
+  });
+  const ofEachAddress = (
+    name: string,
+    help: string,
+    measure: (result: ProbeResult['addresses'][number]) => Sample[1],
+  ): Metric => ({
+    name: `probe_${name}`,
+    help,
+    samples: addresses.map((each) => [
+      { uri, address: each.address, transport: each.transport },
+      measure(each),
     ]),
+  });
+  return metricsText([
+    metric('ok', '1 if relying parties get the same from all addresses.', Number(ok)),
+    metric('run_timestamp_seconds', 'When the probe ended.', Date.now() / 1000),
     metric(
-      'address_ok',
-      '1 if the address has no problem.',
-      each((result) => Number(result.ok)),
+      'valid_until_timestamp_seconds',
+      'When the first of the valid manifests expires.',
+      secondsOf(validUntil),
     ),
-    metric(
-      'serial',
-      'Serial of the notification.',
-      each(({ serial }) => serial),
+    ofEachAddress('address_ok', '1 if the address has no problem.', (each) => Number(each.ok)),
+    ofEachAddress('serial', 'Serial of the notification.', (each) => each.serial),
+    ofEachAddress('published_timestamp_seconds', 'Last-Modified of the notification.', (each) =>
+      secondsOf(each.publishedAt),
     ),
-    metric(
-      'published_timestamp_seconds',
-      'Last-Modified of the notification.',
-      each(({ publishedAt }) => secondsOf(publishedAt)),
-    ),
-    metric(
+    ofEachAddress(
       'certificate_end_timestamp_seconds',
       'When the certificate of the address expires.',
-      each(({ certificate }) => secondsOf(certificate?.notAfter)),
+      (each) => secondsOf(each.certificate?.notAfter),
     ),
-    metric(
+    ofEachAddress(
       'duration_seconds',
       'Time until the address had answered completely.',
-      each(({ ms }) => ms && ms.total / 1000),
+      ({ ms }) => ms && ms.total / 1000,
     ),
   ]);
 }
-
-const metric = (name: string, help: string, samples: readonly Sample[]): Metric => ({
-  name: `probe_${name}`,
-  help,
-  samples,
-});
 
 /** @throws UserError (usage) for a file that node_exporter would not read, such as /dev/stdout */
 export function requireTextfile(file: string): void {

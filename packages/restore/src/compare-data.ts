@@ -48,7 +48,8 @@ export async function compareData(
   const isUnreadable = typeof objectsOrError === 'string';
   const current = isUnreadable ? new Set<string>() : objectsOrError;
   const objects = restored?.objects ?? new Set<string>();
-  const [addedObjects, removedObjects] = [missing(objects, current), missing(current, objects)];
+  const addedObjects = [...objects.difference(current)].sort();
+  const removedObjects = [...current.difference(objects)].sort();
   return {
     madeAt: new Date(madeAtMs).toISOString(),
     objects: objects.size,
@@ -59,9 +60,6 @@ export async function compareData(
     ...(isUnreadable && { unreadable: objectsOrError }),
   };
 }
-
-const missing = (from: ReadonlySet<string>, others: ReadonlySet<string>): string[] =>
-  [...from].filter((uri) => !others.has(uri)).sort();
 
 export function describeChange(change: DataChange): string[] {
   const { madeAt, objects, added, removed, unreadable } = change;

@@ -67,11 +67,8 @@ export const localDryRun =
     const { domains, uris } = settings;
     await convertData(backup, work, { containers, release, settings });
     await checkManifests(data);
-    const keyWarnings = await completeKeys(
-      backup,
-      hardwareSigners(settings).length > 0,
-      ports.keys,
-    );
+    const hasHsm = hardwareSigners(settings).length > 0;
+    const keyWarnings = await completeKeys(backup, hasHsm, ports.keys);
     const formerAddress = await moveService(data, domains, uris.rsyncModule);
     const copy = join(work, 'rehearsal');
     await copyForTrial(data, copy);
@@ -130,12 +127,13 @@ export async function tryDataInContainer(
     isOffline: true,
     health: null,
   } as const;
-  const {
-    code,
-    stdout,
-    outputTail: stderr,
-  } = await runContainer(containers, spec, JSON.stringify(settings));
+  const { code, stdout, outputTail } = await runContainer(
+    containers,
+    spec,
+    JSON.stringify(settings),
+  );
   if (code === 0) return JSON.parse(stdout.toString());
-  const refusal = stderr.trim().slice(-500) || `exit code ${code}; limits.krillMiB may be too low`;
+  const refusal =
+    outputTail.trim().slice(-500) || `exit code ${code}; limits.krillMiB may be too low`;
   return { refusal, warnings: [] };
 }

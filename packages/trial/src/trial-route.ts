@@ -1,6 +1,5 @@
 import { randomBytes } from 'node:crypto';
 import { text } from 'node:stream/consumers';
-import type { Ports } from '@krillmanager/core';
 import {
   type ContainerSpec,
   clusterPort,
@@ -14,6 +13,7 @@ import {
   onVolume,
   openSettings,
   operatorsFiles,
+  type Ports,
   paths,
   type Release,
   readable,

@@ -1,8 +1,7 @@
 import { text } from 'node:stream/consumers';
 import type { Containers, Ip, Release, ServiceName } from '@krillmanager/core';
 import { mebibyte, messageOf, minuteMs, printable } from '@krillmanager/core';
-import type { Route } from '@krillmanager/host';
-import { runContainer } from '@krillmanager/host';
+import { type Route, runContainer } from '@krillmanager/host';
 import { type AskingMachine, askNode } from '@krillmanager/peers/cluster-port/ask-agent';
 
 /** Each prints its version. */

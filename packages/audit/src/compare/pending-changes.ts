@@ -25,12 +25,8 @@ interface ChangeContext {
   readonly isRecent: (atMs: number, uri: string) => boolean;
 }
 
-export function pendingChangeTest({
-  submitted,
-  resultOf,
-  keyChangedAtMs,
-  isRecent,
-}: ChangeContext) {
+export function pendingChangeTest(context: ChangeContext) {
+  const { submitted, resultOf, keyChangedAtMs, isRecent } = context;
   /** The key or the payload has just changed, and Krill's latest manifest is not published yet. */
   const awaitsManifest = (key: CertifiedKey, changedAtMs = 0): boolean =>
     submitted.get(key)?.isLatestManifestPublished === false &&

@@ -41,31 +41,25 @@ export async function fetchDirectories(
     uris,
   }));
   const lines = requests.map(({ number, uris }) => `${number} ${uris.join(' ')}\n`);
-  const resultByNumber = parseResults(await shell.run(script, lines.join('')));
+  const output = await shell.run(script, lines.join(''));
+  const failureByNumber = new Map(
+    output
+      .matchAll(/^(\d+) (\d+) (.*)$/gm)
+      .map(([, number, code, message = '']) => [Number(number), describeFailure(code, message)]),
+  );
   for (const { number, directory } of requests) {
-    const failure = describeFailure(resultByNumber.get(number));
+    const failure = failureByNumber.get(number);
     const path = join(shell.directory, String(number));
-    directories.set(directory, { path, failure });
+    directories.set(directory, {
+      path,
+      failure: failure === undefined ? 'no answer in time' : failure,
+    });
   }
   return directories;
 }
 
-interface RsyncResult {
-  readonly code: string;
-  readonly message: string;
-}
-
-function parseResults(output: string): ReadonlyMap<number, RsyncResult> {
-  const lines = [...output.matchAll(/^(\d+) (\d+) (.*)$/gm)];
-  return new Map(
-    lines.map(([, number, code = '', message = '']) => [Number(number), { code, message }]),
-  );
-}
-
 /** Null if the server has answered, even if only that a file does not exist. */
-function describeFailure(result: RsyncResult | undefined): string | null {
-  if (result === undefined) return 'no answer in time';
-  const { code, message } = result;
+function describeFailure(code: string | undefined, message: string): string | null {
   // rsync exits with 23 after a partial transfer, which may have other causes, too.
   const isFileAbsent = code === '23' && message.includes('No such file');
   const isAnswered = code === '0' || isFileAbsent;

@@ -110,10 +110,8 @@ function createChainSubmitter(
     if (!chainByUri.has(uri)) {
       // This placeholder ends the recursion if certificates name each other as issuers.
       chainByUri.set(uri, new Unverifiable(`${uri} leads to no trust anchor`));
-      chainByUri.set(
-        uri,
-        attempt(() => submitIssuer(uri)),
-      );
+      const chain = attempt(() => submitIssuer(uri));
+      chainByUri.set(uri, chain);
     }
     return orThrow(chainByUri.get(uri) as Outcome<Chain>);
   };

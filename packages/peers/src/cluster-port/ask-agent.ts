@@ -1,7 +1,6 @@
 import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
-import type { HostFiles } from '@krillmanager/core';
-import { clusterPort, type Ip, ownAddress, UserError } from '@krillmanager/core';
+import { clusterPort, type HostFiles, type Ip, ownAddress, UserError } from '@krillmanager/core';
 import { localStore } from '@krillmanager/host';
 import { type Dial, dial } from './cluster-port.ts';
 import { readIdentity } from './identity.ts';

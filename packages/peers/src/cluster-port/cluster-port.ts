@@ -87,10 +87,8 @@ function limitStrangers(server: Server): (socket: Socket) => void {
   const endpointOf = ({ remoteAddress, remotePort }: Socket) => `${remoteAddress} ${remotePort}`;
   server.on('connection', (socket: Socket) => {
     const endpoint = endpointOf(socket);
-    strangers.set(
-      endpoint,
-      socket.once('close', () => strangers.delete(endpoint)),
-    );
+    strangers.set(endpoint, socket);
+    socket.once('close', () => strangers.delete(endpoint));
     const [oldest] = strangers;
     if (strangers.size <= maxStrangers || oldest === undefined) return;
     strangers.delete(oldest[0]);
