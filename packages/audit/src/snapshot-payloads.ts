@@ -99,12 +99,8 @@ export function validityTest({ objects, manifestEndsMs }: Snapshot, context: Val
   const hasPassed = (timeMs: number | undefined): boolean =>
     timeMs !== undefined && timeMs <= context.nowMs;
 
-  const checkValidity = ({
-    notAfterMs,
-    resources,
-    issuerId,
-    issuerUri,
-  }: CertificateFields): boolean => {
+  const checkValidity = (fields: CertificateFields): boolean => {
+    const { notAfterMs, resources, issuerId, issuerUri } = fields;
     if (hasPassed(notAfterMs) || hasPassed(manifestEndsMs.get(issuerId))) return false;
     // The issuer may have two certificates: its latest one, and one in this snapshot. Both count.
     const latestIssuerCert = context.certificates.get(issuerId);

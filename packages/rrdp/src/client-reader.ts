@@ -3,7 +3,7 @@ import { type Notification, parseNotification } from './notification.ts';
 import { type ManifestTimes, manifestTimes } from './objects/manifest-times.ts';
 import type { Version } from './rrdp-root.ts';
 import { RrdpScanner } from './rrdp-scanner.ts';
-import { ignoreObjects, objectHandler } from './scan-objects.ts';
+import { ignoreObjects, type ObjectSink, objectHandler } from './scan-objects.ts';
 import { refuse } from './source-error.ts';
 import { parseNotificationUri } from './uri.ts';
 
@@ -30,18 +30,12 @@ export async function readManifests(
   maxBytes: number,
 ): Promise<{ readonly isComplete: boolean; readonly manifests: readonly Manifest[] }> {
   const manifests: Manifest[] = [];
-  const handler = objectHandler(
-    'snapshot',
-    'the snapshot',
-    { session, serial },
-    {
-      ...ignoreObjects,
-      publish({ text: uri }, content) {
-        const times = uri.endsWith('.mft') ? manifestTimes(content) : undefined;
-        if (times !== undefined) manifests.push({ uri, ...times });
-      },
-    },
-  );
+  const publish: ObjectSink['publish'] = ({ text: uri }, content) => {
+    const times = uri.endsWith('.mft') ? manifestTimes(content) : undefined;
+    if (times !== undefined) manifests.push({ uri, ...times });
+  };
+  const sink = { ...ignoreObjects, publish };
+  const handler = objectHandler('snapshot', 'the snapshot', { session, serial }, sink);
   const scanner = new RrdpScanner('the snapshot', handler);
   const hash = createHash('sha256');
   let size = 0;

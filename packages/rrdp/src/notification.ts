@@ -41,14 +41,10 @@ export function parseNotification(what: string, bytes: Buffer, uri: Notification
       if (!isDelta && name !== 'snapshot') throw refuse(`${what}: unknown element <${name}>`);
       if (!isDelta && found.snapshot) throw refuse(`${what}: more than one snapshot`);
       const names = isDelta ? ['uri', 'hash', 'serial'] : ['uri', 'hash'];
-      const elementName = `${what}: ${name}`;
-      const [text = '', hash = '', serial = ''] = exactAttributes(
-        elementName,
-        attributes,
-        ...names,
-      );
-      const file = { uri: text, path: relativePath(text, uri), hash: parseHash(elementName, hash) };
-      if (isDelta) deltas.push({ serial: parseSerial(elementName, serial), ...file });
+      const label = `${what}: ${name}`;
+      const [text = '', hash = '', serial = ''] = exactAttributes(label, attributes, ...names);
+      const file = { uri: text, path: relativePath(text, uri), hash: parseHash(label, hash) };
+      if (isDelta) deltas.push({ serial: parseSerial(label, serial), ...file });
       else found.snapshot = file;
       if (deltas.length > deltasMaxCount)
         throw refuse(`${what}: more than ${deltasMaxCount} deltas`);

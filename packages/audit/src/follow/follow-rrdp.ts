@@ -130,9 +130,8 @@ function explainFailedLoad(
 
 function explainFallback(log: readonly string[], httpErrors: readonly string[]): string | null {
   const fallbackIndex = findFallbackIndex(log);
-  return fallbackIndex < 0
-    ? null
-    : explainFailure(log.slice(0, fallbackIndex), httpErrors[0]).problem;
+  if (fallbackIndex < 0) return null;
+  return explainFailure(log.slice(0, fallbackIndex), httpErrors[0]).problem;
 }
 
 /** Returns null unless rpki-client has failed to write an object to its cache. */

@@ -64,10 +64,8 @@ export async function fetchChains(
   const issuerUriOf = (child: Certificate) =>
     child.issuerUri && (ownUriByKeyId.get(child.issuerId) ?? child.issuerUri);
 
-  return {
-    links: await fetchAncestors(certificates, issuerUriOf, published),
-    submitChain: createChainSubmitter(issuerUriOf, published, validator),
-  };
+  const links = await fetchAncestors(certificates, issuerUriOf, published);
+  return { links, submitChain: createChainSubmitter(issuerUriOf, published, validator) };
 }
 
 /** Returns undefined for a trust anchor, which has no AIA. */
@@ -84,11 +82,10 @@ async function fetchAncestors(
   for (let depth = 0; level.length > 0 && depth < maxChainDepth; depth += 1) {
     const uris = [...new Set(level.flatMap((child) => issuerUriOf(child) ?? []))];
     await published.fetch([...uris, ...level.flatMap(({ crlUri }) => crlUri ?? [])]);
-    const issuers = uris
-      .map((uri) => attempt(() => readPublishedCertificate(uri, published)))
-      .flatMap((certificate) =>
-        certificate === null || certificate instanceof Error ? [] : [certificate],
-      );
+    const issuers = uris.flatMap((uri) => {
+      const certificate = attempt(() => readPublishedCertificate(uri, published));
+      return certificate === null || certificate instanceof Error ? [] : [certificate];
+    });
     const issuerByUri = new Map(issuers.map((issuer) => [issuer.uri, issuer]));
     for (const certificate of level) {
       const issuer = issuerByUri.get(issuerUriOf(certificate) ?? '');
