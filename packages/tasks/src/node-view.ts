@@ -1,13 +1,13 @@
-import type {
-  ClusterSettings,
-  ContainerState,
-  Ip,
-  MemberRecord,
-  MountState,
-  Role,
-  SwarmMembership,
+import {
+  type ClusterSettings,
+  type ContainerState,
+  type Ip,
+  type MemberRecord,
+  type MountState,
+  ownAddress,
+  type Role,
+  type SwarmMembership,
 } from '@krillmanager/core';
-import { ownAddress } from '@krillmanager/core';
 import type { LocalState } from '@krillmanager/host';
 
 /** What the agent has last seen of its node. Null means that a part did not answer. */
@@ -40,11 +40,11 @@ export const isDrained = ({
 export const publishedSettings = ({ volume, role }: NodeView): ClusterSettings | null =>
   role === 'mirror' || volume?.member ? (volume?.settings ?? null) : null;
 
-/** Its agent does what only one agent of a cluster does. */
+/** Whether this node's agent has the leader's duties. */
 export const leads = ({ swarm, role }: Pick<NodeView, 'swarm' | 'role'>): boolean =>
   role === 'mirror' || swarm?.leader === true;
 
-/** It has its services, and `krillmanager stop` has not stopped them. */
+/** The node has its services, and `krillmanager stop` has not stopped them. */
 export const isRunning = ({ localState }: Pick<NodeView, 'localState'>): boolean =>
   localState.serving !== null && localState.settings?.stopped !== true;
 
@@ -59,7 +59,7 @@ export function settingsOf({
 export const hasSettings = ({ localState }: Pick<NodeView, 'localState'>): boolean =>
   localState.settings !== null;
 
-/** Its address in the list of nodes that it remembers; null if it has none there. */
+/** This node's address in its stored list of nodes; null if it has none there. */
 export const selfOf = ({
   localState,
   addresses,

@@ -2,8 +2,7 @@ import type { Clock, Metric } from '@krillmanager/core';
 import { durationText, fault, isFresh, messageOf, minuteMs } from '@krillmanager/core';
 import type { IsChosen } from './choose-node.ts';
 import type { NodeView } from './node-view.ts';
-import type { Findings, Interval, Task } from './task.ts';
-import { failsAfter, seeLog } from './task.ts';
+import { type Findings, failsAfter, type Interval, seeLog, type Task } from './task.ts';
 
 export interface SchedulerPorts {
   /** All intervals use it, so a jump of the wall clock neither starts nor delays a task. */
@@ -49,7 +48,7 @@ export function scheduler<View extends NodeView>(
   };
 }
 
-/** What holds while a task is needed. */
+/** A task's state. It is reset when the task is no longer needed. */
 interface TaskState {
   readonly sinceMs: number;
   runs: number;
@@ -71,7 +70,12 @@ function schedule<View extends NodeView>(
   task: Task<View>,
   { monotonicMs, clock, isChosen, warn }: SchedulerPorts,
 ) {
-  const { name, runsOn, explain = failsAfter(defaultGraceMs, name) } = task;
+  const {
+    name,
+    runsOn,
+    timeoutMs = 5 * minuteMs,
+    explain = failsAfter(defaultGraceMs, name),
+  } = task;
   let current: TaskState | null = null;
   let startedAtMs = Number.NEGATIVE_INFINITY;
   let busySinceMs: number | null = null;
@@ -138,8 +142,12 @@ function schedule<View extends NodeView>(
       busySinceMs = null;
     },
     findings: (): readonly Findings[] => {
-      const isLate = busySinceMs !== null && monotonicMs() - busySinceMs > task.timeoutMs;
-      return [current?.found ?? {}, current?.failed?.found ?? {}, isLate ? hangs(task) : {}];
+      const isLate = busySinceMs !== null && monotonicMs() - busySinceMs > timeoutMs;
+      return [
+        current?.found ?? {},
+        current?.failed?.found ?? {},
+        isLate ? hangs(name, timeoutMs) : {},
+      ];
     },
     succeededAtSeconds: (): number | undefined => {
       const atMs = current && (current.succeededAtMs ?? task.doneAtMs?.());
@@ -148,7 +156,7 @@ function schedule<View extends NodeView>(
   };
 }
 
-const hangs = ({ name, timeoutMs }: Pick<Task, 'name' | 'timeoutMs'>): Findings => ({
+const hangs = (name: string, timeoutMs: number): Findings => ({
   faults: [
     fault(
       'task-hangs',

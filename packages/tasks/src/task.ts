@@ -16,10 +16,10 @@ export interface Findings {
 
 /** Runs that have failed in a row. */
 export interface Failure {
-  /** Of the last one. */
+  /** The error of the last run. */
   readonly error: unknown;
   readonly times: number;
-  /** Since the first one. */
+  /** The time since the first failure. */
   readonly forMs: number;
 }
 
@@ -38,8 +38,8 @@ export interface Task<View extends NodeView = NodeView> {
   readonly runsOn?: RunsOn;
   /** 0: at each observation of the loop, which comes every 10 s at rest. */
   readonly everyMs: Interval<View>;
-  /** A longer run is a fault. No second run begins meanwhile. */
-  readonly timeoutMs: number;
+  /** A longer run is a fault. No second run begins meanwhile. Default: 5 minutes. */
+  readonly timeoutMs?: number;
   readonly run: (view: View) => Promise<Findings | undefined>;
 
   /** While this is false, the task does not run, and has no findings. */
