@@ -6,8 +6,8 @@
  */
 import { agentPort, type Fault, krillSpec, paths, type ServiceName } from '@krillmanager/core';
 import { noteRevert } from '@krillmanager/health/witnesses/krill-seen';
-import type { InstalledRelease } from '@krillmanager/host';
 import {
+  type InstalledRelease,
   keepMemorySmall,
   localStore,
   monotonicMs,
@@ -25,7 +25,6 @@ import { listenForRoot, listenOnSocket, listenWhenFree } from './api/listen.ts';
 import { clusterLink } from './cluster/cluster-link.ts';
 import { openAutomation } from './events/automation.ts';
 import { feedWatchdog } from './feed-watchdog.ts';
-import { prepareHost } from './prepare-host.ts';
 import { loopWatchdog, runLoop } from './reconcile/loop.ts';
 import { WakeUp } from './reconcile/wake-up.ts';
 import { watchFreshness } from './status/watch-freshness.ts';
@@ -34,16 +33,16 @@ import { allSubjects } from './tasks/all-subjects.ts';
 import { openTasks } from './tasks/open-tasks.ts';
 import { startTasks } from './tasks/start-tasks.ts';
 import { newAgentState, recordTick } from './tasks/state.ts';
-import { loopPorts, watchServing, watchVolume } from './wiring.ts';
+import { loopPorts, prepareHost, watchServing, watchVolume } from './wiring.ts';
 
-/** The daemon on every node. It ends when the signal is aborted. */
+/** The daemon on every node. It returns when the signal is aborted. */
 export async function runAgent(
   adapters: Machine,
   release: InstalledRelease,
   logger: Logger,
   signal: AbortSignal,
 ): Promise<void> {
-  // Both end in reverse order. The timers stop first, so that none acts on a component that is closed.
+  // Both are disposed in reverse order. The timers stop first, so that none acts on a component that is closed.
   await using cleanUps = new AsyncDisposableStack();
   using timers = new DisposableStack();
   const log = (line: string) => logger.info(line);
@@ -60,10 +59,10 @@ export async function runAgent(
   const containers = { ...adapters.containers, list: services.list };
   const machine = { ...adapters, files: volume.files, containers };
 
-  // Whoever asks for this node's state gets what the volume has now.
+  // A request for this node's state clears the cache of the volume's files.
   const wakeUp = new WakeUp(volume.forget);
   const observeSoon = () => wakeUp.request();
-  // Otherwise the agent ends after its pause of up to 30 s, which is longer than systemd waits.
+  // Otherwise the agent exits only after its pause of up to 30 s, which is longer than systemd waits.
   signal.addEventListener('abort', observeSoon, { once: true });
   await prepareHost(adapters, logger);
   const actions = await openAutomation({ ...adapters, isDiskStalled, log: warn });

@@ -1,12 +1,14 @@
 /** Connects single components of the agent to the real server. `runAgent` gives them their order. */
-import { paths, usualSettings } from '@krillmanager/core';
+
+import { accessOf, paths, usualSettings } from '@krillmanager/core';
 import { renewHintsEveryMs, volumeChanges } from '@krillmanager/health/heartbeats/volume-changes';
 import { lagAfterMs } from '@krillmanager/health/lag/lag';
 import { membershipWatch } from '@krillmanager/health/membership/membership-watch';
-import { monotonicMs } from '@krillmanager/host';
+import { migrateConnections, monotonicMs } from '@krillmanager/host';
 import type { Machine } from '@krillmanager/machine/machine';
 import { cachedReads } from '@krillmanager/storage/volume/cached-reads';
 import { keptContext } from '@krillmanager/tls/certificates/kept-context';
+import type { Logger } from 'pino';
 import type { NodePorts } from './reconcile/node-ports.ts';
 import { nginxHealth } from './status/ask-nginx.ts';
 import { greetRsyncd } from './status/served-content.ts';
@@ -72,3 +74,16 @@ export const loopPorts = (agent: Agent): NodePorts => ({
   images: Object.values(agent.installedRelease.images),
   imageArchive: agent.installedRelease.imageArchive,
 });
+
+/** The directories and the kernel setting that the containers need. */
+export async function prepareHost({ local }: Machine, logger: Logger): Promise<void> {
+  await local.directory(paths.supervisor, accessOf(paths.supervisor));
+  await local.directory(paths.heartbeats, accessOf(paths.heartbeats));
+  // The agent also has to run on a disk that has become read-only.
+  await local
+    .directory(paths.messages, accessOf(paths.messages))
+    .catch((error: unknown) => logger.warn(String(error)));
+  const migrates = await migrateConnections().catch((error: unknown) => String(error));
+  if (migrates !== true)
+    logger.warn({ migrates }, 'a replaced NGINX or rsyncd may reset connections');
+}

@@ -1,5 +1,5 @@
 import { usageError } from '@krillmanager/core';
-import { repairPermissionsJob } from '@krillmanager/machine/permissions-job';
+import { repairPermissionsJob } from '@krillmanager/machine/server';
 import { subjects } from '@krillmanager/machine/subjects';
 import { answerJob, type Job } from '@krillmanager/tasks';
 import { contextOf } from './run/context.ts';

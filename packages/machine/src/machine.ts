@@ -53,11 +53,10 @@ import {
   nodeCertificates,
   opensslCertificates,
 } from '@krillmanager/tls/certificates/openssl-certificates';
-import { dockerUnit } from './docker/docker-unit.ts';
+import { dockerUnit, stopKrill } from './docker/docker-unit.ts';
 import { raftState } from './docker/raft-state.ts';
 import { prepareForNodes } from './enrolment/answer-enrolment.ts';
 import { nodeFacts } from './facts/node-facts.ts';
-import { stopKrill } from './krill/stop-krill.ts';
 import { hasFreshTroubles, readSupervisorActions } from './krill/supervisor-reports.ts';
 import { firewall, network } from './network.ts';
 import { serverAdapters } from './server.ts';

@@ -1,17 +1,26 @@
 import { totalmem } from 'node:os';
+import { hourMs } from '@krillmanager/core';
 import {
   diskFacts,
   explainUnit,
   inspectPaths,
   installationOf,
+  type PermissionReport,
   type RepairRequest,
   readTimeSync,
+  repairPermissions,
   runCommand,
   sysctl,
 } from '@krillmanager/host';
-import type { Jobs } from '@krillmanager/tasks';
+import type { Job, Jobs } from '@krillmanager/tasks';
 import { missingFiles } from '@krillmanager/trial/missing-files';
-import { repairPermissionsJob } from './permissions-job.ts';
+
+export const repairPermissionsJob: Job<RepairRequest, PermissionReport, unknown> = {
+  name: 'repair-permissions',
+  timeoutMs: hourMs,
+  isBackground: true,
+  run: repairPermissions,
+};
 
 /** The operating system, and what is installed on it. */
 export const serverAdapters = (jobs: Jobs) => ({

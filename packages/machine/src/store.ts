@@ -3,8 +3,7 @@ import type { RecordFiles, Role, VolumeFiles, VolumeMount } from '@krillmanager/
 import { accessOf, paths } from '@krillmanager/core';
 import { confinedFiles, hostFiles } from '@krillmanager/host';
 import type { OwnStorageTls } from '@krillmanager/storage/glusterd/storage-tls';
-import type { VolumeFilesOptions } from '@krillmanager/storage/volume/volume-files';
-import { volumeFiles } from '@krillmanager/storage/volume/volume-files';
+import { type VolumeFilesOptions, volumeFiles } from '@krillmanager/storage/volume/volume-files';
 import { volumeMount } from '@krillmanager/storage/volume/volume-mount';
 
 /** A server keeps its role while a process runs: `init` and `leave` stop the agent to change it. */

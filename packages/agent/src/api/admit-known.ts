@@ -11,9 +11,7 @@ import {
 } from '@krillmanager/core';
 import { localStore } from '@krillmanager/host';
 import { lastIfLate, sharedAnswer } from '@krillmanager/peers/limit-answers';
-import type { Caller } from './caller.ts';
-import { addressOf } from './caller.ts';
-import type { Admits, IsKnown } from './serve.ts';
+import { type Admits, addressOf, type Caller, type IsKnown } from './serve.ts';
 
 const openPaths = ['/live', '/ready'];
 const cacheMs = 1000;
@@ -31,7 +29,7 @@ function accessListReader({ local, clock, addresses, admitted }: AccessSources) 
   const readMemory = sharedAnswer(() => localStore(local).load(), clock, cacheMs);
   return async (): Promise<AccessList> => {
     const { cluster, settings } = await readMemory();
-    // Without a list of nodes it cannot tell them from others.
+    // Without a list of nodes, this agent cannot tell nodes from other callers.
     if (settings === null) return { cluster: null, servers: addresses(), networks: [] };
     const servers = [...settings.nodes, ...admitted(), ...addresses()];
     return { cluster: cluster?.id ?? null, servers, networks: knownNetworks(settings.access) };
@@ -43,13 +41,13 @@ export function admitKnown(sources: AccessSources): Admits {
   const readAccessList = accessListReader(sources);
   return async (path, caller) => {
     if (openPaths.includes(path)) return true;
-    // If the agent's memory is damaged, other nodes must still be able to show that.
+    // If the agent's local state is damaged, other nodes must still be able to report that.
     const accessList = await readAccessList().catch(() => null);
     return accessList === null || mayAsk(caller, accessList);
   };
 }
 
-/** Who gets more than the verdict on the open paths. Without a list, only this server does. */
+/** Which callers get details on the open paths. Without an access list, only this server does. */
 export function knownCallers(sources: AccessSources): IsKnown {
   const readAccessList = accessListReader(sources);
   const ownOnly = (): AccessList => ({ cluster: null, servers: sources.addresses(), networks: [] });

@@ -8,7 +8,7 @@ import type { Routes } from './serve.ts';
 
 /** Any machine can send requests, and each observation starts processes and asks Docker. */
 const minIntervalMs = 250;
-/** This question also goes to glusterd, whose commands lock the whole cluster. */
+/** This check also queries glusterd, whose commands lock the whole cluster. */
 const drainSafetyCacheMs = 5000;
 
 export interface AgentAnswers {

@@ -1,5 +1,4 @@
-import type { NodeStatus } from '@krillmanager/core';
-import { describeDistance, ownAddress } from '@krillmanager/core';
+import { describeDistance, type NodeStatus, ownAddress } from '@krillmanager/core';
 import { shortestRoundTrips } from '@krillmanager/health/heartbeats/seen-nodes';
 import type { Machine } from '@krillmanager/machine/machine';
 import {

@@ -1,25 +1,27 @@
 /** Connects the routes to the agent's components, and says which caller gets which routes. */
+
 import { hostname } from 'node:os';
 import { agentPort, ownAddress } from '@krillmanager/core';
 import { barrierNameIn } from '@krillmanager/health/heartbeats/barrier-peers';
 import { reportLastSeen } from '@krillmanager/health/witnesses/krill-seen';
-import { floatingAddresses, monotonicMs, readServedVersion } from '@krillmanager/host';
+import { floatingAddresses, monotonicMs, type Route, readServedVersion } from '@krillmanager/host';
 import { askPlain } from '@krillmanager/peers/plain-port';
 import { keptContext } from '@krillmanager/tls/certificates/kept-context';
 import { historySchema } from '../status/history.ts';
 import { readSyncHealth } from '../status/serving-watch.ts';
 import type { Agent } from '../tasks/agent.ts';
+import { allSubjects } from '../tasks/all-subjects.ts';
 import { admitKnown, knownCallers } from './admit-known.ts';
 import { agentRoutes, decisiveRoutes } from './agent-routes.ts';
 import { readDrainSafety } from './agent-status.ts';
-import { clusterRoutes } from './cluster-routes.ts';
 import { controlRoutes } from './control-routes.ts';
 import { healthRoute } from './health-route.ts';
 import { krillMetrics } from './metrics/krill-metrics.ts';
 import { monitoringRoutes } from './metrics/monitoring-routes.ts';
 import { serviceUsage } from './metrics/service-usage.ts';
 import { readyRoute } from './ready-route.ts';
-import { httpServer } from './serve.ts';
+import { httpServer, type Routes, send } from './serve.ts';
+import { readServerPair } from './server-pair.ts';
 import { statusPage } from './status-page/status-page.ts';
 
 export function routesByCaller(agent: Agent) {
@@ -100,28 +102,18 @@ const readinessRoute = ({ state, serving, link, freshness, status, clock }: Agen
     clock,
   });
 
-const metricsRoutes = ({
-  state,
-  link,
-  tasks,
-  status,
-  logs,
-  local,
-  clock,
-  installedRelease,
-}: Agent) =>
+const metricsRoutes = ({ state, link, tasks, logs, ...agent }: Agent) =>
   monitoringRoutes({
-    status,
+    ...agent,
     settings: () => state.tick?.view.localState.settings ?? null,
-    refreshed: installedRelease.refreshed,
+    refreshed: agent.installedRelease.refreshed,
     others: () => link.seen().nodes,
     disks: () => state.disks,
     copies: () => state.storage.bricks,
     usage: serviceUsage,
     requests: logs.requests,
     tasks: () => [...tasks.metrics(), ...(link.health()?.metrics() ?? [])],
-    krill: krillMetrics(local, keptContext()),
-    clock,
+    krill: krillMetrics(agent.local, keptContext()),
   });
 
 function pageRoutes({ state, clock, addresses, agents, installedRelease }: Agent) {
@@ -138,3 +130,16 @@ function pageRoutes({ state, clock, addresses, agents, installedRelease }: Agent
     ownHistory: () => state.history,
   });
 }
+
+/** What the agent answers to other nodes on port 9654, behind mutual TLS. */
+const clusterRoutes = (agent: Agent, answers: Routes): Readonly<Record<string, Route>> =>
+  Object.fromEntries([
+    ...Object.entries<Routes[string]>({
+      ...answers,
+      '/server-pair': async () => ({ status: 200, body: await readServerPair(agent.files) }),
+    }).map(([path, route]): [string, Route] => [
+      path,
+      async (query, response) => send(response, await route(query), false),
+    ]),
+    ...allSubjects.flatMap(({ routes }) => Object.entries(routes?.(agent) ?? {})),
+  ]);

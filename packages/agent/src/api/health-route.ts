@@ -9,7 +9,7 @@ import {
 import { sharedAnswer } from '@krillmanager/peers/limit-answers';
 import type { Answer, Routes } from './serve.ts';
 
-/** An uptime service asks from several places, and each answer asks all nodes. */
+/** An uptime service polls from several locations, and each answer queries all nodes. */
 const cacheMs = 1000;
 
 interface HealthPorts {
@@ -19,7 +19,7 @@ interface HealthPorts {
   readonly clock: Pick<Clock, 'now'>;
 }
 
-/** 200 only if `krillmanager status` on this node would end with 0. */
+/** 200 only if `krillmanager status` on this node would exit with 0. */
 export function healthRoute({ status, agents, clock }: HealthPorts): Pick<Routes, '/health'> {
   const checkCluster = async (): Promise<Answer> => {
     const ownStatus = await status();

@@ -4,13 +4,13 @@ import type { Server } from 'node:http';
 import { type Fault, fault } from '@krillmanager/core';
 import { freePort } from '../tasks/krill/krill-port.ts';
 
-/** Every account may ask there. Only root can answer, because the directory is root's. */
+/** Every account may connect. Only root can listen there, because it owns the directory. */
 export async function listenOnSocket(server: Server, path: string): Promise<void> {
   await rm(path, { force: true });
   await once(server.listen({ path, readableAll: true, writableAll: true }), 'listening');
 }
 
-/** Only root may ask there. Until the chmod, the umask keeps others from connecting. */
+/** Only root may connect. Until the chmod, the umask keeps others from connecting. */
 export async function listenForRoot(server: Server, path: string): Promise<void> {
   await rm(path, { force: true });
   await once(server.listen({ path }), 'listening');
@@ -21,7 +21,7 @@ const retryMs = 2000;
 
 /**
  * Any account can take the port while the agent is down. The agent then works without it, and keeps trying.
- * @returns a function that gives the present faults
+ * @returns a function that returns the current faults
  */
 export async function listenWhenFree(
   server: Server,

@@ -19,7 +19,7 @@ const stoppedNote = 'the cluster is stopped: "krillmanager start" starts it';
 
 /** The maximum age of an observation for a load balancer. Commands get a current status. */
 const sharedForMs = 1000;
-/** A whole status asks Docker and the volume. While a node is ready, nobody waits for its problems. */
+/** A full status queries Docker and the volume. For a ready node, an older list of problems will do. */
 const problemsForMs = 10_000;
 /** Balancers often wait for one second only. */
 const answerTimeoutMs = 500;
@@ -36,7 +36,7 @@ export interface ReadyPorts {
   readonly isCutOff?: () => boolean;
   /** It may wait for Docker and the volume, so it only adds to the list of problems. */
   readonly status: () => Promise<Pick<NodeStatus, 'problems'> | null>;
-  /** Those of the last status. */
+  /** The faults in the last status. */
   readonly faults: () => readonly Fault[];
   readonly doing: () => string;
   readonly clock: Pick<Clock, 'now'>;
@@ -52,7 +52,7 @@ export function readyRoute(ports: ReadyPorts): Pick<Routes, '/ready'> {
     const nodeView = view();
     return nodeView && serving.poll(nodeView);
   };
-  const recentLook = sharedAnswer(poll, clock, sharedForMs);
+  const recentSample = sharedAnswer(poll, clock, sharedForMs);
   const recentStatus = sharedAnswer(ports.status, clock, sharedForMs);
   const olderStatus = sharedAnswer(recentStatus, clock, problemsForMs);
 
@@ -60,7 +60,7 @@ export function readyRoute(ports: ReadyPorts): Pick<Routes, '/ready'> {
     const nodeView = view();
     if (nodeView === null) return answer(false, [doing()]);
     const timeout = sleep(answerTimeoutMs, null, { ref: false });
-    const sample = (await Promise.race([recentLook(), timeout])) ?? serving.last();
+    const sample = (await Promise.race([recentSample(), timeout])) ?? serving.last();
     const isReadyNow = (): boolean =>
       sample !== null && isReady({ ...sample, foreign: isForeign(), faults: faults() });
     // The task "history" reports a status that keeps failing.
@@ -78,8 +78,8 @@ export function readyRoute(ports: ReadyPorts): Pick<Routes, '/ready'> {
       ...(ports.isCutOff?.() && { cutOff: true }),
     };
     const readiness = answer(ready && drainNotes.length === 0, messages, flags);
-    const givesWay = mustBePreferred && Object.keys(flags).length > 0;
-    return givesWay ? { ...readiness, status: 503 } : readiness;
+    const isOutranked = mustBePreferred && Object.keys(flags).length > 0;
+    return isOutranked ? { ...readiness, status: 503 } : readiness;
   };
   return { '/ready': (query) => checkReadiness(query.has('preferred')) };
 }
@@ -93,7 +93,7 @@ const reasons = (sample: Serving | null): readonly string[] =>
         sample.ageing?.expired?.what,
       ].filter((reason) => reason != null);
 
-/** @param flags for templates/service-address, which gives way by them */
+/** @param flags tell templates/service-address when to leave the address to another node */
 const answer = (ready: boolean, problems: readonly string[], flags = {}): Answer => ({
   status: ready ? 200 : 503,
   body: { ready, ...flags, problems: problems.map(withPlainErrors).map(shortIds) },

@@ -1,10 +1,8 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { pipeline, Readable } from 'node:stream';
-import type { Ip } from '@krillmanager/core';
+import { type Ip, isIp, parseIp, unmapped } from '@krillmanager/core';
 import { clusterHeader } from '@krillmanager/peers/plain-port';
-import type { Caller } from './caller.ts';
-import { addressOf } from './caller.ts';
 
 export interface Answer {
   readonly status: number;
@@ -21,6 +19,18 @@ export interface Answer {
 export type Routes = Readonly<Record<string, Route>>;
 type Route = (query: URLSearchParams, caller?: Ip | null) => Answer | Promise<Answer>;
 
+export interface Caller {
+  /** The address as the socket reports it. */
+  readonly address: string | undefined;
+  /** The id of the cluster that the caller claims to belong to. */
+  readonly cluster: string | undefined;
+}
+
+export function addressOf(caller: Caller): Ip | null {
+  const address = caller.address?.replace(/%.*$/, '') ?? '';
+  return isIp(address) ? unmapped(parseIp(address)) : null;
+}
+
 const allowedMethods = ['GET', 'HEAD', 'OPTIONS'];
 /** Nodes, load balancers and operators need some dozens. */
 const connectionsMaxCount = 500;
@@ -30,7 +40,7 @@ const maxHeaderSize = 96 * 1024;
 
 export type Admits = (path: string, caller: Caller) => boolean | Promise<boolean>;
 
-/** It never fails, and does not wait long. */
+/** Never rejects, and returns quickly. */
 export type IsKnown = (caller: Caller) => boolean | Promise<boolean>;
 
 /**

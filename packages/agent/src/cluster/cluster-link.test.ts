@@ -12,7 +12,7 @@ import {
 import { pino } from 'pino';
 import { settled } from '../reconcile/testing/settled-node.ts';
 import type { View } from '../reconcile/view.ts';
-import { keepLink } from '../tasks/link.ts';
+import { keepLink } from '../tasks/all-subjects.ts';
 import { clusterLink, type LinkPorts } from './cluster-link.ts';
 
 /** TEST-NET-1: no machine has this address. */

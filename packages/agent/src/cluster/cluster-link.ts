@@ -3,8 +3,7 @@ import { ownFitness, type SeenNode, sharesTime } from '@krillmanager/health/fail
 import { lastHeartbeats, seenPeer } from '@krillmanager/health/heartbeats/seen-nodes';
 import { healthProtocol } from '@krillmanager/health/shut-out/health-frames';
 import { type PeerWatch, type WatchPorts, watchPeers } from '@krillmanager/health/watch-peers';
-import type { Route } from '@krillmanager/host';
-import { monotonicMs } from '@krillmanager/host';
+import { monotonicMs, type Route } from '@krillmanager/host';
 import type { NodeState } from '@krillmanager/peers/cluster-port/heartbeat-frame';
 import type { IdentityPorts } from '@krillmanager/peers/cluster-port/identity';
 import { nodeListAge } from '../reconcile/node-list-age.ts';
@@ -32,7 +31,7 @@ export function clusterLink(ports: LinkPorts) {
   let peers: PeerWatch | null = null;
   let checkOwnFitness = ownFitness();
   let fitnessFault: Fault | null = null;
-  /** The nodes without Krill's port, as the loop last heard of them. */
+  /** The nodes on which Krill's port is taken, as last reported to the loop. */
   let lastPortConflicts = '';
   let swarmDrained: readonly Ip[] = [];
   const lead = leaderDuties(ports, (drained) => {
@@ -86,19 +85,19 @@ export function clusterLink(ports: LinkPorts) {
     }
     nodes = settings.nodes;
     self = own;
-    const way = await port.keepOpen(view, own, {
+    const dialer = await port.keepOpen(view, own, {
       routes,
       protocols: { [healthProtocol]: (socket) => peers?.health.answer(socket) },
       isNode: (ip) => nodes.includes(ip),
       state: ownState,
       membership: () => lastView && membershipIn(lastView, ports.clock.now()),
     });
-    if (way !== null) {
+    if (dialer !== null) {
       peers ??= watchPeers(ports, {
         self: own,
         settings,
         nodes: () => nodes,
-        dialer: way,
+        dialer,
         onMajority,
       });
       peers.heartbeats.setOthers(nodes.filter((ip) => ip !== own));
@@ -125,7 +124,7 @@ export function clusterLink(ports: LinkPorts) {
       PeerWatch['health'],
       'metrics' | 'faults' | 'shutOut' | 'isDrained' | 'readmit'
     > | null => peers?.health ?? null,
-    /** Heartbeats tell this at once, even while `follow` waits for the volume. */
+    /** The heartbeats carry this view at once, even while `follow` waits for the volume. */
     announce: (view: View): void => {
       lastView = view;
     },

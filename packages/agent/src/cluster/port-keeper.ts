@@ -30,7 +30,7 @@ export function portKeeper(ports: IdentityPorts) {
 
   const renew = async ({ volume, files }: View, own: Ip): Promise<void> => {
     const { local, clock } = ports;
-    // NGINX's files have the cluster's TLS CA, so they show at no cost that it may have been replaced.
+    // NGINX's files include the cluster's TLS CA, so a new hash means that it may have been replaced.
     if (files.hash !== filesHash)
       [filesHash, identityGoodAt] = [files.hash, Number.NEGATIVE_INFINITY];
     if (isFresh(clock.now() - identityGoodAt, identityEveryMs)) return;
@@ -39,9 +39,9 @@ export function portKeeper(ports: IdentityPorts) {
       volume === null ? await readIdentity(local) : await keepIdentity(ports, own);
     identity = newIdentity;
     if (newIdentity === null) return;
-    const isPresent =
+    const hasCurrentCa =
       volume === null || newIdentity.tlsCa === (await ports.volume.read(onVolume.tlsCa));
-    if (isPresent && isGood(newIdentity, own, clock.now())) identityGoodAt = clock.now();
+    if (hasCurrentCa && isGood(newIdentity, own, clock.now())) identityGoodAt = clock.now();
     const isNew =
       newIdentity.certificate !== oldIdentity?.certificate ||
       newIdentity.tlsCa !== oldIdentity.tlsCa;

@@ -1,5 +1,5 @@
 /**
- * The agent's account of what happens on its node: the events, the pause and the budgets.
+ * The agent's record of its node's events, of the pause, and of the budgets of automatic actions.
  *
  * Invariant: each decision is made from memory, and the disk follows in the background. Only one write
  * is under way, because a frozen disk keeps one of Node's four file threads for each.
@@ -45,7 +45,7 @@ interface AutomationPorts {
 
 const stateSchema = recordOf(() => ({
   pause: field.record(pauseSchema).nullable(),
-  /** The last ones of each action that has a budget. */
+  /** The last runs of each action that has a budget. */
   taken: field.list({ atMs: field.number, code: field.text }),
 }));
 
@@ -116,7 +116,7 @@ export async function openAutomation({
     save().catch(() => undefined);
   };
 
-  /** The copy is in memory, so it does not wait behind the disk. */
+  /** This copy is on a tmpfs, so its write does not wait for the disk. */
   const sharePause = (): Promise<void> =>
     enqueuePauseWrite(() =>
       local.write(paths.pause, JSON.stringify(state.pause), readableToAll),
@@ -124,7 +124,7 @@ export async function openAutomation({
       logLine(`Krill's supervisor does not learn of the pause: ${error}`),
     );
 
-  // It is the newer one if the disk took no writes before this agent's start.
+  // The copy is newer than the state if the disk refused writes before this agent's start.
   const sharedPause = await readPause(local).catch(() => null);
   if (sharedPause && isNewerPause(sharedPause, state.pause))
     state = { ...state, pause: sharedPause };
@@ -155,7 +155,7 @@ export async function openAutomation({
     removeExpired: log.removeExpired,
     read: (query: EventQuery) =>
       isDiskStalled() ? log.readMemory(query, 'its disk stalls') : log.read(query),
-    /** A starting agent may have missed a pause. So it acts as in one, until it has asked the others. */
+    /** A starting agent may have missed a pause. So it assumes one, until it has asked the other nodes. */
     awaitPeers: (isWaiting: boolean): void => {
       awaitsPeersSinceMs = isWaiting ? clock.now() : Number.NEGATIVE_INFINITY;
     },

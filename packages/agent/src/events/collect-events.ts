@@ -10,7 +10,7 @@ import {
 import { takeEvents } from '@krillmanager/host';
 import type { Automation } from './automation.ts';
 
-/** In memory, as the supervisor's file is. So both begin anew at a boot. */
+/** On a tmpfs, like the supervisor's file. So a boot resets both. */
 const cursorFile = `${paths.run}/supervisor-actions-read`;
 
 interface CollectorPorts {
@@ -33,7 +33,7 @@ export function eventCollector(ports: CollectorPorts): () => Promise<void> {
     const cursor = Number(await local.read(cursorFile));
     if (lastNumber === cursor) return;
     await local.write(cursorFile, String(lastNumber), rootOnly);
-    // Lower numbers mean that the file has begun anew.
+    // Lower numbers mean that the supervisor's file was reset.
     for (const { atMs, code, text } of supervisorActions.filter(
       ({ number }) => number > cursor || lastNumber < cursor,
     ))

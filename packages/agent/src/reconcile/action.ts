@@ -9,7 +9,6 @@
  * do.
  */
 
-import type { WantedServing } from '@krillmanager/core';
 import {
   accessOf,
   type ClusterRecord,
@@ -27,6 +26,7 @@ import {
   Secret,
   type StorageTrust,
   volumeName,
+  type WantedServing,
 } from '@krillmanager/core';
 import { imagesToLoad, loadImages } from '@krillmanager/docker';
 import type { FormerCluster, LocalStore } from '@krillmanager/host';

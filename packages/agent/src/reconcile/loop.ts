@@ -7,8 +7,7 @@
  */
 
 import { type Clock, damagedRecord, type Fault, messageOf } from '@krillmanager/core';
-import type { LocalStore } from '@krillmanager/host';
-import { monotonicMs } from '@krillmanager/host';
+import { type LocalStore, monotonicMs } from '@krillmanager/host';
 import { type Action, describeAction, isIdle, perform } from './action.ts';
 import { eventOf, pausableActions } from './action-events.ts';
 import { type Attempts, describeFailure, failedAction, newAttempts } from './attempts.ts';

@@ -31,11 +31,11 @@ import { readVolumeRecords } from './read-volume-records.ts';
 import { asVolume, compareServingFiles, type FileSource } from './serving-files.ts';
 import type { PoolView, TlsView, View, VolumeView } from './view.ts';
 
-/** The view without the agent's own attempts. */
-type NodeView = Omit<View, 'attempts'>;
-
 /** @throws Error if local state cannot be read. Its message names the part */
-export async function observeNode(ports: NodePorts, store: LocalStore): Promise<NodeView> {
+export async function observeNode(
+  ports: NodePorts,
+  store: LocalStore,
+): Promise<Omit<View, 'attempts'>> {
   const basics = await observeBasics(ports, store);
   const { localState, addresses, volume } = basics;
   const seesVolume = volume !== null;
@@ -92,15 +92,25 @@ async function observeBasics(ports: NodePorts, store: LocalStore): Promise<Basic
   ]);
   const addresses = ports.addresses();
   const isOutsideSwarm = swarm?.state === 'inactive' || swarm?.state === 'error';
-  const volumeRead = isUsable(mount)
-    ? await readVolumeRecords(ports, localState, isOutsideSwarm).then(volumeSuccess, volumeFailure)
-    : volumeSuccess(null);
-  return { localState, mount, swarm, addresses, ...volumeRead };
+  const basics = { localState, mount, swarm, addresses };
+  try {
+    const volume = isUsable(mount)
+      ? await readVolumeRecords(ports, localState, isOutsideSwarm)
+      : null;
+    return { ...basics, volume, volumeProblem: null, recordFault: null };
+  } catch (error) {
+    return {
+      ...basics,
+      volume: null,
+      volumeProblem: messageOf(error),
+      recordFault: damagedRecord(error),
+    };
+  }
 }
 
 const isUsable = (mount: View['mount']): boolean => mount.mounted && mount.answering;
 
-/** A question to glusterd starts a process, so a healthy member does not ask about its pool. */
+/** A query to glusterd starts a process, so a healthy member does not ask about its pool. */
 function isPoolRelevant({ localState, addresses, mount, volume }: Basics): boolean {
   // A mount can answer the agent while a killed process hangs in it. `holds` names that process.
   const mayNeedMount = volume === null || mount.holds !== undefined;
@@ -135,17 +145,6 @@ function specForThisNode(
   if (isDrained({ localState, addresses })) spec = drainedSpec(spec);
   return spec;
 }
-
-const volumeSuccess = (volume: VolumeView | null) => ({
-  volume,
-  volumeProblem: null,
-  recordFault: null,
-});
-const volumeFailure = (error: unknown) => ({
-  volume: null,
-  volumeProblem: messageOf(error),
-  recordFault: damagedRecord(error),
-});
 
 async function observeJoinSeal(ports: NodePorts, volume: VolumeView | null): Promise<Seal> {
   const secret = (await readTerms(ports.local))?.secret ?? null;

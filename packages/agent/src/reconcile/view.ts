@@ -71,7 +71,7 @@ export interface LagView extends Lag {
 export interface TlsView extends StorageTlsFacts {
   /** The cluster has changed to TLS, and this node has not. */
   readonly isDue: boolean;
-  /** Whether the cluster has TLS is unknown: this node has its keys, but glusterd tells of no volume. */
+  /** Whether the cluster has TLS is unknown: this node has its keys, but glusterd reports no volume. */
   readonly isUnknown?: boolean;
 }
 

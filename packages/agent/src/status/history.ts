@@ -51,7 +51,7 @@ type Values = History['values'];
 
 export const slotMs = 600_000;
 export const daySlots = 144;
-/** They cover weeks of a quiet cluster, and take some 10 kB. */
+/** This many events cover weeks of a quiet cluster, and take about 10 kB. */
 const eventsMaxCount = 50;
 const textMaxLength = 300;
 /** A problem that comes and goes is one event. */
@@ -112,7 +112,7 @@ export function recordObservation(
     ...history,
     isStarting,
     serials: withSerial(history.serials, serial, nowMs),
-    // Those that last, or have ended most recently.
+    // Keeps the open events, and those that have ended most recently.
     events: events.toSorted((a, b) => endOf(a) - endOf(b)).slice(-eventsMaxCount),
     values,
     hostnames: Object.fromEntries(hostnames.filter(([node]) => status.nodes.includes(node as Ip))),
@@ -160,7 +160,7 @@ function statesOf(
     fromMs,
     text: text.slice(0, textMaxLength),
   });
-  // While Krill moves, the next one waits for the locks of the last one.
+  // During a failover, the new Krill waits for the locks of the old one. That is no fault.
   const lockWaitText = krillRefusal?.waits === true ? refusalFault(krillRefusal).what : null;
   const krill = hasComponent(status, 'krill') && parts.find(({ name }) => name === 'krill');
   const startOfKrill = (at = '') => state('krill', at, Date.parse(at) || nowMs);
@@ -211,7 +211,7 @@ const mayBeBehind = (node: Ip, status: NodeStatus): boolean =>
   (status.brick?.isLeadBrief && status.brick.aheadOf.includes(node)) ||
   status.faults.some(({ about }) => about?.includes(node));
 
-/** A node that is cut off from the majority blames no further one. */
+/** A node that is cut off from the majority reports no further peers as away. */
 function silentPeers({ majority, nodes }: SeenByHeartbeats, periods: History['events']) {
   const others = Object.entries(nodes);
   const isCutOff = !majority && others.length > 1;
@@ -219,7 +219,7 @@ function silentPeers({ majority, nodes }: SeenByHeartbeats, periods: History['ev
     periods.some(({ kind, node, toMs }) => kind === 'away' && node === ip && toMs === null);
   return others.flatMap(([ip, peer]) => {
     if (isCutOff && !wasAway(ip)) return [];
-    // After its own start, this agent knows only what it wrote down.
+    // After a restart, this agent has only its stored history.
     if (peer === null) return wasAway(ip) ? [[ip as Ip, 0] as const] : [];
     return peer.seenMs > awayAfterMs ? [[ip as Ip, peer.seenMs] as const] : [];
   });
@@ -240,7 +240,7 @@ function followStates(
       return { ...period, text: state.text, toMs: null };
     }
     if (period.toMs !== null) return period;
-    // A fault is not cleared while its code lasts in other words.
+    // A fault is not cleared while another text has the same code.
     const end = states.some(({ code }) => code && code === period.code) ? null : endEvent(period);
     if (end !== null) addEvent?.({ ...end, atMs: nowMs });
     return { ...period, toMs: nowMs };
@@ -255,7 +255,7 @@ function isSame(event: HistoryEvent, state: State, nowMs: number): boolean {
   // Each start of Krill is an event of its own.
   if (event.kind === 'krill') return event.toMs === null && event.text === state.text;
   const recurs = event.kind === 'problem' && nowMs - (event.toMs ?? nowMs) < recurrenceWindowMs;
-  // The words of a hold change with its review.
+  // The text of a hold changes with its review.
   const isAlike =
     (event.isHold === true && state.isHold === true) ||
     withoutNumbers(event.text) === withoutNumbers(state.text);

@@ -9,13 +9,14 @@ import {
   type Ip,
   listFormerDefaults,
   lostVolumeRecordsFault,
+  noSwarmLeader,
   refusalFault,
+  type SwarmMembership,
 } from '@krillmanager/core';
 import { selfOf, volumeFault } from '@krillmanager/tasks';
 import { describeAction } from '../reconcile/action.ts';
 import { describeFailure } from '../reconcile/attempts.ts';
 import { nodeRemovedFault } from '../reconcile/decide/next-action.ts';
-import { swarmFault } from '../reconcile/swarm-fault.ts';
 import type { StatusSources } from './status-sources.ts';
 
 /** The faults in the agent's view of its node. A joining node reports its progress in `doing`. */
@@ -101,7 +102,7 @@ function contentFaults({ view, content, held, ageing }: StatusSources): readonly
 function imagesFault({ view: { missingImages, attempts }, doing }: StatusSources): Fault | null {
   if (missingImages.length === 0) return null;
   const loadText = describeAction({ do: 'loadImages', missing: missingImages });
-  // While other actions have their turn, the failure is known from before.
+  // While the loop runs other actions, only its history has the failure.
   const failure = attempts.failed.find(({ what }) => what === loadText);
   const reason = failure === undefined ? doing : describeFailure(failure);
   const what = `services that need ${missingImages.join(', ')} cannot run here: ${reason}`;
@@ -150,4 +151,27 @@ function actionFault({ doing, failure }: StatusSources): Fault {
     return fault('nginx-reload-fails', doing, 'do not restart NGINX or this server meanwhile');
   }
   return volumeFault(doing) ?? fault('action-fails', doing, seeLogs('agent'));
+}
+
+/** The errors that a Swarm manager reports if the Swarm has no leader. */
+const noLeaderPattern = /\bleader|deadline exceeded|code = (Unavailable|Canceled)/;
+
+/** Translates Docker's Swarm error into a fault with a remedy. Null if there is no error. */
+function swarmFault(swarm: SwarmMembership | null): Fault | null {
+  if (swarm?.problem == null) return null;
+  if (swarm.state === 'active' && swarm.manager && noLeaderPattern.test(swarm.problem)) {
+    return noSwarmLeader;
+  }
+  if (/swarm-node\.crt.*not valid after/.test(swarm.problem)) {
+    return fault(
+      'swarm-expired',
+      "this node's certificate for Docker Swarm has expired",
+      'if other nodes are in the Swarm, wait for the agent. If all nodes have this fault, run "krillmanager recover"',
+    );
+  }
+  return fault(
+    'swarm-fails',
+    `Docker Swarm: ${swarm.problem.replaceAll(/rpc error: code = \w+ desc = /g, '')}`,
+    'run "docker info" on this node. "krillmanager init" repairs the Swarm',
+  );
 }

@@ -23,7 +23,7 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
   const { krillAnswers, krillRefusal, krillStart, held, doing } = sources;
   const { localState } = view;
   const parts = partsOf(view, krillAnswers);
-  // Several parts may meet the same fault of the volume.
+  // Several components may report the same fault of the volume.
   const allFaults = [...nodeFaults(sources), ...(sources.faults ?? [])];
   const faults = new Map(allFaults.map((each) => [describeFault(each), each]));
   const { validUntil } = sources.ageing ?? {};
@@ -82,7 +82,7 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
   };
 }
 
-/** Nothing is said of certificates that the operator has given to GlusterFS. */
+/** Empty if GlusterFS uses the operator's own certificates. */
 const tlsFields = ({ storageTls, localState: { settings } }: View): Partial<NodeStatus> =>
   storageTls === null || settings?.publication ? {} : { storageTls: storageTls.isOn };
 
@@ -121,7 +121,7 @@ function notesOf({ notes = [], ageing, view }: StatusSources): Pick<NodeStatus, 
 
 const followsPeers = (view: View): boolean => findFollowerContainer(view)?.running === true;
 
-/** Whether NGINX uses the present files, and not those before them. */
+/** Whether NGINX has loaded the current files. */
 const hasLoaded = ({ localState, files }: View): boolean => localState.loaded === files.hash;
 
 /** In a crash loop, each run lasts some seconds. Docker, too, counts a start as good after this time. */

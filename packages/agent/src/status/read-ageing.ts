@@ -10,10 +10,10 @@ import { volumeFault } from '@krillmanager/tasks';
 
 /** krillsync writes it every 10 s. If krillsync does not run, another problem reports that. */
 const freshMs = 30_000;
-/** A moving Krill or a stalling volume is not a problem yet. */
+/** A failover or a stall of the volume is over sooner than this. */
 const lastingMs = 120_000;
 const errorMaxLength = 500;
-/** Other publishers may have Krill's defaults, by which it renews a manifest 8 hours before its end. */
+/** Other publishers may have Krill's defaults, by which it renews a manifest 8 hours before its expiry. */
 const usualWarningMs = 4 * hourMs;
 
 /** How the served content becomes outdated; null if it does not. */
@@ -32,7 +32,7 @@ export interface Ageing {
   readonly skipped?: string;
 }
 
-/** @param health krillsync's last report, even if it has ended, because its content is still served */
+/** @param health krillsync's last report, even if it has exited, because its content is still served */
 export function ageingOf(
   health: Health,
   nowMs: number,

@@ -10,8 +10,8 @@ export const isReady = (sources: ReadySources): boolean =>
   isReached(sources) &&
   sources.foreign !== true &&
   !sources.faults?.some(({ code }) => code === 'node-aside' || code === 'serving-port-taken') &&
-  (!sources.ageing?.expired || isWayToKrill(sources));
+  (!sources.ageing?.expired || leadsToKrill(sources));
 
 /** If content has expired everywhere, publishers still need a node through which they can renew it. */
-const isWayToKrill = ({ krillAnswers, faults = [] }: ReadySources): boolean =>
+const leadsToKrill = ({ krillAnswers, faults = [] }: ReadySources): boolean =>
   krillAnswers && !faults.some(({ code }) => code === 'node-behind');

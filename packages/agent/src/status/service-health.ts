@@ -11,14 +11,14 @@ import { sharedAnswer } from '@krillmanager/peers/limit-answers';
 import type { ServedContent } from './served-content.ts';
 
 const checkEveryMs = 10_000;
-/** Each period that a check stays open counts as a failure, until its answer comes. */
+/** A pending check counts as one failure in each period, until its answer arrives. */
 const servingMaxFailures = 6;
-const patienceMs = servingMaxFailures * checkEveryMs;
+const checkTimeoutMs = servingMaxFailures * checkEveryMs;
 /** As for "krillsync --health". */
 const reportValidMs = 30_000;
 const illnessMaxChars = 300;
 
-/** By the time of krillsync's report. It cannot write one on a disk that is full or read-only. */
+/** Whether krillsync's report is recent. It cannot write one on a full or read-only disk. */
 export const isSyncAlive = (at: unknown): boolean =>
   Math.abs(Date.now() - Date.parse(String(at))) <= reportValidMs;
 
@@ -45,11 +45,12 @@ export function serviceChecks(ports: CheckPorts) {
       maxFailures: servingMaxFailures,
       // A restart repairs neither content nor certificate. So NGINX is healthy while its status port answers.
       run: async () =>
-        (await sample())?.httpProblem === null || nginxHealth(patienceMs).catch(throwUnlessFull),
+        (await sample())?.httpProblem === null ||
+        nginxHealth(checkTimeoutMs).catch(throwUnlessFull),
     },
     rsyncd: {
       maxFailures: servingMaxFailures,
-      run: async () => !(await sample())?.rsyncProblem || greetRsyncd(patienceMs),
+      run: async () => !(await sample())?.rsyncProblem || greetRsyncd(checkTimeoutMs),
     },
     krillsync: {
       // A large update may delay its reports.

@@ -112,7 +112,7 @@ function allContainers({ containers }: Machine): Promise<Tick['view']['container
   return Promise.race([containerList, sleep(dockerTimeoutMs, null, { ref: false })]);
 }
 
-/** Each request for the status wakes the loop, so a series of them finds a view of this age. */
+/** Each status request wakes the loop, so the view is this recent while a client polls. */
 const recentViewMs = 2000;
 
 /** An older view would hide an election: without a leader, the agent's loop waits for Docker. */

@@ -45,6 +45,6 @@ export function endEvent(state: State): EventText | null {
   if (start.kind === 'fault') return { ...start, kind: 'cleared' };
   if (state.kind === 'healing')
     return { ...start, text: `the brick on ${state.node} is no longer reported as behind` };
-  // A node that has lost its power learns only at its return that Krill has ended.
+  // A node that has lost its power learns only at its return that Krill has exited.
   return state.kind === 'stopped' ? { ...start, code: 'start', text: 'the services start' } : null;
 }

@@ -1,5 +1,4 @@
-import type { NodeStatus } from '@krillmanager/core';
-import { isPauseOn } from '@krillmanager/core';
+import { isPauseOn, type NodeStatus } from '@krillmanager/core';
 import { nodeChooser, scheduler, type Writes } from '@krillmanager/tasks';
 import { eventCollector } from '../events/collect-events.ts';
 import type { View } from '../reconcile/view.ts';

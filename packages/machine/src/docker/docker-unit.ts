@@ -1,4 +1,4 @@
-import { minuteMs } from '@krillmanager/core';
+import { krillGraceSeconds, minuteMs } from '@krillmanager/core';
 import { runCommand, systemctl } from '@krillmanager/host';
 
 /** Any request starts dockerd through its socket, so the two start and stop together. */
@@ -23,3 +23,9 @@ export const dockerUnit = (run = runCommand) => ({
     await run(systemctl('start', ...units), longTimeout);
   },
 });
+
+/** A planned stop of Krill's container: its open calls finish. The Swarm starts the next one. */
+export async function stopKrill(containerId: string): Promise<void> {
+  const argv = ['docker', 'stop', '-t', String(krillGraceSeconds), containerId] as const;
+  await runCommand(argv, { timeoutMs: minuteMs });
+}

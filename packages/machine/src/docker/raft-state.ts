@@ -1,7 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { HostFiles } from '@krillmanager/core';
-import { paths, rootOnly } from '@krillmanager/core';
+import { type HostFiles, paths, rootOnly } from '@krillmanager/core';
 import { runCommand, systemctl } from '@krillmanager/host';
 import { dockerUnit } from './docker-unit.ts';
 
@@ -28,18 +27,14 @@ export const raftState = (files: Pick<HostFiles, 'read' | 'write'>) => ({
   saveRoot: async (root: string): Promise<void> => {
     if ((await files.read(rootRecord)) !== root) await files.write(rootRecord, root, rootOnly);
   },
-  /** Whether dockerd's last run has ended because its Raft log does not match the leader's. */
+  /** Whether dockerd has crashed because its Raft log does not match the leader's. */
   hasCrashed: async (): Promise<boolean> => {
     const { stdout: id } = await runCommand(
       systemctl('show', '--value', '--property=InvocationID', unit),
     );
     const lastRunFilter = `_SYSTEMD_INVOCATION_ID=${id.trim()}`;
-    const { stdout } = await runCommand(
-      ['journalctl', '--quiet', `--grep=${panic}`, lastRunFilter],
-      {
-        accept: [1],
-      },
-    );
+    const argv = ['journalctl', '--quiet', `--grep=${panic}`, lastRunFilter] as const;
+    const { stdout } = await runCommand(argv, { accept: [1] });
     return stdout.trim() !== '';
   },
   /** @param isDiscarded dockerd starts outside of any Swarm. Containers and images stay */

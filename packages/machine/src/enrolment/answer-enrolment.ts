@@ -83,7 +83,7 @@ async function obey({ node, nodes, trust, pool }: Enrolment, ports: EnrolmentPor
     await glusterd.assumeIdentity(node, pool, () => isAccepted(ports.pool, node));
 }
 
-/** For a founder, too. The names come last, because a master takes them for a sign that all is done. */
+/** Also runs on the founder. The host names come last, because the master takes them as the sign of completion. */
 export async function prepareForNodes(
   self: Ip,
   nodes: readonly Ip[],
@@ -100,7 +100,7 @@ export async function prepareForNodes(
 const isStandalone = async (glusterd: Glusterd): Promise<boolean> =>
   !(await glusterd.isPooled()) && (await glusterd.volumes()).length === 0;
 
-/** Its time does not tell how much of a guess was right. */
+/** Compares in constant time, so that the duration reveals nothing about the seal. */
 const sealsMatch = (expected: string, offered: string): boolean =>
   offered.length === expected.length &&
   timingSafeEqual(Buffer.from(expected, 'latin1'), Buffer.from(offered, 'latin1'));

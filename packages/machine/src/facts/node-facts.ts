@@ -1,9 +1,13 @@
-import type { Containers, DockerSetup, Glusterd, HostFiles, Ports } from '@krillmanager/core';
 import {
+  type Containers,
   clusterPort,
+  type DockerSetup,
+  type Glusterd,
+  type HostFiles,
   krillPortOf,
   type NodeFacts,
   nginxHealthPort,
+  type Ports,
   paths,
   proofText,
   roleOf,
@@ -128,7 +132,7 @@ export function portsOf(
 
 type GlusterAnswer = Pick<NodeFacts, 'gluster' | 'lacksGluster'>;
 
-/** The facts after a question to glusterd has failed. */
+/** The facts after a query to glusterd has failed. */
 export const withoutGluster = (error: unknown): GlusterAnswer => ({
   gluster: null,
   ...(error instanceof MissingProgramError && { lacksGluster: true }),

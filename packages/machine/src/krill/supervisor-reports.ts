@@ -70,7 +70,7 @@ export async function readKrillTroubles(nowMs: number, directory: string = paths
   };
 }
 
-/** If not, the problems of a running Krill are unknown. */
+/** Without a fresh report, the problems of a running Krill are unknown. */
 export const hasFreshTroubles = async (
   nowMs: number,
   directory: string = paths.supervisor,

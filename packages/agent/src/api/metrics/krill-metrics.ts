@@ -16,7 +16,7 @@ const timeoutMs = 9000;
 /** On this address, this node's NGINX leads to Krill, wherever it runs (templates/nginx.conf). */
 const krillProxy = { host: '127.0.0.2', port: nginxHealthPort };
 
-/** Krill's own metrics. A large registry has many, so they are passed on as they come. */
+/** Krill's own metrics. An RIR's Krill has many, so they are streamed. */
 export function krillMetrics(local: HostFiles, contextOf: ContextOf, proxy = krillProxy) {
   return async (): Promise<Answer> => {
     const ca = (await local.read(`${paths.serving}/tls/authority.pem`)) ?? '';

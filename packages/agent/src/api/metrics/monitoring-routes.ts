@@ -1,12 +1,12 @@
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Metric } from '@krillmanager/core';
 import {
   agentPort,
   bracketed,
   type Clock,
   type ClusterSettings,
   type Ip,
+  type Metric,
   manifestWarningMs,
   type NodeStatus,
   notificationName,
@@ -19,7 +19,7 @@ import { sharedAnswer } from '@krillmanager/peers/limit-answers';
 import type { Answer, Routes } from '../serve.ts';
 import { isSeen, type NodeFindings, nodeMetrics } from './node-metrics.ts';
 
-/** Several servers may collect the metrics. */
+/** Several servers may scrape the metrics. */
 const cacheMs = 1000;
 
 export interface MetricSources {
@@ -36,13 +36,13 @@ export interface MetricSources {
   readonly copies: () => NodeFindings['copies'];
   readonly usage: (parts: NodeStatus['parts']) => Promise<NodeFindings['usage']>;
   readonly requests: RequestCounts;
-  /** Of the agent's tasks, and of its watch over disks and links. */
+  /** The metrics of the agent's tasks, and of its disk and link checks. */
   readonly tasks: () => readonly Metric[];
   readonly krill: () => Promise<Answer>;
   readonly clock: Pick<Clock, 'now'>;
 }
 
-/** What Prometheus reads. */
+/** The routes for Prometheus. */
 export function monitoringRoutes(
   sources: MetricSources,
   publishDirectory: string = paths.publish,
@@ -72,15 +72,15 @@ async function collectFindings(
   { settings, others, disks, copies, usage, refreshed }: MetricSources,
   publishDirectory: string,
 ): Promise<NodeFindings> {
+  const currentSettings = settings();
   const [health, notification, openConnections, serviceUsage] = await Promise.all([
     readReport(join(publishDirectory, 'state/health.json')),
     stat(join(publishDirectory, 'rrdp', notificationName(status))).catch(() => null),
-    countConnections(settings()?.ports.rsync ?? 0).catch(() => undefined),
+    countConnections(currentSettings?.ports.rsync ?? 0).catch(() => undefined),
     usage(status.parts),
   ]);
-  const maxConnections = settings()?.rsync.maxConnections;
-  const backupHours = settings()?.backup.everyHours;
-  const currentSettings = settings();
+  const limit = currentSettings?.rsync.maxConnections;
+  const backupHours = currentSettings?.backup.everyHours;
   return {
     status,
     manifestWarningSeconds:
@@ -93,8 +93,7 @@ async function collectFindings(
     usage: serviceUsage,
     publishedAt: notification === null ? undefined : notification.mtimeMs / 1000,
     backupEverySeconds: backupHours && backupHours * 3600,
-    connections:
-      maxConnections === undefined ? null : { open: openConnections, limit: maxConnections },
+    connections: limit === undefined ? null : { open: openConnections, limit },
   };
 }
 

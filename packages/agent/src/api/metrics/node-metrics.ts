@@ -7,14 +7,14 @@ import type { ServiceUsage } from './service-usage.ts';
 /** What the agent knows of its node. */
 export interface NodeFindings {
   readonly status: NodeStatus;
-  /** krillsync's last report, which stays if krillsync ends. */
+  /** krillsync's last report, which stays if krillsync exits. */
   readonly health: Readonly<Record<string, unknown>>;
   /** The time of the served notification, in seconds since 1970. */
   readonly publishedAt: number | undefined;
   readonly disks: readonly DiskRoom[];
   readonly connections: { readonly open: number | undefined; readonly limit: number } | null;
   readonly others: SeenByHeartbeats['nodes'];
-  /** Null except on the agent that asks glusterd for all. */
+  /** Null except on the one agent that polls glusterd for the cluster. */
   readonly copies: BrickCounts | null;
   readonly usage: readonly ServiceUsage[];
   readonly manifestWarningSeconds?: number | undefined;

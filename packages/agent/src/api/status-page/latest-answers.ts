@@ -1,5 +1,4 @@
-import type { Clock, Ip } from '@krillmanager/core';
-import { isFresh } from '@krillmanager/core';
+import { type Clock, type Ip, isFresh } from '@krillmanager/core';
 
 const waitMs = 1500;
 /** For a node that is slow only now and then. */
@@ -13,18 +12,12 @@ export function latestAnswers<T>(ask: (ip: Ip) => Promise<T | null>, clock: Cloc
   const lastAnswers = new Map<Ip, { readonly answer: T | null; readonly atMs: number }>();
   const openRequests = new Map<Ip, Promise<void>>();
 
-  const askOnce = (ip: Ip): Promise<void> => {
-    const openRequest = openRequests.get(ip);
-    if (openRequest !== undefined) return openRequest;
-    const request = ask(ip)
-      .catch(() => null)
-      .then((answer) => {
-        lastAnswers.set(ip, { answer, atMs: clock.now() });
-        openRequests.delete(ip);
-      });
-    openRequests.set(ip, request);
-    return request;
+  const request = async (ip: Ip): Promise<void> => {
+    const answer = await ask(ip).catch(() => null);
+    lastAnswers.set(ip, { answer, atMs: clock.now() });
+    openRequests.delete(ip);
   };
+  const askOnce = (ip: Ip) => openRequests.getOrInsertComputed(ip, request);
 
   return async (nodes: readonly Ip[]): Promise<ReadonlyMap<Ip, T>> => {
     await Promise.race([Promise.all(nodes.map(askOnce)), clock.sleep(waitMs)]);

@@ -1,6 +1,6 @@
 import type { History, HistoryEvent } from '../../status/history.ts';
 
-/** Clocks differ by a little, and each node looks once a minute. */
+/** Clocks differ by a little, and each node polls once a minute. */
 const sameWindowMs = 120_000;
 
 /** What happened in the cluster, the newest first. Several nodes may have seen the same. */
@@ -16,7 +16,7 @@ export function mergeEvents(histories: Iterable<History>): readonly HistoryEvent
   return endOldKrills(mergedEvents).toReversed();
 }
 
-/** Other nodes see that a node is away, or that its brick is behind. It reports the rest itself. */
+/** Other nodes see that a node is away, or that its brick is behind. All other events come from the node itself. */
 const continues = (later: HistoryEvent, earlier: HistoryEvent): boolean =>
   (later.kind === 'away' || later.kind === 'healing') &&
   later.kind === earlier.kind &&

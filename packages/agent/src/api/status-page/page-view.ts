@@ -74,7 +74,7 @@ export function pageView({ self, doing, answers, histories, nowMs }: PageSources
         nowMs,
       }),
     ),
-    facts: factsOf(status, ownStatus, { events, candidates, nowMs }),
+    facts: factsOf(status, ownStatus, events, candidates, nowMs),
     next: nextSteps(status).map(([what, how]) => ({ what, how })),
     events: events.slice(0, maxEvents).map((event) => eventView(event, nowMs)),
   };
@@ -188,18 +188,13 @@ function certificateOf({ certificate }: NodeStatus, nowMs: number) {
   return { text: `until ${certificate.notAfter.slice(0, 10)}`, tone };
 }
 
-interface FactSources {
-  readonly events: readonly HistoryEvent[];
-  /** See {@link mayRunKrill}. */
-  readonly candidates: readonly Ip[];
-  readonly nowMs: number;
-}
-
-/** Each as a name and a text. */
+/** @param candidates see {@link mayRunKrill} */
 function factsOf(
   { krill, audit, backup, ca, publishers, uris, cluster }: ClusterSummary,
   { release }: NodeStatus,
-  { events, candidates, nowMs }: FactSources,
+  events: readonly HistoryEvent[],
+  candidates: readonly Ip[],
+  nowMs: number,
 ) {
   const start = events.find(({ kind, toMs }) => kind === 'krill' && toMs === null);
   const since = start === undefined ? '' : ` since ${timeText(start.fromMs)}`;

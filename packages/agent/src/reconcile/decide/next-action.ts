@@ -52,10 +52,10 @@ function nextMemberAction(view: View): Action {
 
 /**
  * There are two kinds of removal:
- * - Orderly: the volume marks this node as `evicted`. It leaves (`memory.left`), waits until the
+ * - Orderly: the volume marks this node as `evicted`. It leaves (`localState.left`), waits until the
  *   pool has dropped it, and deletes its cluster data.
  * - While it was offline: only its peers report the removal. It suspends its services
- *   (`memory.outlived`) but keeps all files, and resumes if the cluster lists it again.
+ *   (`localState.outlived`) but keeps all files, and resumes if the cluster lists it again.
  */
 function nextRemovalAction({ localState, volume, pool, standing }: View): Action | null {
   if (localState.outlived) {

@@ -9,11 +9,16 @@
  * A mirror takes whatever its local directory has.
  */
 
-import { type ClusterRecord, type ClusterSettings, type Ip, ownAddress } from '@krillmanager/core';
+import {
+  type ClusterRecord,
+  type ClusterSettings,
+  type Ip,
+  isFresh,
+  ownAddress,
+} from '@krillmanager/core';
 import type { Action } from '../action.ts';
 import type { View, VolumeView } from '../view.ts';
 import { nextGlusterSetup, nextMount, nextTrust } from './next-membership-gluster.ts';
-import { nextSwarmJoin } from './next-swarm-join.ts';
 
 export function nextMembership(view: View): Action {
   if (view.role === 'mirror') return nextAsMirror(view);
@@ -45,16 +50,13 @@ function requireJoinSeal({ joinSeal, swarm }: View): Action | null {
 }
 
 /** A mirror has neither GlusterFS nor Swarm. Its `volume` is a local directory. */
-function nextAsMirror({ volume, localState }: View): Action {
-  const { cluster, settings, wanted } = volume ?? {};
+function nextAsMirror(view: View): Action {
+  const { cluster, settings, wanted } = view.volume ?? {};
   if (!cluster || !settings)
     return { do: 'wait', for: '"krillmanager init" to write the settings' };
-  if (differs(localState.cluster, cluster) || differs(localState.settings, settings)) {
-    return { do: 'cacheSettings', cluster, settings };
-  }
-  return wanted && localState.serving?.hash !== wanted.hash
-    ? { do: 'adopt', wanted }
-    : { do: 'rest' };
+  const isNew = wanted && view.localState.serving?.hash !== wanted.hash;
+  const servingAction: Action = isNew ? { do: 'adopt', wanted } : { do: 'rest' };
+  return cacheChangedSettings(view, cluster, settings) ?? servingAction;
 }
 
 const describeVolumeWait = ({ volumeProblem }: View): string =>
@@ -99,13 +101,13 @@ function cacheChangedSettings(
 
 /** Null once this node is in the Swarm, and the volume has its Swarm node ID. */
 function nextSwarmStep(view: View, volume: VolumeView, self: Ip): Action | null {
-  const { swarm, missingImages, nowMs } = view;
+  const { swarm, missingImages } = view;
   if (swarm === null) return { do: 'wait', for: 'Docker to answer' };
   if (swarm.state === 'inactive' || swarm.state === 'error') {
     // Loading the images has failed. Do not join without them: Swarm may schedule Krill here at
     // once.
     if (missingImages.length > 0) return { do: 'rest' };
-    return nextSwarmJoin({ volume, swarm, nowMs }, self);
+    return nextSwarmJoin(view, volume, self);
   }
   if (swarm.nodeId === null) return { do: 'wait', for: 'the Swarm to answer' };
   if (volume.member?.swarmNodeId !== swarm.nodeId) {
@@ -126,3 +128,25 @@ function adoptServingStack({ localState, release }: View, { wanted }: VolumeView
 }
 
 const differs = (a: unknown, b: unknown): boolean => JSON.stringify(a) !== JSON.stringify(b);
+
+/** dockerd tries to return to its Swarm at least every 30 s. */
+const returnTimeoutMs = 40_000;
+
+/**
+ * Chooses how a node gets into its Docker Swarm. A new node waits for a join token on the volume. A
+ * former member, which has a `member` record there, must first request one.
+ */
+function nextSwarmJoin({ swarm, nowMs }: View, volume: VolumeView, self: Ip): Action {
+  const { member, joinRequestedAtMs, join } = volume;
+  if (member !== null) {
+    // No `init` is running for this node, so it must ask a manager. A join token for other nodes is
+    // not enough, because only the request removes its old entry from the Swarm.
+    if (joinRequestedAtMs === null) return { do: 'askToJoin', as: self };
+    // Give dockerd time to reconnect. To rejoin, a node must leave first, and a manager that leaves
+    // weakens the quorum.
+    if (swarm?.state === 'error' && isFresh(nowMs - joinRequestedAtMs, returnTimeoutMs))
+      return { do: 'wait', for: 'Docker to get back into the Swarm' };
+  }
+  if (join === null) return { do: 'wait', for: 'a join token' };
+  return { do: 'join', as: self, material: join };
+}

@@ -1,7 +1,7 @@
 /**
  * Chooses the next action that keeps the serving stack running: this node's NGINX, rsyncd and
  * krillsync. It compares containers and files with the specification on the local disk
- * (`memory.serving`).
+ * (`localState.serving`).
  *
  * While a container is replaced, the new one is called the successor until it takes over. The old
  * one is then retired: it finishes its open requests and exits. The follower is a krillsync that
@@ -137,8 +137,5 @@ function reasonToRestart(actual: ContainerState, view: View) {
 }
 
 /** Any other container of the product is a running command, such as krillc. */
-export const isServingContainer = (name: string): boolean => {
-  // Only a cluster with its own repository has all the services.
-  const hasRepository = true;
-  return servingNames(hasRepository).some((each) => each === name);
-};
+export const isServingContainer = (name: string): boolean =>
+  servingNames(true).some((each) => each === name);

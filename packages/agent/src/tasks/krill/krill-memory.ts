@@ -6,27 +6,22 @@ import type { TaskPorts } from '../task-ports.ts';
 const warningShare = 0.7;
 
 /** Warns before the kernel kills a Krill that has reached its limit. */
-export const checkKrillMemory = ({
-  containers,
-  krill: { capabilities: krillCan },
-  docker: { memoryOf },
-}: TaskPorts): Task => ({
+export const checkKrillMemory = ({ containers, krill, docker }: TaskPorts): Task => ({
   name: 'krill-memory',
   roles: membersOnly,
   everyMs: minuteMs,
-  timeoutMs: 5 * minuteMs,
   isNeeded: (view) => view.containers !== null && hasSettings(view),
   run: async (view) => {
     const singletons = await containers.singletons();
-    const krill = singletons.find(({ name, running }) => name === 'krill' && running);
+    const container = singletons.find(({ name, running }) => name === 'krill' && running);
     // A kernel may lack the memory controller.
-    const memory = krill && (await memoryOf(krill.id));
+    const memory = container && (await docker.memoryOf(container.id));
     if (!memory) return {};
     const toMiB = (bytes: number): number => Math.round(bytes / mebibyte);
     const usage = `Krill uses ${toMiB(memory.usedBytes)} of its ${toMiB(memory.limitBytes)} MiB`;
     if (memory.usedBytes >= warningShare * memory.limitBytes)
       return { notes: [`${usage}, and is killed if it needs more: raise limits.krillMiB`] };
-    const messagesBytes = floodBytes(settingsOf(view), await krillCan());
+    const messagesBytes = floodBytes(settingsOf(view), await krill.capabilities());
     if (memory.usedBytes + messagesBytes <= memory.limitBytes) return {};
     return {
       notes: [

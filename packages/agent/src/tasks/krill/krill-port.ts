@@ -1,6 +1,5 @@
 import { krillPortOf, krillUid, membersOnly, minuteMs } from '@krillmanager/core';
-import type { Task, Writes } from '@krillmanager/tasks';
-import { selfOf, settingsOf } from '@krillmanager/tasks';
+import { selfOf, settingsOf, type Task, type Writes } from '@krillmanager/tasks';
 import { checkFacts } from '../server/server-checks.ts';
 import type { AgentState } from '../state.ts';
 import type { TaskPorts } from '../task-ports.ts';
@@ -8,7 +7,7 @@ import type { TaskPorts } from '../task-ports.ts';
 /** Finds another program on Krill's port. The heartbeats tell the other nodes, which then avoid this one. */
 export const checkKrillPort = ({
   state,
-  network: { answers, listenerUids },
+  network,
 }: TaskPorts & Writes<AgentState, 'isKrillPortTaken'>): Task => ({
   name: 'krill-port',
   roles: membersOnly,
@@ -19,9 +18,9 @@ export const checkKrillPort = ({
     const port = krillPortOf(settingsOf(view));
     // Krill listens on both, and fails to start without one of them.
     const addresses = [selfOf(view) ?? [], '127.0.0.1'].flat();
-    const isOpen = (await Promise.all(addresses.map((ip) => answers(ip, port)))).includes(true);
-    const uids = isOpen ? await listenerUids(port) : [];
-    // By the account, because a Krill that has just started is not in the view yet.
+    const answers = await Promise.all(addresses.map((ip) => network.answers(ip, port)));
+    const uids = answers.includes(true) ? await network.listenerUids(port) : [];
+    // The listener's user id decides, because a Krill that has just started is not in the view yet.
     const isTaken = uids.length > 0 && !uids.includes(krillUid);
     state.isKrillPortTaken = isTaken;
     if (!isTaken) return {};

@@ -1,6 +1,5 @@
-import { fault, krillPortOf, membersOnly, minuteMs } from '@krillmanager/core';
-import type { Task } from '@krillmanager/tasks';
-import { hasSettings, selfOf, settingsOf } from '@krillmanager/tasks';
+import { fault, krillPortOf, membersOnly } from '@krillmanager/core';
+import { hasSettings, selfOf, settingsOf, type Task } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 
 const noReportFault = fault(
@@ -10,24 +9,19 @@ const noReportFault = fault(
 );
 
 /** An old report of the supervisor must not look like a Krill without problems. */
-export function checkKrillReport({
-  clock,
-  network: { answers },
-  krill: { hasFreshTroubles },
-}: TaskPorts): Task {
+export function checkKrillReport({ clock, network, krill }: TaskPorts): Task {
   let misses = 0;
   return {
     name: 'krill-report',
     roles: membersOnly,
     everyMs: 15_000,
-    timeoutMs: 5 * minuteMs,
     isNeeded: hasSettings,
     run: async (view) => {
       const self = selfOf(view);
       const isMissing =
         self !== null &&
-        !(await hasFreshTroubles(clock.now())) &&
-        (await answers(self, krillPortOf(settingsOf(view))));
+        !(await krill.hasFreshTroubles(clock.now())) &&
+        (await network.answers(self, krillPortOf(settingsOf(view))));
       misses = isMissing ? misses + 1 : 0;
       // The next report is still to come after Krill's start, and after a jump of the clock.
       return misses > 2 ? { faults: [noReportFault] } : {};

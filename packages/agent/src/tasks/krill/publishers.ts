@@ -11,8 +11,7 @@ import {
   publisherAdvice,
   publisherListSchema,
 } from '@krillmanager/core';
-import type { Writes } from '@krillmanager/tasks';
-import { hasSettings, settingsOf, type Task } from '@krillmanager/tasks';
+import { hasSettings, settingsOf, type Task, type Writes } from '@krillmanager/tasks';
 import type { AgentState } from '../state.ts';
 import type { TaskPorts } from '../task-ports.ts';
 
@@ -30,7 +29,6 @@ export function watchPublishers({
     roles: membersOnly,
     // The supervisor lists a serial some seconds after the nodes serve it.
     everyMs: () => (isListBehind ? 5000 : minuteMs),
-    timeoutMs: 5 * minuteMs,
     isNeeded: (view) => hasSettings(view) && settingsOf(view).krill.mode !== 'third-party',
     dependsOn: async () => JSON.stringify(await served.rrdp()),
     run: async (view) => {

@@ -8,7 +8,6 @@ export const keepEvents = ({ actions, collectEvents }: TaskPorts): Task => ({
   name: 'events',
   roles: allRoles,
   everyMs: minuteMs,
-  timeoutMs: 5 * minuteMs,
   run: async () => {
     await collectEvents();
     await actions.save();
@@ -20,7 +19,6 @@ export const keepCommands = ({ actions, files, clock }: TaskPorts): Task => ({
   name: 'commands',
   roles: membersOnly,
   everyMs: dayMs,
-  timeoutMs: 5 * minuteMs,
   isNeeded: (view) => publishedSettings(view) !== null,
   dependsOn: () => String(actions.commandCount()),
   run: async (view) => {

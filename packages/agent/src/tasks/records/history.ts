@@ -7,8 +7,7 @@ import {
   rootOnly,
 } from '@krillmanager/core';
 import { reportedNames } from '@krillmanager/health/peer-table';
-import type { Writes } from '@krillmanager/tasks';
-import { hasSettings, type Task } from '@krillmanager/tasks';
+import { hasSettings, type Task, type Writes } from '@krillmanager/tasks';
 import {
   type History,
   type HistoryEvent,
@@ -36,9 +35,7 @@ export function addToHistory(
     clock,
     state,
   }: Pick<TaskPorts, 'actions' | 'clock' | 'state'> &
-    Writes<AgentState, 'history'> & {
-      readonly link: Pick<TaskPorts['link'], 'seen'>;
-    },
+    Writes<AgentState, 'history'> & { readonly link: Pick<TaskPorts['link'], 'seen'> },
 ): void {
   state.history = recordObservation(state.history, {
     status,
@@ -56,7 +53,6 @@ export function keepHistory({ local, status, state }: TaskPorts): Task {
     name: 'history',
     roles: allRoles,
     everyMs: minuteMs,
-    timeoutMs: 5 * minuteMs,
     run: async (view) => {
       // Each status adds to the history, and nobody else may ask for one.
       await status();
@@ -72,7 +68,7 @@ export function keepHistory({ local, status, state }: TaskPorts): Task {
   };
 }
 
-/** The disk is not written for a problem whose numbers change. */
+/** A change in a problem's text alone, such as a counter, causes no write. */
 const isWorthSaving = (before: History | null, after: History | null): boolean =>
   before?.serials.at(-1)?.[0] !== after?.serials.at(-1)?.[0] ||
   JSON.stringify(before?.hostnames) !== JSON.stringify(after?.hostnames) ||

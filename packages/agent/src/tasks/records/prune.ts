@@ -6,7 +6,7 @@ import { storeKeptKeys } from '@krillmanager/storage/keys/collect-keys';
 import type { Task } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 
-/** Directories, with the time in the names of their files. */
+/** A directory, and a pattern that captures the time in a file's name. */
 const logs = [paths.logs, /^init-(\d{8}-\d{6})\.jsonl$/] as const;
 const corruptFiles = [damagedDirOf(paths.brick), /\.(\d{8}-\d{6})$/] as const;
 
@@ -24,7 +24,7 @@ export const pruneRecords = ({ local, keys, clock, link, actions }: TaskPorts): 
     const oldestTime = timeInName(new Date(clock.now() - keepEventsMs));
     const { settings } = view.localState;
     const prunesCopies = settings !== null && defaultOf('pruneCopies', settings);
-    // One of them may be the last copy of a key.
+    // A corrupt file's copy may be the last copy of a key.
     if (prunesCopies) await storeKeptKeys(await keys.openStore(), keys.brickFiles);
     const kinds = prunesCopies ? [logs, corruptFiles] : [logs];
     for (const [directory, pattern] of kinds) {

@@ -1,6 +1,5 @@
 import { allRoles, describeRisk, minuteMs } from '@krillmanager/core';
-import type { Task } from '@krillmanager/tasks';
-import { hasSettings, settingsOf } from '@krillmanager/tasks';
+import { hasSettings, settingsOf, type Task } from '@krillmanager/tasks';
 import { appliedSecrets, knownUsers, settingsRisks } from '@krillmanager/trial/settings-risks';
 import type { TaskPorts } from '../task-ports.ts';
 
@@ -9,7 +8,6 @@ export const checkSettings = ({ files }: TaskPorts): Task => ({
   name: 'settings',
   roles: allRoles,
   everyMs: minuteMs,
-  timeoutMs: 5 * minuteMs,
   isNeeded: hasSettings,
   run: async (view) => {
     const settings = settingsOf(view);

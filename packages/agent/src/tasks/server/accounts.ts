@@ -1,13 +1,12 @@
-import { hourMs, membersOnly, minuteMs, paths, systemAccounts } from '@krillmanager/core';
+import { hourMs, membersOnly, paths, systemAccounts } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 
-/** The kernel knows numbers only: an account with Krill's user id can do all that Krill can. */
+/** Permissions go by user id: an account with Krill's user id can do all that Krill can. */
 export const checkAccounts = ({ server: { accountsOf } }: TaskPorts): Task => ({
   name: 'accounts',
   roles: membersOnly,
   everyMs: hourMs,
-  timeoutMs: 5 * minuteMs,
   run: async () => {
     const lines = (await accountsOf(systemAccounts.map(({ id }) => String(id)))).split('\n');
     const notes = systemAccounts.flatMap(({ name, id, service }) => {

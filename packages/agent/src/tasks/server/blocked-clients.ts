@@ -3,7 +3,6 @@ import {
   type ClusterSettings,
   fault,
   messageOf,
-  minuteMs,
   servedPorts,
   usualSettings,
 } from '@krillmanager/core';
@@ -26,7 +25,6 @@ export function checkBlockedClients({ firewall }: TaskPorts): Task {
     name: 'blocked-clients',
     roles: allRoles,
     everyMs: () => (badChecks === 1 ? confirmAfterMs : everyMs),
-    timeoutMs: 5 * minuteMs,
     retryMs: everyMs,
     isNeeded: (view) =>
       hasSettings(view) && isRunning(view) && settingsOf(view).krill.mode !== 'third-party',

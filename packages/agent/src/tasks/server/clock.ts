@@ -1,6 +1,6 @@
-import type { ClockState } from '@krillmanager/core';
 import {
   agentReports,
+  type ClockState,
   clockAwaitedMs,
   hasClockJumped,
   hourMs,
@@ -39,16 +39,16 @@ async function reportClock({
   clock,
   monotonicMs,
   state,
-  server: { readTimeSync },
+  server,
 }: ClockPorts): Promise<void> {
   const offsetMs = clock.now() - monotonicMs();
-  const { hasService, isSynchronised } = await readTimeSync();
+  const { hasService, isSynchronised } = await server.readTimeSync();
   const fallbackState = hasService ? stateBeforeSync(monotonicMs()) : 'unmanaged';
   state.clockReport = { state: isSynchronised ? 'synchronised' : fallbackState, offsetMs };
   await local.write(file, JSON.stringify(state.clockReport), readableToAll);
 }
 
-/** Each question starts systemd-timedated, which logs that. */
+/** Each query starts systemd-timedated, which logs that. */
 const askEveryMs: Readonly<Record<ClockState, number>> = {
   synchronised: hourMs,
   awaited: 2000,
@@ -69,7 +69,6 @@ export function checkClock(ports: ClockPorts): Task {
         clockState === 'unmanaged' && monotonicMs() < clockAwaitedMs ? 'awaited' : clockState
       ];
     },
-    timeoutMs: 5 * minuteMs,
     run: async () => {
       await reportClock(ports);
       return {

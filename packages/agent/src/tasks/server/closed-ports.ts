@@ -6,7 +6,6 @@ import {
   type Ip,
   krillPortOf,
   membersOnly,
-  minuteMs,
   ownAddress,
   usualSettings,
 } from '@krillmanager/core';
@@ -53,7 +52,6 @@ export function checkClosedPorts({ network: { reaches, resolve } }: TaskPorts): 
     name: 'closed-ports',
     roles: membersOnly,
     everyMs: () => (problems.length === 0 ? everyMs : confirmAfterMs),
-    timeoutMs: 5 * minuteMs,
     run: async ({ localState: { settings }, addresses }) => {
       const formerProblems = problems;
       problems = settings === null ? [] : await findClosedPorts(settings, addresses);

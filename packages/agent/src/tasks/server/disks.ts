@@ -1,6 +1,5 @@
-import { allRoles, minuteMs, paths } from '@krillmanager/core';
-import type { Task, Writes } from '@krillmanager/tasks';
-import { failsAs } from '@krillmanager/tasks';
+import { allRoles, paths } from '@krillmanager/core';
+import { failsAs, type Task, type Writes } from '@krillmanager/tasks';
 import type { AgentState } from '../state.ts';
 import type { TaskPorts } from '../task-ports.ts';
 import { checkFacts } from './server-checks.ts';
@@ -9,18 +8,17 @@ import { checkFacts } from './server-checks.ts';
 export function checkDisks({
   containers,
   state,
-  server: { diskFacts },
+  server,
 }: TaskPorts & Writes<AgentState, 'disks'>): Task {
   let dockerRoot: string | undefined;
   return {
     name: 'disks',
     roles: allRoles,
     everyMs: 30_000,
-    timeoutMs: 5 * minuteMs,
     run: async (view) => {
       dockerRoot ??= (await containers.info().catch(() => null))?.rootDir;
       const ownDirectories = [paths.state, paths.publish, paths.brick, paths.accessLogs];
-      const disks = await diskFacts(
+      const disks = await server.diskFacts(
         dockerRoot === undefined ? ownDirectories : [...ownDirectories, dockerRoot],
       );
       state.disks = disks;

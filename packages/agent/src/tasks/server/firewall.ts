@@ -24,8 +24,7 @@ import {
   writeFirewallRecord,
   writeLetIn,
 } from '@krillmanager/host';
-import type { Task } from '@krillmanager/tasks';
-import { failsAs } from '@krillmanager/tasks';
+import { failsAs, type Task } from '@krillmanager/tasks';
 import type { View } from '../../reconcile/view.ts';
 import type { TaskPorts } from '../task-ports.ts';
 
@@ -63,7 +62,6 @@ export function keepFirewall({ local, firewall, log }: TaskPorts): Task<View> {
     name: 'firewall',
     roles: allRoles,
     everyMs: minuteMs,
-    timeoutMs: 5 * minuteMs,
     dependsOn: async (view) => JSON.stringify(await findWantedRules(view)),
     retryMs: minuteMs,
     run: async (view) => {

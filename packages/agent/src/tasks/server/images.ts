@@ -6,7 +6,6 @@
  * The loop does the repair, because it would otherwise start containers in the middle of it.
  */
 
-import type { ServiceName } from '@krillmanager/core';
 import {
   allRoles,
   dayMs,
@@ -15,17 +14,20 @@ import {
   krillPortOf,
   mebibyte,
   minuteMs,
+  type ServiceName,
   serviceNames,
   servingNames,
 } from '@krillmanager/core';
-import type { Findings, Task, Writes } from '@krillmanager/tasks';
 import {
   backOff,
+  type Findings,
   failsAfter,
   hasSettings,
   isDrained,
   settingsOf,
   staggeredStartMs,
+  type Task,
+  type Writes,
 } from '@krillmanager/tasks';
 import type { View } from '../../reconcile/view.ts';
 import { type AgentState, dueImageReload } from '../state.ts';
@@ -47,7 +49,7 @@ export function checkImages(ports: ImagePorts): Task<View> {
   let damage: ReadonlyMap<ServiceName, string> = new Map();
   let checkedTrials = 0;
   let dueAtMs: number | undefined;
-  /** By the services that were kept, because a reload that keeps fewer may succeed. */
+  /** The key is the list of kept services, because a reload that keeps fewer may succeed. */
   const reloadedAtMs = new Map<string, number>();
   const mayReload = (view: View, keep: readonly string[]): boolean =>
     // During an upgrade, it would remove the former release's images for good.

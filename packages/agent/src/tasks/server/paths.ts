@@ -16,8 +16,7 @@ import {
   minuteMs,
 } from '@krillmanager/core';
 import type { PermissionReport, Tally } from '@krillmanager/host';
-import type { NodeView, Task } from '@krillmanager/tasks';
-import { hasSettings } from '@krillmanager/tasks';
+import { hasSettings, type NodeView, type Task } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 import { checkFacts } from './server-checks.ts';
 
@@ -50,7 +49,7 @@ export function keepPaths(ports: TaskPorts): Task {
     if (lastWalk === null)
       return hasWrongRow || hasSymptom || monotonicMs() - startedAtMs >= firstWalkMs;
     const ageMs = monotonicMs() - lastWalk.atMs;
-    // The other program may not have finished when the last walk passed.
+    // The program that changes our files may still have been running during the last walk.
     if (lastWalk.report.repaired) return true;
     if (hasWrongRow || lastWalk.report.unrepaired)
       return cause !== lastWalk.cause || ageMs >= retryWalkMs;
@@ -62,7 +61,7 @@ export function keepPaths(ports: TaskPorts): Task {
     roles: allRoles,
     everyMs: minuteMs,
     timeoutMs: 2 * hourMs,
-    // A starting agent acts as in a pause, until it has asked the others.
+    // A starting agent assumes a pause, until it has asked the other nodes.
     firstAfterMs: minuteMs / 3,
     retryMs: (failures) => (failures === 0 ? 0 : retryWalkMs),
     // A stalled disk has its own fault, and would keep one of Node's four file threads.

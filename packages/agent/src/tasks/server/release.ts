@@ -1,10 +1,9 @@
-import type { ReleaseChange } from '@krillmanager/core';
 import {
   isUnderWay,
   loadRecord,
   membersOnly,
-  minuteMs,
   onVolume,
+  type ReleaseChange,
   readableToAll,
   readRecord,
   releaseChangeSchema,
@@ -12,8 +11,7 @@ import {
   rootOnly,
 } from '@krillmanager/core';
 import { changeFile, changeUnit, changeUnitFile, changeUnitText } from '@krillmanager/host';
-import type { Task, Writes } from '@krillmanager/tasks';
-import { failsAs, selfOf } from '@krillmanager/tasks';
+import { failsAs, selfOf, type Task, type Writes } from '@krillmanager/tasks';
 import type { AgentState } from '../state.ts';
 import type { TaskPorts } from '../task-ports.ts';
 
@@ -30,7 +28,7 @@ export async function readInstallation(ports: InstallationPorts): Promise<Releas
 
 /**
  * Follows the order on the volume to install another release. The installation replaces this agent,
- * so it runs in a unit of its own. The unit runs the present release, which is known to work here.
+ * so it runs in a unit of its own. The unit runs the current release, which is known to work here.
  */
 export function installOrderedRelease(ports: InstallationPorts): Task {
   const { local, files, units, release } = ports;
@@ -44,7 +42,6 @@ export function installOrderedRelease(ports: InstallationPorts): Task {
     name: 'release',
     roles: membersOnly,
     everyMs: 1000,
-    timeoutMs: 5 * minuteMs,
     run: async (view) => {
       const change = await readInstallation(ports);
       if (change !== null && isUnderWay(change)) {

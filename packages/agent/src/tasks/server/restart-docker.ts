@@ -1,16 +1,12 @@
 import { allRoles, minuteMs } from '@krillmanager/core';
-import type { Task } from '@krillmanager/tasks';
-import { backOff, hasSettings } from '@krillmanager/tasks';
+import { backOff, hasSettings, type Task } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 
 /**
  * Starts a Docker that has failed. systemd gives up after three starts in a minute, and dockerd exits
  * at once while it has no route to the Swarm's managers. A Docker that was stopped stays stopped.
  */
-export function restartDocker({
-  actions,
-  docker: { unit: dockerUnit, raftState },
-}: TaskPorts): Task {
+export function restartDocker({ actions, docker }: TaskPorts): Task {
   const everyMs = backOff(10_000, 10 * minuteMs);
   return {
     name: 'docker-unit',
@@ -24,9 +20,9 @@ export function restartDocker({
     dependsOn: ({ addresses }) => addresses.join(),
     run: async () => {
       // The task "swarm-state" repairs a crash on the Raft log.
-      if (!(await dockerUnit.hasFailed()) || (await raftState.hasCrashed())) return;
+      if (!(await docker.unit.hasFailed()) || (await docker.raftState.hasCrashed())) return;
       actions.record('docker-restart', 'starting Docker again: it has failed');
-      await dockerUnit.start();
+      await docker.unit.start();
     },
     // `status` reports `docker-down` already.
     explain: () => ({}),

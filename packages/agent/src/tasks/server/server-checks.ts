@@ -1,10 +1,13 @@
 // Reads the facts for core's list of server checks. Disks and ports have their own files.
-import type { CheckedServer, NodeFacts } from '@krillmanager/core';
+
 import {
+  addressFault,
   allRoles,
+  type CheckedServer,
   checkForStatus,
   membersOnly,
   minuteMs,
+  type NodeFacts,
   paths,
   usualSettings,
 } from '@krillmanager/core';
@@ -15,8 +18,7 @@ import {
   hostsFile,
   resolvConf,
 } from '@krillmanager/machine/facts/resolvers';
-import type { NodeView, Task } from '@krillmanager/tasks';
-import { hasSettings, heartbeatTimeoutMs } from '@krillmanager/tasks';
+import { hasSettings, heartbeatTimeoutMs, type NodeView, type Task } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 
 /** The faults and notes that follow from these facts. */
@@ -40,7 +42,6 @@ export function checkDocker(ports: TaskPorts): Task {
     name: 'docker',
     roles: allRoles,
     everyMs: () => everyMs,
-    timeoutMs: 5 * minuteMs,
     isNeeded: hasSettings,
     dependsOn: async ({ containers }) =>
       JSON.stringify([
@@ -71,7 +72,6 @@ export const checkSwarmLock = (ports: TaskPorts): Task => ({
   name: 'swarm-lock',
   roles: membersOnly,
   everyMs: 5000,
-  timeoutMs: 5 * minuteMs,
   isNeeded: hasSettings,
   dependsOn: ({ swarm }) => String(swarm?.state),
   run: async (view) => {
@@ -107,13 +107,8 @@ export const checkMemoryAndClock = (ports: TaskPorts): Task => ({
   },
 });
 
-/** A question to glusterd starts a process. So it is asked rarely, unless something is wrong. */
-export function checkGluster({
-  pool,
-  isDegraded,
-  state,
-  storage: { brickState },
-}: TaskPorts): Task {
+/** A query to glusterd starts a process. So it runs rarely, unless something is wrong. */
+export function checkGluster({ pool, isDegraded, state, storage }: TaskPorts): Task {
   let isAnswering = true;
   const isBrickDown = (): boolean => state.storage.health === 'down';
   return {
@@ -125,12 +120,23 @@ export function checkGluster({
     isNeeded: (view) => hasSettings(view) && !isDegraded(),
     dependsOn: () => String(isBrickDown()),
     run: async (view) => {
-      const silence = await pool.peers().then(() => null, withoutGluster);
-      isAnswering = silence === null;
-      if (silence !== null) return checkFacts(view, silence);
+      const failureFacts = await pool.peers().then(() => null, withoutGluster);
+      isAnswering = failureFacts === null;
+      if (failureFacts !== null) return checkFacts(view, failureFacts);
       // After failed polls, even a node that has no brick counts as down.
       if (!isBrickDown() || !view.mount.answering) return {};
-      return checkFacts(view, { brick: await brickState() }, { brickUse: 'idle' });
+      return checkFacts(view, { brick: await storage.brickState() }, { brickUse: 'idle' });
     },
   };
 }
+
+export const checkAddress = (): Task => ({
+  name: 'address',
+  roles: allRoles,
+  everyMs: 0,
+  timeoutMs: minuteMs,
+  run: async ({ localState, addresses }) => {
+    const lossFault = addressFault(localState.settings?.nodes ?? [], addresses);
+    return { faults: lossFault === null ? [] : [lossFault] };
+  },
+});

@@ -1,6 +1,5 @@
 import type { AgentSubject } from '../agent.ts';
 import { checkAccounts } from './accounts.ts';
-import { checkAddress } from './address.ts';
 import { checkBlockedClients } from './blocked-clients.ts';
 import { checkClock } from './clock.ts';
 import { checkClosedPorts } from './closed-ports.ts';
@@ -10,7 +9,13 @@ import { checkImages } from './images.ts';
 import { keepPaths } from './paths.ts';
 import { installOrderedRelease } from './release.ts';
 import { restartDocker } from './restart-docker.ts';
-import { checkDocker, checkGluster, checkMemoryAndClock, checkSwarmLock } from './server-checks.ts';
+import {
+  checkAddress,
+  checkDocker,
+  checkGluster,
+  checkMemoryAndClock,
+  checkSwarmLock,
+} from './server-checks.ts';
 
 export const serverSubject: AgentSubject = {
   tasks: [

@@ -1,5 +1,5 @@
-import type { Ip } from '@krillmanager/core';
 import {
+  type Ip,
   isIp,
   minuteMs,
   mirrorsOnly,
@@ -13,7 +13,7 @@ import type { NodeView, Task } from '@krillmanager/tasks';
 import { failsAs, hasSettings, seeLog, settingsOf } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 
-/** NGINX reloads after each change, and some names have other addresses at each question. */
+/** NGINX reloads after each change, and some names have other addresses at each DNS query. */
 const everyMs = 5 * minuteMs;
 
 /** Tells a mirror's NGINX the addresses of its origins. They stay while the DNS fails. */
@@ -25,7 +25,6 @@ export function resolveOrigins({ files, network: { resolve } }: TaskPorts): Task
     roles: mirrorsOnly,
     everyMs: (_, view) =>
       originsIn(view).every(({ host }) => addressesByHost.has(host)) ? everyMs : minuteMs / 2,
-    timeoutMs: 5 * minuteMs,
     isNeeded: hasSettings,
     dependsOn: (view) => JSON.stringify(originsIn(view)),
     run: async (view) => {

@@ -1,6 +1,5 @@
 import { membersOnly, minuteMs, type ServerPair } from '@krillmanager/core';
-import type { Writes } from '@krillmanager/tasks';
-import { type NodeView, selfOf, type Task } from '@krillmanager/tasks';
+import { type NodeView, selfOf, type Task, type Writes } from '@krillmanager/tasks';
 import type { AgentState } from '../state.ts';
 import type { TaskPorts } from '../task-ports.ts';
 
@@ -25,7 +24,6 @@ export function fetchPeerCertificate({
     name: 'peer-certificate',
     roles: membersOnly,
     everyMs: minuteMs,
-    timeoutMs: 5 * minuteMs,
     // A pair that was kept beyond the volume's return would be outdated at the next loss.
     dependsOn: ({ volume }) => String(volume === null),
     run: async (view) => {

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { usualSettings } from '@krillmanager/core';
 import { tryTasks } from '../testing/try-tasks.ts';
-import { checkRsyncModules } from './rsync-modules.ts';
+import { checkRsyncModules } from './rsync.ts';
 
 test.each([
   [['repo'], '', null],

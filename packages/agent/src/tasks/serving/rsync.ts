@@ -1,7 +1,14 @@
-import { allRoles, type Fault, fault, minuteMs, notificationName, paths } from '@krillmanager/core';
+import {
+  allRoles,
+  type Fault,
+  fault,
+  mirrorsOnly,
+  missingModules,
+  notificationName,
+  paths,
+} from '@krillmanager/core';
 import { type Lag, lagTracker, majorityOfReported } from '@krillmanager/health/lag/lag';
-import type { Findings, Task } from '@krillmanager/tasks';
-import { hasSettings, settingsOf } from '@krillmanager/tasks';
+import { type Findings, hasSettings, settingsOf, type Task } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 
 /** krillsync switches the rsync tree at most twice a minute, and must build it first. */
@@ -14,7 +21,6 @@ export function checkRsyncTree({ served, monotonicMs }: TaskPorts): Task {
     name: 'rsync-tree',
     roles: allRoles,
     everyMs: 0,
-    timeoutMs: 5 * minuteMs,
     run: async ({ localState: { settings } }) => {
       const name = notificationName(settings);
       const [rrdp, rsync] = [await served.rrdp(name), await served.rsync()];
@@ -50,7 +56,6 @@ export function checkRsyncConnections({ network: { countConnections } }: TaskPor
     name: 'rsync-connections',
     roles: allRoles,
     everyMs: 30_000,
-    timeoutMs: 5 * minuteMs,
     isNeeded: hasSettings,
     run: async (view) => {
       const { ports, rsync } = settingsOf(view);
@@ -67,3 +72,15 @@ const connectionLimitFault = (maxConnections: number): Fault =>
     `rsyncd refuses clients, because all its ${maxConnections} connections are taken`,
     'see "krillmanager logs rsyncd" for the clients, or raise rsync.maxConnections',
   );
+
+/** An origin may get another rsync module at any time. A mirror's krillsync lists them. */
+export const checkRsyncModules = ({ served }: TaskPorts): Task => ({
+  name: 'rsync-modules',
+  roles: mirrorsOnly,
+  everyMs: 0,
+  isNeeded: hasSettings,
+  run: async (view) => {
+    const moduleFault = missingModules((await served.health())['modules'], settingsOf(view));
+    return { faults: moduleFault ? [moduleFault] : [] };
+  },
+});

@@ -5,11 +5,9 @@
  * A service without its port crashes and restarts, and runs for some seconds each time. So the port stays
  * taken until its listener is gone, or the service has outlasted such a start.
  */
-import type { ContainerState } from '@krillmanager/core';
-import { allRoles, isFresh, minuteMs } from '@krillmanager/core';
+import { allRoles, type ContainerState, isFresh } from '@krillmanager/core';
 import { portsOf } from '@krillmanager/machine/facts/node-facts';
-import type { Task } from '@krillmanager/tasks';
-import { hasSettings, settingsOf } from '@krillmanager/tasks';
+import { hasSettings, settingsOf, type Task } from '@krillmanager/tasks';
 import { checkFacts } from '../server/server-checks.ts';
 import type { TaskPorts } from '../task-ports.ts';
 
@@ -23,7 +21,6 @@ export function checkServingPorts({ containers, clock, network: { listening } }:
     name: 'serving-ports',
     roles: allRoles,
     everyMs: 1000,
-    timeoutMs: 5 * minuteMs,
     isNeeded: (view) => hasSettings(view) && view.containers !== null,
     run: async (view) => {
       const portsOfAll = (services: readonly { readonly name: string }[]) =>

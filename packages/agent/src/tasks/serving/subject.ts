@@ -2,8 +2,7 @@ import { watchHeldUpdate } from '../../reconcile/watch-reports.ts';
 import type { AgentSubject } from '../agent.ts';
 import { resolveOrigins } from './origins.ts';
 import { fetchPeerCertificate } from './peer-certificate.ts';
-import { checkRsyncConnections, checkRsyncTree } from './rsync.ts';
-import { checkRsyncModules } from './rsync-modules.ts';
+import { checkRsyncConnections, checkRsyncModules, checkRsyncTree } from './rsync.ts';
 import { checkServingPorts } from './serving-ports.ts';
 import { limitUnsentData } from './unsent-data.ts';
 

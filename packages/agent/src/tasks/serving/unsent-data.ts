@@ -14,7 +14,7 @@ const setting = 'net.ipv4.tcp_notsent_lowat';
 const unlimited = 2 ** 32 - 1;
 /** With more, the downloads that NGINX admits no longer fit beside full spools. */
 const largestSafeBytes = 2 * unsentBytes;
-/** It tells our value from the operator's. A reboot clears both. */
+/** Marks that the agent has set the value, and not the operator. A reboot clears both. */
 const marker = `${paths.run}/unsent-data-limited`;
 
 /**
@@ -25,7 +25,6 @@ export const limitUnsentData = ({ local, server: { sysctl } }: TaskPorts): Task 
   name: 'unsent-data',
   roles: allRoles,
   everyMs: minuteMs,
-  timeoutMs: 5 * minuteMs,
   isNeeded: hasSettings,
   dependsOn: (view) => String(limitsUnsentData(settingsOf(view))),
   run: async (view) => {

@@ -3,8 +3,10 @@
  *
  * Invariant: it does so only while the other managers have a quorum without it.
  */
+
 import { hasFault, type Ip, statusOfAll } from '@krillmanager/core';
 import { managerCountFor } from '@krillmanager/plan';
+import { stopKrillHere } from '@krillmanager/storage/survivors/stop-krill-here';
 import { heartbeatTimeoutMs, type NodeView, settingsOf } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 
@@ -34,4 +36,12 @@ export async function mayLeaveSwarm(view: NodeView, ports: TaskPorts): Promise<b
   const isReplicating = (ip: Ip): boolean =>
     answers.has(ip) && !hasFault(answers.get(ip), 'swarm-not-replicated');
   return isQuorum(otherManagers(link).filter(isReplicating), view);
+}
+
+/** Leaves the Swarm, so that the loop rejoins it. Docker would kill a Krill here, with its open calls. */
+export async function resetSwarm(view: NodeView, ports: TaskPorts): Promise<void> {
+  // A Krill that does not stop must not prevent the repair.
+  await stopKrillHere(ports).catch(() => undefined);
+  // Another manager may have been lost during the stop.
+  if (await mayLeaveSwarm(view, ports)) await ports.swarm.leave();
 }

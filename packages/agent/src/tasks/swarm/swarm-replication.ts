@@ -8,8 +8,7 @@ import { type Fault, fault, membersOnly, minuteMs, type Replication } from '@kri
 import { managerCountFor } from '@krillmanager/plan';
 import { hasSettings, type NodeView, settingsOf, type Task } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
-import { mayLeaveSwarm, otherManagers } from './may-leave-swarm.ts';
-import { resetSwarm } from './reset-swarm.ts';
+import { mayLeaveSwarm, otherManagers, resetSwarm } from './may-leave-swarm.ts';
 
 const notReplicated = fault(
   'swarm-not-replicated',
@@ -28,7 +27,7 @@ const refusalsBeforeFault = 3;
 /** About a minute, in which a slow manager catches up and the others make their own test. */
 const missesBeforeRejoin = 4;
 
-/** The last tests, as far as they had the same outcome. */
+/** The latest run of tests with the same outcome. */
 interface Streak {
   readonly outcome: Replication;
   readonly times: number;
@@ -64,7 +63,6 @@ export function checkSwarmReplication(ports: TaskPorts): Task {
     name: 'swarm-replication',
     roles: membersOnly,
     everyMs: () => (streak.outcome === 'replicated' ? 10 * minuteMs : 10_000),
-    timeoutMs: 5 * minuteMs,
     isNeeded: (view) => {
       const isNeeded = isOneOfSeveralManagers(view) && view.swarm?.problem === null;
       // Misses under an earlier leader must not count towards a rejoin.

@@ -1,9 +1,7 @@
 import { fault, membersOnly, minuteMs } from '@krillmanager/core';
-import type { NodeView, Task } from '@krillmanager/tasks';
-import { backOff, failsAs, hasSettings } from '@krillmanager/tasks';
+import { backOff, failsAs, hasSettings, type NodeView, type Task } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
-import { isQuorum, mayLeaveSwarm, otherManagers } from './may-leave-swarm.ts';
-import { resetSwarm } from './reset-swarm.ts';
+import { isQuorum, mayLeaveSwarm, otherManagers, resetSwarm } from './may-leave-swarm.ts';
 
 const outdatedStateFault = fault(
   'swarm-state-outdated',
@@ -18,20 +16,14 @@ const leaderlessMs = 90_000;
 
 /** After a revert, this node's Swarm state may not fit the others'. Without it, the loop rejoins the Swarm. */
 export function repairSwarmState(ports: TaskPorts): readonly Task[] {
-  const {
-    containers,
-    link,
-    actions,
-    docker: { raftState },
-  } = ports;
+  const { containers, link, actions, docker } = ports;
 
   const saveRoot: Task = {
     name: 'docker-root',
     roles: membersOnly,
     everyMs: 10 * minuteMs,
-    timeoutMs: 5 * minuteMs,
     isNeeded: (view) => hasSettings(view) && view.containers !== null,
-    run: async () => void (await raftState.saveRoot((await containers.info()).rootDir)),
+    run: async () => void (await docker.raftState.saveRoot((await containers.info()).rootDir)),
   };
 
   const restartAfterCrash: Task = {
@@ -40,11 +32,11 @@ export function repairSwarmState(ports: TaskPorts): readonly Task[] {
     everyMs: 5000,
     timeoutMs: 10 * minuteMs,
     isNeeded: (view) => hasSettings(view) && view.containers === null,
-    // After a boot, the heartbeats have to begin.
+    // After a boot, this waits for the first heartbeats.
     firstAfterMs: 3000,
     retryMs: backOff(5000, minuteMs),
     run: async (view) => {
-      if (!(await raftState.hasCrashed())) return;
+      if (!(await docker.raftState.hasCrashed())) return;
       const hasQuorum = isQuorum(otherManagers(link), view);
       const action = hasQuorum ? 'swarm-reset' : 'docker-restart';
       if (!actions.permits(action))
@@ -53,7 +45,7 @@ export function repairSwarmState(ports: TaskPorts): readonly Task[] {
         action,
         `dockerd has crashed on its Raft log: starting it ${hasQuorum ? 'without' : 'with'} its Swarm state`,
       );
-      await raftState.restart(hasQuorum);
+      await docker.raftState.restart(hasQuorum);
       return hasQuorum ? {} : { faults: [outdatedStateFault] };
     },
     explain: failsAs(
@@ -63,7 +55,7 @@ export function repairSwarmState(ports: TaskPorts): readonly Task[] {
     ),
   };
 
-  // The others know this manager by an earlier or a later id.
+  // After a revert, the other managers may know this one by another Swarm id.
   const rejoinIfLeaderless: Task = {
     name: 'swarm-left-out',
     roles: membersOnly,

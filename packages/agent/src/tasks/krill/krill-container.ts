@@ -1,6 +1,6 @@
-import { killedWithSupervisor, membersOnly, minuteMs } from '@krillmanager/core';
+import { fault, killedWithSupervisor, membersOnly, minuteMs } from '@krillmanager/core';
 import { phaseFile } from '@krillmanager/health/failover/krill-calls';
-import type { Task } from '@krillmanager/tasks';
+import { isRunning, type Task } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 
 /** The supervisor records why Krill has exited, unless it was killed itself. */
@@ -8,7 +8,6 @@ export const recordKrillExit = ({ actions, containers, local, krill }: TaskPorts
   name: 'krill-exit',
   roles: membersOnly,
   everyMs: minuteMs / 2,
-  timeoutMs: 5 * minuteMs,
   isNeeded: (view) => view.containers !== null,
   run: async () => {
     if ((await krill.readPhase()) === undefined) return;
@@ -18,5 +17,18 @@ export const recordKrillExit = ({ actions, containers, local, krill }: TaskPorts
     if ((await krill.readPhase()) === undefined) return;
     await local.remove(phaseFile);
     actions.record('krill-exit', killedWithSupervisor);
+  },
+});
+
+/** `init` has checked `krill.files`. But without this, a later loss would show only at a failover. */
+export const checkKrillFiles = ({ server: { missingFiles } }: TaskPorts): Task => ({
+  name: 'krill-files',
+  roles: membersOnly,
+  everyMs: minuteMs,
+  run: async ({ localState: { settings } }) => {
+    const missingPaths = await missingFiles(settings?.krill.files ?? []);
+    if (missingPaths.length === 0) return {};
+    const what = `Krill cannot fail over to this node: it lacks ${missingPaths.join(', ')} of krill.files`;
+    return { faults: [fault('krill-files-missing', what, 'put it there, as on the other nodes')] };
   },
 });
