@@ -5,7 +5,6 @@ import {
   type Ip,
   isUnverified,
   membersOnly,
-  minuteMs,
   ownAddress,
   type PeerReport,
   paths,
@@ -30,7 +29,6 @@ export function checkPeers(ports: HealthTaskPorts & Writes<HealthState, 'peerVer
     name: 'peers',
     roles: membersOnly,
     everyMs: 5000,
-    timeoutMs: 5 * minuteMs,
     run: async ({ localState: { cluster, settings }, addresses }) => {
       const nodes = settings?.nodes ?? [];
       const self = ownAddress(nodes, addresses);

@@ -31,17 +31,7 @@ export type Pulse = ReturnType<typeof pulse>;
 
 /** A persistent connection that pings one other agent. The connection is opened again whenever it is lost. */
 export function pulse<Answer extends { readonly askedAt: number }>(options: PulseOptions<Answer>) {
-  const {
-    dialer,
-    protocol,
-    silentMs,
-    handshakeMs,
-    retryMs,
-    question,
-    answers,
-    onReply,
-    monotonicMs,
-  } = options;
+  const { dialer, protocol, question, answers, onReply, monotonicMs } = options;
   let pendingRequest: ClientRequest | null = null;
   let socket: Duplex | null = null;
   /** The time of the newest answer; at first, the time of the connection. */
@@ -84,12 +74,12 @@ export function pulse<Answer extends { readonly askedAt: number }>(options: Puls
   };
 
   const connect = (now: number): void => {
-    retryAt = now + retryMs;
+    retryAt = now + options.retryMs;
     const upgradeRequest = request({
       ...dialer(),
       path: '/heartbeats',
       headers: { connection: 'Upgrade', upgrade: protocol },
-      signal: AbortSignal.timeout(handshakeMs),
+      signal: AbortSignal.timeout(options.handshakeMs),
     });
     // Give up early, because TCP would retransmit its SYN ever more slowly.
     upgradeRequest.once('socket', (newSocket) => {
@@ -122,7 +112,7 @@ export function pulse<Answer extends { readonly askedAt: number }>(options: Puls
       const now = monotonicMs();
       if (socket === null) {
         if (pendingRequest === null && now >= retryAt) connect(now);
-      } else if (now - lastAnswerAt > silentMs) drop('no answer');
+      } else if (now - lastAnswerAt > options.silentMs) drop('no answer');
       else if (socket.writableLength === 0) socket.write(question(now));
     },
     close: (): void => {

@@ -7,7 +7,6 @@ import { keyRoutes } from './routes/key-routes.ts';
 import { survivorRoutes } from './routes/survivor-routes.ts';
 import { stopKrillHere } from './survivors/stop-krill-here.ts';
 import { absentBrickTasks } from './tasks/absent-brick.ts';
-import { reportAdmission } from './tasks/admission.ts';
 import { comparisonTasks } from './tasks/comparison.ts';
 import { restartGlusterd } from './tasks/glusterd.ts';
 import { keepHealing } from './tasks/healing.ts';
@@ -18,7 +17,7 @@ import { prepareStorage } from './tasks/prepare-storage.ts';
 import { revertTasks } from './tasks/reverts.ts';
 import { seedBrick } from './tasks/seed.ts';
 import { watchSplitBrain } from './tasks/split-brain.ts';
-import { storageTasks } from './tasks/storage.ts';
+import { reportAdmission, storageTasks } from './tasks/storage.ts';
 import { keepSurvivorsEqual, removeOrphans } from './tasks/survivors.ts';
 import { watchVolumeClient } from './tasks/volume-client.ts';
 

@@ -73,15 +73,7 @@ export function startHeartbeats(options: HeartbeatOptions) {
       }
       for (const ip of others.filter((each) => !pulses.has(each))) {
         const onReply = (echo: Echo): void => noteEcho(peerTable, ip, echo, monotonicMs());
-        pulses.set(
-          ip,
-          pulse({
-            ...pulseOptions,
-            dialer: () => dialer(ip),
-            onReply,
-            monotonicMs,
-          }),
-        );
+        pulses.set(ip, pulse({ ...pulseOptions, dialer: () => dialer(ip), onReply, monotonicMs }));
       }
     },
     seesMajority: (): boolean =>

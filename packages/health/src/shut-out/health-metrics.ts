@@ -1,5 +1,4 @@
-import type { HealthReport, Ip, ShutOut } from '@krillmanager/core';
-import { type Metric, single } from '@krillmanager/core';
+import { type HealthReport, type Ip, type Metric, type ShutOut, single } from '@krillmanager/core';
 
 const scoreHelp = (probe: string): string =>
   `About the seconds for which ${probe} has lately been overdue. At 8 it is degraded.`;

@@ -14,8 +14,8 @@ import {
   paths,
   readableToAll,
 } from '@krillmanager/core';
-import type { Writes } from '@krillmanager/tasks';
-import { hasSettings, type NodeView, settingsOf, type Task } from '@krillmanager/tasks';
+import type { NodeView, Task, Writes } from '@krillmanager/tasks';
+import { hasSettings, settingsOf } from '@krillmanager/tasks';
 import type { HealthState, KrillLastSeen } from '../state.ts';
 import type { HealthTaskPorts } from '../task-ports.ts';
 
@@ -54,15 +54,7 @@ export async function loadKrillSeen({
 
 /** Lets Krill's supervisor tell a failover from a start after all bricks were down. */
 export function recordKrillSeen(ports: HealthTaskPorts & WritesLastSeen): readonly Task[] {
-  const {
-    agents,
-    clock,
-    local,
-    monotonicMs,
-    network: { answers },
-    peers,
-    state,
-  } = ports;
+  const { agents, clock, local, monotonicMs, network, peers, state } = ports;
   const hasSeenKrill = (): boolean => state.krillLastSeen.is === 'seen';
   const clockOffsetMs = (): number => clock.now() - monotonicMs();
   /** After a restart of the agent, a jump of the clock or a revert, this node has to see Krill again. */
@@ -77,7 +69,7 @@ export function recordKrillSeen(ports: HealthTaskPorts & WritesLastSeen): readon
       ? { hasSeenKrill: hasSeenKrill() }
       : await peers.report(ip);
     if (report === null || isUnverified(report) || !report.hasSeenKrill) return false;
-    return answers(ip, glusterdPort);
+    return network.answers(ip, glusterdPort);
   };
   /** If only the mounts stall, and the nodes stay up, no data goes back. */
   const mayBeReverted = async (view: NodeView): Promise<boolean> => {
@@ -96,7 +88,7 @@ export function recordKrillSeen(ports: HealthTaskPorts & WritesLastSeen): readon
       const offsetMs = clockOffsetMs();
       // Another program may have Krill's port.
       const runsKrill = async (ip: Ip): Promise<boolean> =>
-        (await answers(ip, krillPortOf(settings))) &&
+        (await network.answers(ip, krillPortOf(settings))) &&
         hasComponent(await agents.status(ip), 'krill');
       const runsKrillByNode = await Promise.all(settings.nodes.map(runsKrill));
       if (!runsKrillByNode.includes(true)) return;

@@ -76,10 +76,10 @@ async function askPeers(ports: HealthTaskPorts, view: NodeView): Promise<string 
 
 /** Why this peer is no witness; null if it is one. */
 async function whyNoWitness(
-  { clock, network: { answers }, peers: { report: askPeer } }: HealthTaskPorts,
+  { clock, network, peers }: HealthTaskPorts,
   ip: Ip,
 ): Promise<string | null> {
-  const report = await askPeer(ip);
+  const report = await peers.report(ip);
   // A starting agent answers only on its plain port. If that lasts, `node-unverified` reports it.
   if (report === null || isUnverified(report)) return 'does not answer';
   if (report.hasLostKrill) return hasLostVolume;
@@ -88,5 +88,5 @@ async function whyNoWitness(
   if (report.witnessClockMs === undefined) return 'has restarted its agent';
   if (hasClockJumped(report.witnessClockMs, clock.now()))
     return 'was paused, or disagrees about the time';
-  return (await answers(ip, glusterdPort)) ? null : 'runs no glusterd';
+  return (await network.answers(ip, glusterdPort)) ? null : 'runs no glusterd';
 }

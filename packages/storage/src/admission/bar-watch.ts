@@ -5,7 +5,6 @@
 import { json } from 'node:stream/consumers';
 import type { Ip } from '@krillmanager/core';
 import { ownAddress, parseIp, parseOrNull, paths, servedPorts } from '@krillmanager/core';
-import type { Route } from '@krillmanager/host';
 import {
   applyNftRules,
   type BarredAddresses,
@@ -14,6 +13,7 @@ import {
   monotonicMs,
   ownedBarRules,
   ownedTable,
+  type Route,
 } from '@krillmanager/host';
 import { type AskingMachine, askNode } from '@krillmanager/peers/cluster-port/ask-agent';
 import { barKeeper, type ClusterPosition, noBarredBricks } from './bar-keeper.ts';

@@ -3,8 +3,7 @@
  * addresses of absent nodes, and it enforces the bars on bricks. It has its own timer, because the
  * agent's loop waits for the volume. The two parts do not wait for each other: a brick's disk may hang.
  */
-import type { Actions, Fault, Glusterd, Ip } from '@krillmanager/core';
-import { messageOf } from '@krillmanager/core';
+import { type Actions, type Fault, type Glusterd, type Ip, messageOf } from '@krillmanager/core';
 import {
   absentNodeRules,
   applyNftRules,

@@ -3,12 +3,12 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { waitUntil } from '@krillmanager/testkit/until';
-import { type BrickWatch, brickWatch } from './brick-watch.ts';
+import { brickWatch } from './brick-watch.ts';
 
 const rrdp = 'data/repo/rrdp';
 let brick: string;
 let names: string[];
-let watch: BrickWatch;
+let watch: ReturnType<typeof brickWatch>;
 
 beforeEach(async () => {
   brick = temporaryDirectory();

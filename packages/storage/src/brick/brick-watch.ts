@@ -29,8 +29,6 @@ async function identityOf(path: string): Promise<string | null> {
   return stats?.isDirectory() ? `${stats.dev} ${stats.ino} ${stats.birthtimeNs}` : null;
 }
 
-export type BrickWatch = ReturnType<typeof brickWatch>;
-
 /**
  * Directories are named by their path below the brick.
  * @param onName is called for each name that is created, replaced or removed in a watched directory

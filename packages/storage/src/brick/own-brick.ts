@@ -1,5 +1,6 @@
 // Reads the heal state of this server's brick. A mark is a `trusted.afr` attribute that counts the changes
 // that another brick has missed. A brick with such marks is ahead of the other one: it has a lead.
+
 import { existsSync } from 'node:fs';
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -15,6 +16,7 @@ import {
 import { brickState, hostFiles, orWhenMissing, readText, runCommand } from '@krillmanager/host';
 import { gfidLinkOf, indexOf, metaDirOf } from './brick-layout.ts';
 import { listDirtyDirectories, refusedFiles } from './failed-writes.ts';
+import { dumpArgv } from './parse-getfattr.ts';
 import { renewFullHeals } from './renew-full-heals.ts';
 import { removeWithoutGfid } from './rewrite/remove-without-gfid.ts';
 
@@ -124,15 +126,8 @@ export async function lastUnhealedFiles(brick: string): Promise<readonly string[
  */
 export async function markedBricks(files: readonly string[]): Promise<ReadonlySet<string>> {
   if (files.length === 0) return new Set();
-  const dumpMarks = [
-    'getfattr',
-    '--absolute-names',
-    '--dump',
-    '--encoding=hex',
-    '--match=^trusted\\.afr\\.',
-  ];
   // xargs exits with 123 if a file was healed and removed meanwhile.
-  const { stdout } = await runCommand(['xargs', ...dumpMarks], {
+  const { stdout } = await runCommand(['xargs', ...dumpArgv('^trusted\\.afr\\.')], {
     input: files.join('\n'),
     accept: [123],
   });

@@ -22,5 +22,9 @@ export function parseGetfattr(output: string): readonly Attribute[] {
   return output.split('\n').flatMap((line) => parseLine(line) ?? []);
 }
 
+/** The command that prints the attributes whose names match, for the paths that follow it. */
+export const dumpArgv = (match: string) =>
+  ['getfattr', '--absolute-names', '--dump', '--encoding=hex', `--match=${match}`] as const;
+
 export const isGfid = ({ name, hex }: Attribute): boolean =>
   name === 'trusted.gfid' && hex.length === 32;

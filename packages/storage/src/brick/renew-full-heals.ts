@@ -3,6 +3,7 @@
  * GlusterFS reads that demand only on the heal's source. If another brick was the source, the demand stays
  * behind with nothing else pending. GlusterFS then never visits it again, and the other brick stays blamed.
  */
+
 import { readdir, realpath } from 'node:fs/promises';
 import { basename, relative } from 'node:path';
 import { paths } from '@krillmanager/core';
@@ -10,7 +11,7 @@ import { runCommand, withoutLinks } from '@krillmanager/host';
 import { gfidLinkOf, indexOf } from './brick-layout.ts';
 import { changeMarks, type MarkChange } from './change-marks.ts';
 import { isKey } from './name-kinds.ts';
-import { parseGetfattr } from './parse-getfattr.ts';
+import { dumpArgv, parseGetfattr } from './parse-getfattr.ts';
 
 /** While more entries than this are unhealed, GlusterFS's own heal is still running. */
 const maxEntries = 200;
@@ -23,16 +24,13 @@ export async function renewFullHeals(brick: string = paths.brick): Promise<void>
   // With the slash, only directories are read. getfattr exits with 1 for files, and for entries that
   // are gone meanwhile.
   const links = gfids.map((gfid) => `${gfidLinkOf(brick, gfid)}/`);
-  const dump = ['--absolute-names', '--dump', '--encoding=hex', '--match=-client-'];
-  const { stdout } = await runCommand(['getfattr', ...dump, ...links], { accept: [1] });
+  const { stdout } = await runCommand([...dumpArgv('-client-'), ...links], { accept: [1] });
   const changes: MarkChange[] = [];
   for (const { path: link, name, hex } of parseGetfattr(stdout)) {
     if (!onlyFirstCounter.test(hex)) continue;
     const path = relative(await realpath(brick), await realpath(link)) || '.';
-    const [entry, id] = [
-      { path, gfid: basename(link), isDirectory: true },
-      name.replace('trusted.afr.', ''),
-    ];
+    const entry = { path, gfid: basename(link), isDirectory: true };
+    const id = name.replace('trusted.afr.', '');
     // A full heal would delete a key that only this brick has lost (docs/adr/0043).
     changes.push(
       isKey(path) ? { entry, set: [], clear: { [id]: hex } } : { entry, set: [id], clear: {} },

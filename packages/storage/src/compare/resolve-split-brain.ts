@@ -1,5 +1,4 @@
-import type { Ip } from '@krillmanager/core';
-import { findDifferences, type Listing } from '@krillmanager/core';
+import { findDifferences, type Ip, type Listing } from '@krillmanager/core';
 
 type Listings = ReadonlyMap<Ip, Listing>;
 

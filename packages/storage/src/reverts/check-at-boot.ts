@@ -1,13 +1,11 @@
-import type { Units } from '@krillmanager/core';
-import { clusterPort, messageOf, ownAddress, waitAWhile } from '@krillmanager/core';
+import { clusterPort, messageOf, ownAddress, type Units, waitAWhile } from '@krillmanager/core';
 import { leaveEvent, localStore, monotonicMs } from '@krillmanager/host';
 import { openClusterPort } from '@krillmanager/peers/cluster-port/cluster-port';
 import { readIdentity } from '@krillmanager/peers/cluster-port/identity';
 import { barWatch } from '../admission/bar-watch.ts';
 import { storeKeys } from '../keys/collect-keys.ts';
 import type { KeyPorts } from '../keys/key-ports.ts';
-import type { RevertPorts } from './revert-watch.ts';
-import { revertWatch } from './revert-watch.ts';
+import { type RevertPorts, revertWatch } from './revert-watch.ts';
 
 /** If no other node runs, they may be booting, too. dockerd, and so serving, waits meanwhile. */
 const silentPeerTimeoutMs = 5000;

@@ -1,7 +1,8 @@
 import { json } from 'node:stream/consumers';
-import type { Clock, Ip } from '@krillmanager/core';
 import {
+  type Clock,
   field,
+  type Ip,
   loadRecord,
   oneAtATime,
   ownAddress,
@@ -10,14 +11,11 @@ import {
   recordOf,
   rootOnly,
 } from '@krillmanager/core';
-import type { Route } from '@krillmanager/host';
-import { localStore, orWhenMissing } from '@krillmanager/host';
-import type { AskingMachine } from '@krillmanager/peers/cluster-port/ask-agent';
-import { askNode } from '@krillmanager/peers/cluster-port/ask-agent';
+import { localStore, orWhenMissing, type Route } from '@krillmanager/host';
+import { type AskingMachine, askNode } from '@krillmanager/peers/cluster-port/ask-agent';
 import { stampsFileOf } from '../brick/brick-layout.ts';
 import { markForHeal } from '../brick/mark-for-heal.ts';
-import type { OwnBrick } from '../brick/own-brick.ts';
-import { readBrickIds } from '../brick/own-brick.ts';
+import { type OwnBrick, readBrickIds } from '../brick/own-brick.ts';
 import { type Stamps, type StampsByNode, stampFields, stampsSchema } from '../brick/stamps.ts';
 import { recordComparison } from '../compare/comparison-record.ts';
 import { judgeStamps, noStamps, type Peer, type StampAnswer, showsRevert } from './judge-stamps.ts';

@@ -1,8 +1,7 @@
 import { existsSync, linkSync, mkdirSync, readdirSync, rmSync, symlinkSync } from 'node:fs';
 import { mkdir, readdir, readFile, rename, rm, statfs } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import type { Ip } from '@krillmanager/core';
-import { hourMs, onVolume, parseRecord, paths } from '@krillmanager/core';
+import { hourMs, type Ip, onVolume, parseRecord, paths } from '@krillmanager/core';
 import {
   brickState,
   orWhenMissing,

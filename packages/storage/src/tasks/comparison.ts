@@ -9,10 +9,8 @@ import {
   membersOnly,
   minuteMs,
 } from '@krillmanager/core';
-import type { NodeView, Task } from '@krillmanager/tasks';
-import { backOff, failsAfter, hasSettings } from '@krillmanager/tasks';
-import type { Comparison } from '../compare/comparison-record.ts';
-import { readComparison, recordComparison } from '../compare/comparison-record.ts';
+import { backOff, failsAfter, hasSettings, type NodeView, type Task } from '@krillmanager/tasks';
+import { type Comparison, readComparison, recordComparison } from '../compare/comparison-record.ts';
 import { compareBricksJob } from '../jobs.ts';
 import type { StorageTaskPorts } from './ports.ts';
 
@@ -79,7 +77,6 @@ export function comparisonTasks({
     name: 'comparison-result',
     roles: membersOnly,
     everyMs: 5000,
-    timeoutMs: 5 * minuteMs,
     isNeeded: hasReplicas,
     run: async () => {
       lastComparison = await readComparison(local);

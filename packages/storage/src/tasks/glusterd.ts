@@ -6,8 +6,7 @@ import {
   type PoolRecord,
   volumeName,
 } from '@krillmanager/core';
-import type { Task } from '@krillmanager/tasks';
-import { backOff, failsAs, isDrained, selfOf, settingsOf } from '@krillmanager/tasks';
+import { backOff, failsAs, isDrained, selfOf, settingsOf, type Task } from '@krillmanager/tasks';
 import type { StorageTaskPorts } from './ports.ts';
 
 /** glusterd takes some seconds to start a brick, and `init` to move one. */

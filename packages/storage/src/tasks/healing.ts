@@ -1,5 +1,5 @@
 import { fault, isFresh, membersOnly, minuteMs, timeoutsMs, volumeName } from '@krillmanager/core';
-import type { Findings, Task } from '@krillmanager/tasks';
+import type { Findings, NodeView, Task } from '@krillmanager/tasks';
 import type { StorageTaskPorts } from './ports.ts';
 
 /**
@@ -46,4 +46,13 @@ export function keepHealing({ pool, monotonicMs, actions, state }: StorageTaskPo
     timeoutMs: 10 * minuteMs,
     run,
   };
+}
+
+/**
+ * Files wait for a heal, and it can run: nothing heals while a brick is down or shut out. Without
+ * the mount, they are not counted.
+ */
+export function isHealing({ isDegraded, state }: StorageTaskPorts, { mount }: NodeView): boolean {
+  const { health, allRun } = state.storage;
+  return health === 'healing' && allRun && mount.answering && !isDegraded();
 }

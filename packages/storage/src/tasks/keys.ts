@@ -7,8 +7,7 @@ import {
   messageOf,
   minuteMs,
 } from '@krillmanager/core';
-import type { Findings, Task } from '@krillmanager/tasks';
-import { backOff, failsAfter, selfOf } from '@krillmanager/tasks';
+import { backOff, type Findings, failsAfter, selfOf, type Task } from '@krillmanager/tasks';
 import { repairKeysJob } from '../jobs.ts';
 import { storeKeys } from '../keys/collect-keys.ts';
 import type { KeyReport } from '../keys/repair-keys.ts';

@@ -17,11 +17,8 @@ import {
   volumeName,
   volumeStateSchema,
 } from '@krillmanager/core';
-import type { BrickCounts, NodeView } from '@krillmanager/tasks';
-import { selfOf } from '@krillmanager/tasks';
+import { type BrickCounts, type NodeView, selfOf } from '@krillmanager/tasks';
 import type { StorageTaskPorts } from './ports.ts';
-
-export type StoragePorts = StorageTaskPorts;
 
 /** How often glusterd is asked. Its commands lock the whole cluster. */
 export const storagePollMs = 30_000;
@@ -39,7 +36,7 @@ interface PollResult {
   /** glusterd says that this node's brick does not run, although it was complete. */
   readonly isBrickDown: boolean;
   readonly volume: VolumeState | null;
-  /** The bricks, if this agent asked glusterd for all. */
+  /** Null unless this agent has polled glusterd for the cluster. */
   readonly bricks: BrickCounts | null;
   /** Entries that the bricks are known to lack. They are found while the bricks are filled. */
   readonly unhealedEntries: number;
@@ -54,7 +51,7 @@ interface PollResult {
  * report, each agent asks its own glusterd.
  */
 export async function pollStorage(
-  ports: StoragePorts,
+  ports: StorageTaskPorts,
   view: NodeView,
   isPoller: boolean,
 ): Promise<PollResult> {
@@ -114,7 +111,7 @@ export async function pollStorage(
     bricks: mustPublish
       ? { count: volume.bricks.length, online: online.length, healPending }
       : null,
-    // Each complete brick counts them.
+    // Each complete brick counts the same entries.
     unhealedEntries: Math.ceil((healPending ?? 0) / Math.max(1, online.length - 1)),
     rejected,
     writeFailure,
@@ -122,11 +119,11 @@ export async function pollStorage(
 }
 
 /** A volume without its quorum answers, and gives no file. */
-const readReport = (files: StoragePorts['files']) =>
+const readReport = (files: StorageTaskPorts['files']) =>
   readRecord(files, onVolume.storage, reportSchema).catch(() => null);
 
 async function writeReport(
-  { files, isDegraded }: StoragePorts,
+  { files, isDegraded }: StorageTaskPorts,
   report: StorageReport,
 ): Promise<void> {
   // An unknown count must not look like zero to the other nodes.
@@ -144,7 +141,7 @@ const essentialsOf = ({ volume, online, healPending }: StorageReport): string =>
   JSON.stringify([volume, online, healPending === 0]);
 
 async function askGlusterd(
-  { pool, clock }: StoragePorts,
+  { pool, clock }: StorageTaskPorts,
   withHealCount: boolean,
 ): Promise<StorageReport | null> {
   const volume = await pool.volume(volumeName);
@@ -154,7 +151,7 @@ async function askGlusterd(
   return { volume, online, healPending, atMs: clock.now() };
 }
 
-const rejectedPeers = async (pool: StoragePorts['pool']): Promise<readonly Ip[]> =>
+const rejectedPeers = async (pool: StorageTaskPorts['pool']): Promise<readonly Ip[]> =>
   (await pool.peers())
     .filter(({ state }) => state === 'rejected')
     .map(nodeOf)

@@ -9,17 +9,12 @@ type PreparationPorts = StorageTaskPorts & Writes<SharedState, 'isGlusterPrepare
 
 /** Prepares this machine for GlusterFS. One step that fails does not stop the others. */
 export async function prepareGluster(ports: PreparationPorts): Promise<void> {
-  const {
-    local,
-    units,
-    storageTls,
-    storage: { syncGlusterdWrites },
-  } = ports;
+  const { local, units, storageTls, storage } = ports;
   const failures: string[] = [];
   const noteFailure = (error: unknown) => void failures.push(messageOf(error));
   // glusterd creates a brick's directory, but not the parent directory.
   await local.directory(dirname(paths.brick), openDirectory).catch(noteFailure);
-  await syncGlusterdWrites().catch(noteFailure);
+  await storage.syncGlusterdWrites().catch(noteFailure);
   await storageTls
     .facts()
     .then((facts) => facts && storageTls.prepare())
@@ -33,7 +28,7 @@ export async function prepareGluster(ports: PreparationPorts): Promise<void> {
  * Repeats a preparation that has failed at the agent's start. It also runs after a purge of GlusterFS's
  * packages, which removes our options, together with the volume.
  */
-export const prepareStorage = (ports: PreparationPorts & StorageTaskPorts): Task => ({
+export const prepareStorage = (ports: PreparationPorts): Task => ({
   name: 'prepare-storage',
   roles: membersOnly,
   everyMs: minuteMs,

@@ -1,7 +1,5 @@
-import type { Fault } from '@krillmanager/core';
-import { fault, membersOnly, minuteMs, paths } from '@krillmanager/core';
-import type { Task } from '@krillmanager/tasks';
-import { hasSettings, heartbeatTimeoutMs, settingsOf } from '@krillmanager/tasks';
+import { type Fault, fault, membersOnly, minuteMs, paths } from '@krillmanager/core';
+import { hasSettings, heartbeatTimeoutMs, settingsOf, type Task } from '@krillmanager/tasks';
 import type { StorageTaskPorts } from './ports.ts';
 
 export const revertTasks = ({
@@ -28,7 +26,6 @@ export const revertTasks = ({
     name: 'outvoted-data',
     roles: membersOnly,
     everyMs: 10_000,
-    timeoutMs: 5 * minuteMs,
     run: async () => ({ faults: (await local.list(paths.outvoted)).map(outvotedFault) }),
   },
 ];

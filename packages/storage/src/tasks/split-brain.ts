@@ -1,9 +1,9 @@
 import { count, fault, membersOnly, minuteMs } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
-import { isHealing } from './is-healing.ts';
+import { isHealing } from './healing.ts';
 import type { StorageTaskPorts } from './ports.ts';
 
-/** Checks for what failed writes have left on this brick. Its fault starts a comparison, which repairs it. */
+/** Finds split-brains that failed writes have left on this brick. The fault starts a comparison, which repairs them. */
 export const watchSplitBrain = (ports: StorageTaskPorts): Task => ({
   name: 'split-brain',
   roles: membersOnly,

@@ -11,7 +11,7 @@ import {
 } from '@krillmanager/core';
 import type { NodeView, SharedState, Task, Writes } from '@krillmanager/tasks';
 import { volumeFault } from '@krillmanager/tasks';
-import { isHealing } from './is-healing.ts';
+import { isHealing } from './healing.ts';
 import { pollStorage, storagePollMs } from './poll-storage.ts';
 import type { StorageTaskPorts } from './ports.ts';
 
@@ -131,3 +131,12 @@ function unfinishedInit({ volume }: NodeView, allowedIps: readonly string[]): re
     ),
   ];
 }
+
+/** Reports strangers and barred bricks. A timer finds them, and sets the firewall. */
+export const reportAdmission = ({ admission }: StorageTaskPorts): Task => ({
+  name: 'admission',
+  roles: membersOnly,
+  everyMs: 0,
+  timeoutMs: minuteMs,
+  run: async () => ({ faults: admission.faults() }),
+});

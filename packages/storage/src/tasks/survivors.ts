@@ -13,10 +13,10 @@ import { removeOrphansJob, repairSurvivorsJob } from '../jobs.ts';
 import { describeDoubts } from '../survivors/describe-doubt.ts';
 import type { SurvivorResult } from '../survivors/repair-survivors.ts';
 import { hasSurvivors } from '../survivors/running-bricks.ts';
-import { isHealing } from './is-healing.ts';
+import { isHealing } from './healing.ts';
 import type { StorageTaskPorts } from './ports.ts';
 
-/** A name that the running bricks disagree on may cause these faults. */
+/** A file that the running bricks disagree on may cause these faults. */
 const symptoms: readonly FaultCode[] = [
   'volume-file-stale',
   'volume-unreadable',
@@ -48,7 +48,7 @@ export function keepSurvivorsEqual(ports: StorageTaskPorts): Task {
     const bricks = await survivors.find();
     const formerNodes = runningNodes;
     runningNodes = [...bricks.running.keys()];
-    // After a change, the task begins anew.
+    // After a change, false resets the task's state and delays.
     if (formerNodes.join() !== runningNodes.join()) return false;
     return hasSurvivors(bricks) && (runningNodes.includes(selfOf(view) ?? '') || hasSymptom());
   };

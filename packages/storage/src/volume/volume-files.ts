@@ -1,6 +1,5 @@
 import type { VolumeFiles } from '@krillmanager/core';
-import type { Argv } from '@krillmanager/host';
-import { segmentsOf } from '@krillmanager/host';
+import { type Argv, segmentsOf } from '@krillmanager/host';
 import {
   startVolumeChild,
   type VolumeChild,

@@ -35,11 +35,8 @@ const abortArgv = (path: string): Argv => ['umount', '--force', '--lazy', path];
 /** umount's exit code if nothing is mounted there. */
 const notMountedCode = 32;
 
-/**
- * The volume at its mount point, through the systemd mount unit of the release.
- * @param heldMs after this time, a killed process that still exists counts as held
- */
-export function volumeMount(heldMs: number = releaseMs): VolumeMount {
+/** The volume at its mount point, through the systemd mount unit of the release. */
+export function volumeMount(): VolumeMount {
   const path = paths.volume;
   const probe = mountProbe(path);
   const probeBricks = connectedBricksProbe(path);
@@ -47,7 +44,7 @@ export function volumeMount(heldMs: number = releaseMs): VolumeMount {
   const monotonicMs = () => performance.now();
   const served = async () => (await clientsOf(path)).length > 0;
   const watch = { probe, served, monotonicMs, sleep };
-  const heldTracker = heldWatch(() => heldProcesses(path), heldMs, monotonicMs);
+  const heldTracker = heldWatch(() => heldProcesses(path), releaseMs, monotonicMs);
   const readMount = async (): Promise<MountEntry | null> =>
     mountAt(await readFile('/proc/self/mountinfo', 'utf8'), path);
 

@@ -13,7 +13,7 @@ const transferBytes = 64_000;
 interface Link {
   minRoundTripMs: number;
   ticksLeft: number;
-  counters: TcpCounters | undefined;
+  counters?: TcpCounters | undefined;
   strain: DegradationScore;
 }
 
@@ -45,13 +45,7 @@ export function lossGauge(countRetransmissions: () => Promise<ReadonlyMap<Ip, Tc
 
   return {
     answered: (ip: Ip, ms: number): void => {
-      const link = links.get(ip) ?? {
-        minRoundTripMs: ms,
-        ticksLeft: 0,
-        counters: undefined,
-        strain: 0,
-      };
-      links.set(ip, link);
+      const link = links.getOrInsert(ip, { minRoundTripMs: ms, ticksLeft: 0, strain: 0 });
       link.minRoundTripMs = Math.min(link.minRoundTripMs, ms);
       if (ms > link.minRoundTripMs + lateMs) link.ticksLeft = watchedTicks;
     },

@@ -3,15 +3,9 @@ import { relative } from 'node:path';
 import { minuteMs } from '@krillmanager/core';
 import { orWhenMissing, runCommand } from '@krillmanager/host';
 import { gfidLinkOf, metaDirOf, uuidOf } from '../brick-layout.ts';
-import { isGfid, parseGetfattr } from '../parse-getfattr.ts';
+import { dumpArgv, isGfid, parseGetfattr } from '../parse-getfattr.ts';
 
-const dumpGfid = [
-  'getfattr',
-  '--absolute-names',
-  '--dump',
-  '--encoding=hex',
-  '--match=^trusted\\.gfid$',
-] as const;
+const dumpGfid = dumpArgv('^trusted\\.gfid$');
 
 /** @returns the GFID of each path in the output of `dumpGfid` */
 const parseGfids = (dump: string): ReadonlyMap<string, string> =>
