@@ -18,7 +18,6 @@ type Text =
   | 'caFile'
   | 'server'
   | 'user'
-  | 'passwordFile'
   | 'tokenFile'
   | 'message'
   | 'rsync'

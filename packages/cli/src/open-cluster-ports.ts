@@ -162,7 +162,7 @@ function options(argv: readonly string[]) {
       },
     });
     if (positionals.length === 0) return values;
-    throw wrongUsage(
+    throw usageError(
       `"${positionals[0]}" belongs to no option`,
       'list addresses in one word: --peers 10.0.0.2,10.0.0.3',
     );
@@ -182,5 +182,5 @@ function addresses(list: string): readonly Ip[] {
   return texts.map(parseIp);
 }
 
-const wrongUsage = (message: string, hint = 'see open-cluster-ports --help'): UserError =>
-  usageError(message, hint);
+const wrongUsage = (message: string): UserError =>
+  usageError(message, 'see open-cluster-ports --help');

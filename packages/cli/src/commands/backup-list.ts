@@ -78,11 +78,7 @@ const listNode = (node: Ip | null, { machine }: Context): Promise<Listing> =>
 
 const listRemote = (...[remote, proxy]: Parameters<typeof findRemoteBackups>): Promise<Listing> =>
   findRemoteBackups(remote, proxy).then(
-    ({ backups, notes }) => ({
-      backups: toRows(backups, null, true),
-      notes,
-      notListed: [],
-    }),
+    ({ backups, notes }) => ({ backups: toRows(backups, null, true), notes, notListed: [] }),
     (error: unknown) => failure(remote, `${messageOf(error)}; ${remoteAdvice(error, remote)}`),
   );
 

@@ -84,7 +84,7 @@ export async function configCheck(context: Context): Promise<number> {
   const risks = checkOwnSettings(configuration, context);
   const uploads = checkBackupRemote(configuration, context);
   await allOrFaults<unknown>([
-    (async () => checkNodes(configuration))(),
+    checkNodes(configuration),
     checkAgainstCluster(configuration, context),
     files,
     risks,
@@ -118,7 +118,7 @@ async function checkBackupRemote({ backup }: Configuration, context: Context) {
 }
 
 /** The same checks as in `init`, where --slave-ips may give another list. */
-function checkNodes({ nodes, storage, publication }: Configuration): void {
+async function checkNodes({ nodes, storage, publication }: Configuration): Promise<void> {
   if (nodes === undefined || publication.mode === 'caching') return;
   requireOneFamily(nodes);
   requireQuorum(nodes, storage);
@@ -158,11 +158,9 @@ const readAppliedSettings = async ({ machine }: Context) =>
   machine.isRoot ? (await currentSettings(machine)).settings : null;
 
 async function requireConfiguration(context: Context): Promise<FoundConfiguration> {
-  const { machine, options } = context;
-  const loadApplied = () => readAppliedSettings(context);
-  const result = await readConfiguration(options, {
-    ...surroundingsOf(machine),
-    currentSettings: loadApplied,
+  const result = await readConfiguration(context.options, {
+    ...surroundingsOf(context.machine),
+    currentSettings: () => readAppliedSettings(context),
   });
   if (result === null) throw noConfiguration();
   return result;

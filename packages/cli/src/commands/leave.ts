@@ -3,6 +3,7 @@ import {
   exitCodes,
   type Ip,
   isUnverified,
+  ownAddress,
   type PeerQueries,
   paths,
   UserError,
@@ -26,7 +27,7 @@ export async function leaveCommand(context: Context): Promise<number> {
   machine.requireRoot('krillmanager leave');
   const { settings, outlived } = await localStore(machine.local).load();
   const nodes = settings?.nodes ?? [];
-  const self = nodes.find((ip) => machine.addresses().includes(ip)) ?? null;
+  const self = ownAddress(nodes, machine.addresses());
   if (options.force !== true && self !== null) {
     await requireUnwanted({ self, nodes }, machine.peers);
   }

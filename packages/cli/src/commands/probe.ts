@@ -28,14 +28,11 @@ export async function probeCommand(
 ): Promise<number> {
   const { caFile, rsync, textfile } = options;
   if (textfile !== undefined) requireTextfile(textfile);
-  const {
-    uri,
-    rsyncServer,
-    nodes,
-    caFile: ownCaFile,
-  } = url === undefined ? await ownRepository(machine.agents) : { ...elsewhere, uri: url };
+  const repository: Repository =
+    url === undefined ? await ownRepository(machine.agents) : { uri: url, nodes: [] };
+  const { uri, rsyncServer, nodes } = repository;
   requireUris(uri, rsync);
-  const trustedFile = caFile ?? ownCaFile;
+  const trustedFile = caFile ?? repository.caFile;
   const trust = await trustedCas(trustedFile === undefined ? '' : await readCaFile(trustedFile));
   // With --textfile, it runs unattended.
   const slow =
@@ -53,13 +50,11 @@ const example = 'krillmanager probe https://rrdp.example.net/rrdp/notification.x
 interface Repository {
   readonly uri: string;
   /** The rsync server; undefined if only the repository names it. */
-  readonly rsyncServer: string | undefined;
+  readonly rsyncServer?: string;
   readonly nodes: readonly Ip[];
   /** A file with the TLS CA of the repository's certificate, if that CA is private. */
   readonly caFile?: string;
 }
-
-const elsewhere = { rsyncServer: undefined, nodes: [], caFile: undefined };
 
 /** @throws UserError (usage) if this server is no member, or its cluster publishes nothing */
 export async function ownRepository(agents: Pick<Agents, 'status'>): Promise<Repository> {

@@ -1,9 +1,12 @@
 import { withRestoreLease } from '@krillmanager/audit/hold/restore-lease';
-import { notAMember, usageError } from '@krillmanager/core';
+import { resolveBackup } from '@krillmanager/backup/archive/fetch-backup';
+import { count, exitCodes, notAMember, timeText, usageError } from '@krillmanager/core';
+import { describeOthers } from '@krillmanager/restore/describe-others';
+import { describeMissing } from '@krillmanager/restore/server-files';
 import { currentSettings } from '../configuration/current-settings.ts';
 import { restoreData } from '../restore/restore-data.ts';
-import { tryBackup } from '../restore/try-backup.ts';
 import type { Context } from '../run/context.ts';
+import { readOrigin } from '../wizard/read-origin.ts';
 
 export async function restoreCommand(context: Context, file?: string): Promise<number> {
   context.machine.requireRoot('krillmanager restore');
@@ -16,4 +19,22 @@ export async function restoreCommand(context: Context, file?: string): Promise<n
   }
   const restore = () => restoreData(context, file);
   return context.options.dryRun ? restore() : withRestoreLease(context.machine, restore);
+}
+
+/** `restore --dry-run` on a server without a cluster. The Krill that tries the data has no network. */
+async function tryBackup({ machine, options, log, print }: Context, file: string): Promise<number> {
+  log(`This server has no cluster. Trying ${file} with a Krill that has no network …`);
+  const { madeAtMs, objects, others, notes, missing } = await machine.withWorkDirectory((work) =>
+    readOrigin(resolveBackup(file), work, machine, options.krillConf),
+  );
+  const lines = [
+    `Krill works with this data. It is from ${timeText(madeAtMs)}, and publishes ${count(objects, 'object')}.`,
+    'Nothing was changed, and no parent was contacted. To restore it here, run "krillmanager init --wizard".',
+    ...[...missing.map(describeMissing), ...notes, ...describeOthers(others, [])].map(
+      (line) => `  ${line}`,
+    ),
+  ];
+  const madeAt = new Date(madeAtMs).toISOString();
+  print({ ok: true, madeAt, objects, others, missing, notes }, `${lines.join('\n')}\n`);
+  return exitCodes.ok;
 }

@@ -1,5 +1,6 @@
 import {
   type ClusterSettings,
+  exitCodes,
   membersOnly,
   type ServiceName,
   serviceNames,
@@ -10,7 +11,6 @@ import {
 import { mirrorOnly, servicesOnly } from '@krillmanager/plan';
 import { changeCluster } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
-import { countDown } from '../run/count-down.ts';
 import { currentCluster } from '../run/current-cluster.ts';
 import { requireRole } from '../run/require-role.ts';
 
@@ -78,3 +78,32 @@ const changeServices = (context: Context, { change, services, successText, ...co
     finish: (_desired, steps) =>
       context.print({ event: 'finished', ok: true, steps }, `${successText}\n`),
   });
+
+const seconds = 10;
+
+/**
+ * Gives a person at a terminal the time to cancel. It asks nothing, so a script with a terminal
+ * still works.
+ * @throws UserError (exit 3) at Ctrl-C
+ */
+async function countDown({ machine, options, log }: Context, warning: string) {
+  const { stderr, clock } = machine;
+  if (options.yes || !stderr.isTTY) return;
+  let isInterrupted = false;
+  const stopListening = machine.onInterrupt(() => {
+    isInterrupted = true;
+  });
+  log(`! ${warning}`);
+  stderr.write('Press Ctrl-C to cancel. --yes skips this wait:');
+  for (let left = seconds; left > 0 && !isInterrupted; left -= 1) {
+    stderr.write(` ${left}`);
+    await clock.sleep(1000);
+  }
+  stopListening();
+  stderr.write('\n');
+  if (!isInterrupted) return;
+  throw new UserError('cancelled', {
+    hint: 'nothing was changed',
+    exitCode: exitCodes.notConfirmed,
+  });
+}

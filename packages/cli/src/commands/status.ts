@@ -1,11 +1,16 @@
-import { exitCodes } from '@krillmanager/core';
+import {
+  adviseOnPath,
+  agentUnit,
+  dayMs,
+  exitCodes,
+  messageOf,
+  UserError,
+} from '@krillmanager/core';
 import { errorJson, errorText } from '../render/report-error.ts';
 import type { Context } from '../run/context.ts';
 import type { CommandMachine } from '../run/machine.ts';
 import { type ClusterStatus, clusterStatus, ownStatus } from '../status/cluster-status.ts';
 import { configurationDrift } from '../status/configuration-drift.ts';
-import { explainSilentAgent } from '../status/explain-silent-agent.ts';
-import { noteOldImages } from '../status/old-images.ts';
 import { statusText } from '../status/print-status.ts';
 
 const watchEveryMs = 2000;
@@ -24,10 +29,8 @@ export const forPrograms: StatusFormat = {
 };
 
 /** Exits with 0 if there is no problem. With --watch it runs until it is interrupted. */
-export async function statusCommand({
-  machine,
-  options: { json, watch, quiet },
-}: Context): Promise<number> {
+export async function statusCommand({ machine, options }: Context): Promise<number> {
+  const { json, watch, quiet } = options;
   const { show, fail } = json === true ? forPrograms : forPeople;
   if (watch === true) {
     const prefix = machine.stdout.isTTY && json !== true ? clearScreen : '';
@@ -64,4 +67,33 @@ async function statusNow(machine: CommandMachine): Promise<ClusterStatus> {
   const notes = [...baseStatus.notes, ...noteOldImages(release?.refreshed, machine.clock.now())];
   const status = { ...baseStatus, notes };
   return configuration === null ? status : { ...status, configuration };
+}
+
+/** Adds systemd's reason to the error of an agent that does not answer, and a cause in our paths. */
+async function explainSilentAgent(
+  cause: unknown,
+  { explainUnit, inspectPaths }: Pick<CommandMachine['server'], 'explainUnit' | 'inspectPaths'>,
+): Promise<never> {
+  const reason = await explainUnit(agentUnit).catch(() => null);
+  if (reason === null) throw cause;
+  const remedies = (await inspectPaths({ hasBrick: false }))
+    .filter(({ kind }) => kind === 'no-link' || kind === 'execute')
+    .map((problem) => adviseOnPath('this server', problem))
+    .map(({ what, todo }) => `${what}: ${todo}`);
+  const hint =
+    remedies.join('. ') ||
+    `see "journalctl -u ${agentUnit}", then run "systemctl start ${agentUnit}". On a server that is in no cluster yet, "krillmanager init" starts it`;
+  throw new UserError(`${messageOf(cause)}: ${reason}`, { hint, cause });
+}
+
+const oldAfterDays = 90;
+
+/** apt does not reach the programs in our images. @param refreshed begins with the images' build date */
+export function noteOldImages(refreshed: string | undefined, nowMs: number): readonly string[] {
+  if (refreshed === undefined) return [];
+  const days = Math.floor((nowMs - Date.parse(refreshed.slice(0, 10))) / dayMs);
+  if (days <= oldAfterDays) return [];
+  return [
+    `NGINX, rsync and OpenSSL lack Debian's security fixes of the last ${days} days: see docs/upgrading.md, "Security fixes"`,
+  ];
 }

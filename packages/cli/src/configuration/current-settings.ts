@@ -61,11 +61,7 @@ export async function refusePermanentChanges(
 }
 
 /** @throws UserError if this member has lost its address. A plan would take it for another server */
-export async function requireOwnAddress({
-  role,
-  local,
-  addresses,
-}: Pick<Machine, 'role' | 'local' | 'addresses'>): Promise<void> {
+export async function requireOwnAddress({ role, local, addresses }: Machine): Promise<void> {
   const { settings } = await localStore(local).load();
   const lostAddressFault = role === 'member' && addressFault(settings?.nodes ?? [], addresses());
   if (lostAddressFault) throw new UserError(lostAddressFault.what, { hint: lostAddressFault.todo });

@@ -27,12 +27,9 @@ const singleNodeWarning =
   '  While this server is down, nothing is served.\n  "krillmanager --slave-ips=… init" adds others.';
 
 export function summaryText(summary: Summary): string {
-  const {
-    desired: { settings, nodes },
-    done,
-  } = summary;
+  const { settings, nodes } = summary.desired;
   return [
-    done === 0
+    summary.done === 0
       ? 'Nothing to do: the cluster is as wanted.'
       : `Cluster of ${count(nodes.length, 'node')} is ready.`,
     ...(nodes.length === 1 ? [singleNodeWarning] : []),

@@ -19,15 +19,12 @@ export async function tryOrigins({ machine, log }: Context, settings: ClusterSet
   const { publication } = settings;
   if (publication === undefined) return;
   const { settings: appliedSettings } = await currentSettings(machine);
+  const isUnchanged = (partOf: (settings: ClusterSettings) => unknown): boolean =>
+    appliedSettings !== null && isDeepStrictEqual(partOf(appliedSettings), partOf(settings));
   // A mirror that serves this repository already is never refused for its modules: `status` names them.
-  const isNew =
-    appliedSettings === null || !isDeepStrictEqual(urisOf(appliedSettings), urisOf(settings));
+  const isNew = !isUnchanged(urisOf);
   const progressTimer = setTimeout(log, 2000, 'Waiting for an origin to answer …');
-  const {
-    error: problem,
-    reason,
-    modules,
-  } = await machine
+  const { error, reason, modules } = await machine
     .dryRunKrillsync([
       notificationUri(settings),
       ...originOptions(publication),
@@ -38,14 +35,9 @@ export async function tryOrigins({ machine, log }: Context, settings: ClusterSet
   const moduleFault = missingModules(modules, settings);
   if (moduleFault)
     throw new UserError(moduleFault.what, { hint: `nothing was changed; ${moduleFault.todo}` });
-  if (problem === undefined) return;
-  const what = `no origin gives the notification${isNew ? ' and its snapshot' : ''}: ${problem}`;
-  if (
-    appliedSettings !== null &&
-    isDeepStrictEqual(connectionOf(appliedSettings), connectionOf(settings))
-  ) {
-    return log(`! ${what}`);
-  }
+  if (error === undefined) return;
+  const what = `no origin gives the notification${isNew ? ' and its snapshot' : ''}: ${error}`;
+  if (isUnchanged(connectionOf)) return log(`! ${what}`);
   throw new UserError(what, { hint: `nothing was changed; ${remedies[reason ?? 'other']}` });
 }
 

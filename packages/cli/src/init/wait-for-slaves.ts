@@ -64,8 +64,7 @@ export async function waitForSlaves(
   // with all other findings.
   const peers = await pool.peers().catch(() => null);
   if (peers === null) return;
-  const isStranger = (ip: Ip): boolean => !peers.some((peer) => isPeer(peer, ip));
-  const strangers = nodes.filter((ip) => ip !== self && isStranger(ip));
+  const strangers = nodes.filter((ip) => ip !== self && !peers.some((peer) => isPeer(peer, ip)));
   const logProgress = onChange(log);
   let lossy: readonly Ip[] = [];
   const findSilent = async (): Promise<readonly Ip[]> => {

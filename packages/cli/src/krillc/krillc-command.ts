@@ -11,6 +11,7 @@ import {
   limits,
   mebibyte,
   membersOnly,
+  onChange,
   onVolume,
   openDirectory,
   paths,
@@ -61,11 +62,8 @@ export async function krillcCommand(context: Context, ...argv: readonly string[]
     stopped: settings.stopped === true,
     waitSeconds: waitForKrillSeconds(settings),
   };
-  let hasWaited = false;
-  const onWait = (): void => {
-    if (!hasWaited) log('Waiting for Krill: it answers on no node at the moment');
-    hasWaited = true;
-  };
+  const logOnce = onChange(log);
+  const onWait = () => logOnce('Waiting for Krill: it answers on no node at the moment');
   const proxy = await openKrillProxy({
     socket: `${paths.run}/krillc-${process.pid}.sock`,
     find: () => krillNode(settings.nodes, search, onWait),
@@ -89,12 +87,8 @@ export async function krillcCommand(context: Context, ...argv: readonly string[]
     });
     if (code === killedCode) log(killedMessage);
     const [file, ...otherFiles] = files;
-    if (
-      code !== 0 &&
-      argv.join(' ').includes('publishers add') &&
-      file &&
-      otherFiles.length === 0
-    ) {
+    const isRequestRefused = code !== 0 && argv.join(' ').includes('publishers add');
+    if (isRequestRefused && file && otherFiles.length === 0) {
       const explanation = await readSmallFile(file).then(explainRequest, () => null);
       if (explanation !== null) log(`! The request ${explanation}`);
     }

@@ -1,9 +1,9 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { messageOf } from '@krillmanager/core';
-import { type Archive, ourselves, runCommand, writeArchive } from '@krillmanager/host';
+import { type Archive, type Argv, ourselves, runCommand, writeArchive } from '@krillmanager/host';
 import { removeSecrets } from './remove-secrets.ts';
-import { type Argv, program, type ReportPart } from './report-parts.ts';
+import { program, type ReportPart } from './report-parts.ts';
 
 interface CollectedPart {
   readonly file: string;

@@ -1,7 +1,6 @@
 import { agentUnit, paths, volumeName } from '@krillmanager/core';
+import type { Argv } from '@krillmanager/host';
 import { logSources } from '@krillmanager/logs/log-entry';
-
-export type Argv = readonly [program: string, ...rest: string[]];
 
 /** This program, in a command of a part. */
 export const program = 'krillmanager';

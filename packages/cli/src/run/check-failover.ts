@@ -1,5 +1,4 @@
-import type { Ip } from '@krillmanager/core';
-import { finding, hasComponent, messageOf, NodeErrors } from '@krillmanager/core';
+import { finding, hasComponent, type Ip, messageOf, NodeErrors } from '@krillmanager/core';
 import type { Desired } from '@krillmanager/plan';
 import type { Context } from './context.ts';
 

@@ -1,7 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import { type ClusterSettings, servingSpec } from '@krillmanager/core';
-import type { InstalledRelease } from '@krillmanager/host';
-import { templateRenderer } from '@krillmanager/host';
+import { type InstalledRelease, templateRenderer } from '@krillmanager/host';
 import { type Desired, managerCountFor, volumeFor } from '@krillmanager/plan';
 
 type GivenFiles = 'adminToken' | 'krillSecrets' | 'certificate' | 'acmeFiles';

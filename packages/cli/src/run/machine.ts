@@ -15,8 +15,7 @@ import {
   withWorkDirectory,
 } from '@krillmanager/host';
 import { commandAdapters } from '@krillmanager/machine/command-adapters';
-import type { Machine } from '@krillmanager/machine/machine';
-import { openMachine } from '@krillmanager/machine/machine';
+import { type Machine, openMachine } from '@krillmanager/machine/machine';
 import { askControl } from '@krillmanager/peers/ask-control';
 import type { StepEvent } from '@krillmanager/plan';
 import { pino } from 'pino';

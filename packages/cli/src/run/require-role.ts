@@ -1,5 +1,4 @@
-import type { Role } from '@krillmanager/core';
-import { usageError } from '@krillmanager/core';
+import { type Role, usageError } from '@krillmanager/core';
 
 /** @throws UserError (usage) unless this server has one of the roles */
 export function requireRole(

@@ -1,7 +1,15 @@
-import { type Execution, execute, type Plan, type StepEvent } from '@krillmanager/plan';
+import { type HostFiles, paths, rootOnly } from '@krillmanager/core';
+import {
+  type Desired,
+  type Execution,
+  execute,
+  type Plan,
+  type StepEvent,
+} from '@krillmanager/plan';
+import { secretsFile } from '@krillmanager/restore/bring-settings';
 import { saveRoas } from '@krillmanager/restore/save-roas';
+import { saveConfiguration } from '../configuration/draft.ts';
 import { progressView } from '../render/progress.ts';
-import { saveBroughtSettings } from '../restore/save-settings.ts';
 import type { Context } from './context.ts';
 import type { ClusterLock } from './take-lock.ts';
 
@@ -46,4 +54,15 @@ export async function runPlan(
   } finally {
     stopListening();
   }
+}
+
+/** The operator's files get the settings of a krill.conf. A server without a configuration gets none. */
+async function saveBroughtSettings(
+  local: HostFiles,
+  { configuration, krillSecrets }: Pick<Desired, 'configuration' | 'krillSecrets'>,
+): Promise<void> {
+  const name = paths.configuration;
+  if (krillSecrets) await local.write(secretsFile, krillSecrets.reveal(), rootOnly);
+  if (configuration && (await local.read(name)) !== null)
+    await saveConfiguration(local, { name, text: configuration.reveal() });
 }

@@ -8,8 +8,7 @@ import {
   withinResources,
 } from '@krillmanager/core';
 import { resolveName } from '@krillmanager/host';
-
-export type Resolve = (name: string) => Promise<readonly string[]>;
+import type { Resolve } from '@krillmanager/roas/ports';
 
 /**
  * Checks the names that clients use, as far as this server can. A name may lead to a load balancer,

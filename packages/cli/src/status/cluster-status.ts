@@ -8,7 +8,8 @@ import {
   summarise,
   UserError,
 } from '@krillmanager/core';
-import { checkNames, type Resolve } from './check-names.ts';
+import type { Resolve } from '@krillmanager/roas/ports';
+import { checkNames } from './check-names.ts';
 import type { ConfigurationDrift } from './configuration-drift.ts';
 
 export interface ClusterStatus extends ClusterSummary {

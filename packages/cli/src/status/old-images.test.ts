@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { noteOldImages } from './old-images.ts';
+import { noteOldImages } from '../commands/status.ts';
 
 test.each([
   ['2026-01-01', '2026-04-01T23:00Z', []],

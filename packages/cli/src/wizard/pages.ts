@@ -19,12 +19,12 @@ export const pagesFor = (server: Surroundings): readonly Page<Answers>[] =>
   [
     ...servers,
     join,
-    ...backup,
-    ...arbiter,
+    backup,
+    arbiter,
     ...krill,
-    ...ownPublishers,
+    ownPublishers,
     ...domains,
     ...certificates,
     ...clients,
-    ...lifetimes,
+    lifetimes,
   ].map((page) => page(server));

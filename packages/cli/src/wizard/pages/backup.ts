@@ -13,7 +13,7 @@ import type { Ask, Surroundings } from './surroundings.ts';
 const newKrill = 'new';
 const otherSource = 'other';
 
-const start: Ask = (server) => ({
+export const backup: Ask = (server) => ({
   when: () => !server.isInitialised,
   ask: async (answers) => {
     const choices = [
@@ -121,5 +121,3 @@ function withVendorFiles(krill: Answers['krill'], { files, environment }: Answer
     ...(environment && { environment }),
   };
 }
-
-export const backup: readonly Ask[] = [start];

@@ -5,8 +5,9 @@ import type { Ask } from './surroundings.ts';
 
 const isOwn = ({ tls }: Answers): boolean => tls.mode === 'own';
 
-const askPath = (key: 'certificate' | 'key', message: string, isLast: boolean): Ask => {
-  return ({ certificateFault }) => ({
+const askPath =
+  (key: 'certificate' | 'key', message: string, isLast: boolean): Ask =>
+  ({ certificateFault }) => ({
     when: isOwn,
     ask: async (answers) => {
       const { tls } = answers;
@@ -22,7 +23,6 @@ const askPath = (key: 'certificate' | 'key', message: string, isLast: boolean): 
       return withPath(path);
     },
   });
-};
 
 export const certificates: readonly Ask[] = [
   ({ isPrivate }) => ({

@@ -13,12 +13,13 @@ const hasRepository = ({ krill }: Answers): boolean => krill.mode !== 'third-par
 const isGiven = (key: Domain, { backup }: Answers): boolean =>
   backup !== null && (key !== 'krill' || backup.text !== null);
 
-const domain = (
-  key: Domain,
-  message: string,
-  suggestName: (answers: Answers, server: Surroundings) => string | null | undefined,
-): Ask => {
-  return (server) => ({
+const domain =
+  (
+    key: Domain,
+    message: string,
+    suggestName: (answers: Answers, server: Surroundings) => string | null | undefined,
+  ): Ask =>
+  (server) => ({
     when: (answers) =>
       hasRepository(answers) ? !server.isInitialised && !isGiven(key, answers) : key === 'krill',
     ask: async (answers) => {
@@ -39,7 +40,6 @@ const domain = (
       return { ...answers, domains: hasRepository(answers) ? { ...domains, [key]: name } : all };
     },
   });
-};
 
 /** Says where a name leads. @throws WentBack if that is not what the operator wants */
 async function requireExpected(name: string, nodes: readonly Ip[], { resolve }: Surroundings) {

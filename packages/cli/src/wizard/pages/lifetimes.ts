@@ -15,34 +15,32 @@ const choices = [
   },
 ];
 
-export const lifetimes: readonly Ask[] = [
-  ({ isInitialised }) => ({
-    // The operator's own lifetimes stay, and so do those of a backup. Publishers choose theirs.
-    when: ({ backup, krill: { mode, settings = {} } }) =>
-      mode !== 'repository' &&
-      backup === null &&
-      (coversWeekend(settings) ||
-        !Object.keys(settings).some((key) => key.startsWith('timing_publish_'))),
-    ask: async (answers) => {
-      const { settings: current = {}, ...krill } = answers.krill;
-      const isLong = await askChoice(
+export const lifetimes: Ask = ({ isInitialised }) => ({
+  // The operator's own lifetimes stay, and so do those of a backup. Publishers choose theirs.
+  when: ({ backup, krill: { mode, settings = {} } }) =>
+    mode !== 'repository' &&
+    backup === null &&
+    (coversWeekend(settings) ||
+      !Object.keys(settings).some((key) => key.startsWith('timing_publish_'))),
+  ask: async (answers) => {
+    const { settings: current = {}, ...krill } = answers.krill;
+    const isLong = await askChoice(
         'ROAs stay valid while Krill is down for:',
         choices,
         coversWeekend(current),
       );
-      if (isInitialised && isLong !== coversWeekend(current))
-        log('  Afterwards, run "krillmanager reissue", so that this applies at once.');
-      const settings = Object.fromEntries([
-        ...Object.entries(current).filter(([key]) => !(key in weekendLifetimes)),
-        ...(isLong ? Object.entries(weekendLifetimes) : []),
-      ]);
-      return {
-        ...answers,
-        krill: { ...krill, ...(Object.keys(settings).length > 0 && { settings }) },
-      };
-    },
-  }),
-];
+    if (isInitialised && isLong !== coversWeekend(current))
+      log('  Afterwards, run "krillmanager reissue", so that this applies at once.');
+    const settings = Object.fromEntries([
+      ...Object.entries(current).filter(([key]) => !(key in weekendLifetimes)),
+      ...(isLong ? Object.entries(weekendLifetimes) : []),
+    ]);
+    return {
+      ...answers,
+      krill: { ...krill, ...(Object.keys(settings).length > 0 && { settings }) },
+    };
+  },
+});
 
 const coversWeekend = (settings: Readonly<Record<string, unknown>>): boolean =>
   Object.entries(weekendLifetimes).every(([key, hours]) => settings[key] === hours);
