@@ -1,7 +1,6 @@
 import { allRoles, dayMs, hourMs, isFresh, minuteMs, paths } from '@krillmanager/core';
 import { remoteAdvice } from '@krillmanager/host';
-import type { NodeView, Task, TaskPorts } from '@krillmanager/tasks';
-import { failsAs } from '@krillmanager/tasks';
+import { failsAs, type NodeView, type Task, type TaskPorts } from '@krillmanager/tasks';
 import { uploadLogsJob } from './jobs.ts';
 import type { logRotation } from './log-rotation.ts';
 import type { RequestCounts } from './request-counts.ts';
@@ -18,7 +17,6 @@ export const rotateLogs = (ports: LogTaskPorts): Task => ({
   name: 'log-rotation',
   roles: allRoles,
   everyMs: 0,
-  timeoutMs: 5 * minuteMs,
   run: async ({ localState: { settings }, containers }) => {
     if (settings !== null && containers !== null) await ports.logs.rotate(settings.log, containers);
   },

@@ -40,13 +40,8 @@ export function readCsvTable(text: string): RoaTable | null {
   const header = findHeader(text, () => true) ?? findHeader(text, () => false);
   if (header === null) return null;
   const content = withoutEmptyEnd(text, header.delimiter);
-  if (
-    !content
-      .matchAll(/\r\n?|\n/g)
-      .drop(maxRows)
-      .next().done
-  )
-    throw tooManyRows('lines');
+  const lineEnds = content.matchAll(/\r\n?|\n/g);
+  if (!lineEnds.drop(maxRows).next().done) throw tooManyRows('lines');
   const parsed = readRecords(content, header.delimiter, (line) => isComment(line, header));
   const rows = parsed.records.flatMap((record) => {
     const { line, fields } = record;

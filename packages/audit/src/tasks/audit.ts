@@ -43,7 +43,6 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
     name: 'audit-result',
     roles: membersOnly,
     everyMs: 1000,
-    timeoutMs: 5 * minuteMs,
     run: async ({ volume, localState: { settings } }) => {
       hasContent ||=
         settings?.krill.mode === 'third-party' ||

@@ -28,8 +28,7 @@ import {
   readRecord,
   statusOfAll,
 } from '@krillmanager/core';
-import type { SharedState, Task, Writes } from '@krillmanager/tasks';
-import { selfOf } from '@krillmanager/tasks';
+import { type SharedState, selfOf, type Task, type Writes } from '@krillmanager/tasks';
 import { readLeaseEndMs } from '../hold/restore-lease.ts';
 import { holdEventRecorder } from './hold-events.ts';
 import { electDecider, isPublishedByPeers } from './hold-peers.ts';

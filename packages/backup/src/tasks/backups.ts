@@ -4,8 +4,7 @@ import type { Findings, NodeView, Task } from '@krillmanager/tasks';
 import { backOff, settingsOf, staggeredStartMs } from '@krillmanager/tasks';
 import { backupJob } from '../jobs.ts';
 import { keepBackup } from '../retention/kept-backup.ts';
-import type { MadeBackup } from '../retention/list-backups.ts';
-import { backupsIn, isComplete, isOlder } from '../retention/list-backups.ts';
+import { backupsIn, isComplete, isOlder, type MadeBackup } from '../retention/list-backups.ts';
 import { deleteOldBackups } from '../retention/rotate.ts';
 import { postponedMessage } from '../source/source-options.ts';
 import { checkEncryption } from './check-encryption.ts';
@@ -50,7 +49,6 @@ export function backupTasks(ports: BackupTaskPorts): readonly Task[] {
     roles: membersOnly,
     runsOn: 'first-two',
     everyMs: minuteMs,
-    timeoutMs: 5 * minuteMs,
     isNeeded: isScheduled,
     dependsOn: (view) => `${settingsOf(view).backup.directory} ${lastAt()}`,
     run: async (view) => {

@@ -1,13 +1,11 @@
 import { join } from 'node:path';
 import { dayMs, fault, hourMs, membersOnly, messageOf, minuteMs } from '@krillmanager/core';
 import { allAddressesOf, remoteAdvice } from '@krillmanager/host';
-import type { NodeView, Task } from '@krillmanager/tasks';
-import { backOff, settingsOf } from '@krillmanager/tasks';
+import { backOff, type NodeView, settingsOf, type Task } from '@krillmanager/tasks';
 import { CleartextRemote } from '../retention/cleartext-remote.ts';
 import { loadCopies } from '../retention/copies-record.ts';
 import { keptBackups } from '../retention/kept-backup.ts';
-import type { MadeBackup } from '../retention/list-backups.ts';
-import { isOlder, timeOfBackup } from '../retention/list-backups.ts';
+import { isOlder, type MadeBackup, timeOfBackup } from '../retention/list-backups.ts';
 import type { BackupTaskPorts } from './ports.ts';
 
 /**
@@ -21,13 +19,7 @@ export function copyOffSite(
   localBackups: () => readonly MadeBackup[],
   isRefused: () => boolean,
 ): Task {
-  const {
-    clock,
-    local,
-    isChosen,
-    log,
-    offSite: { uploadBackups },
-  } = ports;
+  const { clock, local, isChosen, log, offSite } = ports;
   /** When the newest backup that is off site was made. */
   let copiedAt: string | null = null;
   const remoteOf = (view: NodeView): string => view.localState.settings?.backup.remote ?? '';
@@ -47,7 +39,7 @@ export function copyOffSite(
     try {
       const kept = await keptBackups(ports, settings);
       const nodes = await allAddressesOf(settings.nodes, ports.agents);
-      return await uploadBackups(
+      return await offSite.uploadBackups(
         { ...settings, ...backup, remote, cluster, kept, nodes },
         archives,
         local,

@@ -17,20 +17,13 @@ export function checkRevoked({ contents }: Observed, desired: Desired): readonly
   const returningUsers = [...(passwords?.wanted ?? [])].filter(
     ([fingerprint]) => revokedFingerprints.has(fingerprint) && !passwords?.applied.has(fingerprint),
   );
-  return [
-    ...(isTokenRevoked
-      ? [
-          usageError(
-            'krill.adminTokenFile has an admin token that was replaced',
-            `write the current token or a new one into that file, or remove that key. ${overrideHint}`,
-          ),
-        ]
-      : []),
-    ...returningUsers.map(([, name]) =>
-      usageError(
-        `the configuration has a login of ${name} that was removed, or whose password was changed`,
-        `copy the current configuration and krill.secretsFile to this server, or delete that user from both. ${overrideHint}`,
-      ),
+  const errors = returningUsers.map(([, name]) =>
+    usageError(
+      `the configuration has a login of ${name} that was removed, or whose password was changed`,
+      `copy the current configuration and krill.secretsFile to this server, or delete that user from both. ${overrideHint}`,
     ),
-  ];
+  );
+  if (!isTokenRevoked) return errors;
+  const hint = `write the current token or a new one into that file, or remove that key. ${overrideHint}`;
+  return [usageError('krill.adminTokenFile has an admin token that was replaced', hint), ...errors];
 }

@@ -95,10 +95,7 @@ export async function readVolumeContents(
  * Whether this cluster's TLS CA has signed Krill's certificate. Restored data may have a foreign
  * one.
  */
-export async function isKrillCertified({
-  files,
-  certificates,
-}: Pick<Ports, 'files' | 'certificates'>) {
+export async function isKrillCertified({ files, certificates }: Ports) {
   const certificate = await files.read(onVolume.krillCertificate);
   const tlsCa = await files.read(onVolume.tlsCa);
   if (certificate === null || tlsCa === null) return false;

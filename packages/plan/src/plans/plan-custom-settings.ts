@@ -23,16 +23,11 @@ import type { Step } from '../steps/step.ts';
 export function planServingTrial({ contents }: Observed, desired: Desired): readonly Step[] {
   const { settings, serving, self } = desired;
   const { http, server } = settings.nginx;
-  const assignedSpecHash = contents?.wanted.get(self);
-  const isSpecChanged = assignedSpecHash !== servingHash(serving);
-  return [
-    ...((http || server) && isSpecChanged
-      ? [{ kind: 'serving.try', service: 'nginx' } as const]
-      : []),
-    ...(settings.rsync.extra && isSpecChanged
-      ? [{ kind: 'serving.try', service: 'rsyncd' } as const]
-      : []),
-  ];
+  if (contents?.wanted.get(self) === servingHash(serving)) return [];
+  const steps: Step[] = [];
+  if (http || server) steps.push({ kind: 'serving.try', service: 'nginx' });
+  if (settings.rsync.extra) steps.push({ kind: 'serving.try', service: 'rsyncd' });
+  return steps;
 }
 
 function haveSecretsChanged(

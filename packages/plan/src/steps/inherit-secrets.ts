@@ -100,10 +100,8 @@ async function inheritLogins(readBackup: ReadBackup, { files }: SecretPorts): Pr
 
 /** Takes only the account's key. The ACME server's CA and the EAB key stay as configured here. */
 async function inheritAcmeAccount(readBackup: ReadBackup, { files }: SecretPorts): Promise<void> {
-  const [account, thumbprint] = [
-    await readBackup(onVolume.acmeAccount),
-    await readBackup(onVolume.acmeThumbprint),
-  ];
+  const account = await readBackup(onVolume.acmeAccount);
+  const thumbprint = await readBackup(onVolume.acmeThumbprint);
   if (account === null || thumbprint === null) return;
   const currentAccount = await readRecord(files, onVolume.acmeAccount, acmeAccountSchema);
   const { key }: AcmeAccount = JSON.parse(account);
@@ -120,10 +118,8 @@ async function inheritCertificate(
 ): Promise<void> {
   const { certificates, clock, files } = ports;
   const names = [...new Set(Object.values(domains))].sort();
-  const [certificate, key] = [
-    await readBackup(onVolume.certificate),
-    await readBackup(onVolume.certificateKey),
-  ];
+  const certificate = await readBackup(onVolume.certificate);
+  const key = await readBackup(onVolume.certificateKey);
   if (certificate === null || key === null) return issueCertificate(names, ports);
   const details = await certificates.inspect(certificate);
   const isUsable =

@@ -44,8 +44,7 @@ export function watchKrill(
     { because, todo, atMs, waits: isTemporary }: KrillRefusal,
   ): void => {
     if (isTemporary) return;
-    const times = refusalTimes.get(ip) ?? new Set();
-    refusalTimes.set(ip, times.add(atMs));
+    const times = refusalTimes.getOrInsert(ip, new Set()).add(atMs);
     if (times.size < minRefusals) return;
     failure = new KrillDoesNotStart(`Krill is not started on ${ip}: ${because}`, { hint: todo });
   };
@@ -53,8 +52,8 @@ export function watchKrill(
     const ids = new Set(containers.filter(({ name }) => name === 'krill').map(({ id }) => id));
     // Each new container is one start. Those in a node's first reply are not counted.
     const knownIds = containerIds.get(ip) ?? ids;
-    startCount += [...ids].filter((id) => !knownIds.has(id)).length;
-    containerIds.set(ip, new Set([...knownIds, ...ids]));
+    startCount += ids.difference(knownIds).size;
+    containerIds.set(ip, knownIds.union(ids));
     if (startCount <= maxStarts) return;
     failure ??= new KrillDoesNotStart(`Krill has crashed ${maxStarts} times`, {
       hint: 'see "krillmanager logs krill"',

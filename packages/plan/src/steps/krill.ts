@@ -60,7 +60,8 @@ export const krillHandlers: Handlers<KrillStep> = {
     apply: async ({ cluster }, { ports, desired }) => {
       await makeDirectories(ports);
       if ((await ports.files.read(onVolume.krillToken)) === null) await writeToken(ports, desired);
-      await ensureKrillCertificate(ports);
+      // Without a certificate, Krill would generate a self-signed one, which NGINX could not verify.
+      if (!(await isKrillCertified(ports))) await issueKrillCertificate(ports);
       // Write the settings again, because the data may have been restored from another cluster.
       await writeKrillSettings(desired.settings, ports.files);
       await ports.files.write(onVolume.krillSentinel, JSON.stringify(cluster), krillOnly);
@@ -217,11 +218,6 @@ async function makeDirectories({ files }: Ports): Promise<void> {
 /** The token from the operator's file, or a new random one. */
 const writeToken = ({ files, randomToken }: Ports, { adminToken }: Desired): Promise<void> =>
   files.write(onVolume.krillToken, (adminToken ?? randomToken()).reveal(), krillOnly);
-
-/** Without a certificate, Krill would generate a self-signed one, which NGINX could not verify. */
-async function ensureKrillCertificate(ports: Ports): Promise<void> {
-  if (!(await isKrillCertified(ports))) await issueKrillCertificate(ports);
-}
 
 /** The certificate that Krill presents to NGINX from its next start on. */
 export async function issueKrillCertificate(ports: CertificatePorts): Promise<void> {

@@ -67,7 +67,7 @@ export function routeTasks({ files, clock, jobs }: TaskPorts): readonly Task[] {
       const check = await jobs
         .run(checkRoutesJob, undefined)
         .catch((error: unknown) => noCheck(messageOf(error)));
-      const invalid = [...check.invalid, ...stillAssumed(record, check)];
+      const invalid = [...check.invalid, ...carriedOverRoutes(record, check)];
       const text = JSON.stringify({ ...check, invalid, atMs });
       await files.write(onVolume.routes, text, readableToAll);
       return {};
@@ -78,7 +78,7 @@ export function routeTasks({ files, clock, jobs }: TaskPorts): readonly Task[] {
 }
 
 /** One check may fail, as during a failover. That must not end the alert for a route that is still invalid. */
-function stillAssumed(former: RoutesCheck | null, check: RoutesCheck): RoutesCheck['invalid'] {
+function carriedOverRoutes(former: RoutesCheck | null, check: RoutesCheck): RoutesCheck['invalid'] {
   const misses = ({ notChecked }: RoutesCheck, ca: string): boolean =>
     notChecked.some((each) => each.ca === null || each.ca === ca);
   return former?.invalid.filter(({ ca }) => misses(check, ca) && !misses(former, ca)) ?? [];

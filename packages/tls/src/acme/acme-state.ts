@@ -1,11 +1,12 @@
-import type { AcmeState, Issued } from '@krillmanager/core';
 import {
   type AcmeAccount,
+  type AcmeState,
   acmeAccountSchema,
   acmeStateSchema,
   type CertificateFacts,
   type ClusterSettings,
   covers,
+  type Issued,
   onVolume,
   type Ports,
   readableToAll,

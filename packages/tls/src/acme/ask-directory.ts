@@ -21,27 +21,22 @@ export function askDirectory(tlsCa: string | null, proxy: ProxySettings): Ask {
   let trust: Promise<SecureContext> | undefined;
   return async (method, url, body) => {
     trust ??= tlsCa === null ? trustedCas() : Promise.resolve(createSecureContext({ ca: tlsCa }));
-    return send(method, url, { secureContext: await trust, agent }, body);
+    const secureContext = await trust;
+    const headers = {
+      'user-agent': 'krillmanager',
+      ...(body && { 'content-type': 'application/jose+json' }),
+    };
+    try {
+      const request = { method, headers, secureContext, agent, timeoutMs };
+      const answer = await askHttp(url, {
+        ...request,
+        ...(body && { body: JSON.stringify(body) }),
+      });
+      return { status: answer.status, headers: answer.headers, text: answer.body.toString() };
+    } catch (cause) {
+      throw new Error(`${new URL(url).host} does not answer: ${messageOf(cause)}`, { cause });
+    }
   };
-}
-
-async function send(
-  method: string,
-  url: string,
-  connection: { readonly secureContext: SecureContext; readonly agent: Agent | false },
-  body?: object,
-): Promise<Answer> {
-  const headers = {
-    'user-agent': 'krillmanager',
-    ...(body && { 'content-type': 'application/jose+json' }),
-  };
-  try {
-    const request = { method, headers, ...connection, timeoutMs };
-    const answer = await askHttp(url, { ...request, ...(body && { body: JSON.stringify(body) }) });
-    return { status: answer.status, headers: answer.headers, text: answer.body.toString() };
-  } catch (cause) {
-    throw new Error(`${new URL(url).host} does not answer: ${messageOf(cause)}`, { cause });
-  }
 }
 
 /** When a server wants the next request (RFC 9110, 10.2.3), milliseconds since the epoch; or null. */

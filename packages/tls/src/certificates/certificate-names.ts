@@ -32,15 +32,10 @@ export function isSignedBy(tlsCa: string, certificate: string): boolean {
 /** DNS names and addresses of a SAN in Node's format, e.g. "DNS:a.example, IP Address:10.0.0.1". */
 function alternativeNames(printed: string): readonly string[] {
   return printed.split(', ').flatMap((entry) => {
-    const [kind, name = ''] = split(entry);
-    if (kind === 'DNS') return [name];
-    return kind === 'IP Address' ? [canonical(name)] : [];
+    const [, kind, name = ''] = /^(DNS|IP Address):(.*)$/s.exec(entry) ?? [];
+    if (kind === undefined) return [];
+    return [kind === 'DNS' ? name : canonical(name)];
   });
-}
-
-function split(entry: string): [kind: string, value: string] {
-  const colon = entry.indexOf(':');
-  return [entry.slice(0, colon), entry.slice(colon + 1)];
 }
 
 const canonical = (address: string): string =>

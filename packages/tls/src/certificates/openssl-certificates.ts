@@ -165,7 +165,7 @@ export type NodeCertificates = ReturnType<typeof nodeCertificates>;
 export function nodeCertificates(scratch = writableTmpfs) {
   const within = <T>(work: (at: Scratch) => Promise<T>) => inScratch(scratch, Date.now(), work);
   return {
-    newKey: async (): Promise<Secret> => new Secret(await newKey()),
+    newKey: newServerKey,
     /** A key for GlusterFS. Its certificate is valid whatever a clock says: peers list it. */
     selfSigned: (): Promise<KeyPair> =>
       inScratch(scratch, Date.UTC(2000, 0), (at) => {

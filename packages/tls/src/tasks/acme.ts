@@ -1,4 +1,4 @@
-import { allRoles, type Fault, fault, hourMs, messageOf, minuteMs } from '@krillmanager/core';
+import { allRoles, type Fault, fault, hourMs, messageOf } from '@krillmanager/core';
 import type { Findings, NodeView, SharedState, Task, Writes } from '@krillmanager/tasks';
 import { failsAs, publishedSettings, volumeFault } from '@krillmanager/tasks';
 import { readAcmeState } from '../acme/acme-state.ts';
@@ -40,14 +40,7 @@ export function namesWatch(resolve: OrderPorts['network']['resolve']) {
 
 /** The leader renews the ACME certificate. Every agent shows when that is due. */
 export function acmeTasks(ports: OrderPorts): readonly Task[] {
-  const {
-    files,
-    monotonicMs,
-    link,
-    log,
-    state,
-    tls: { obtainCertificate },
-  } = ports;
+  const { files, monotonicMs, link, log, state, tls } = ports;
   const hasNewAddress = namesWatch(ports.network.resolve);
   let notReadySinceMs: number | null = null;
   const common = {
@@ -66,7 +59,7 @@ export function acmeTasks(ports: OrderPorts): readonly Task[] {
       (await readAcmeState(files)).failure !== undefined && (await hasNewAddress(names));
     try {
       const waitedMs = nowMs - (notReadySinceMs ?? nowMs);
-      const outcome = await obtainCertificate({ log: () => undefined, waitedMs, atOnce });
+      const outcome = await tls.obtainCertificate({ log: () => undefined, waitedMs, atOnce });
       if (outcome === 'issued') log('renewed: certificate from the ACME server');
       notReadySinceMs = null;
     } catch (error) {
@@ -86,6 +79,6 @@ export function acmeTasks(ports: OrderPorts): readonly Task[] {
   const explain = failsAs('certificate-not-issued', '', tryNow);
   return [
     { ...common, name: 'acme', runsOn: 'leader', timeoutMs: 2 * hourMs, run: order, explain },
-    { ...common, name: 'acme-renewal', timeoutMs: 5 * minuteMs, run: readRenewal },
+    { ...common, name: 'acme-renewal', run: readRenewal },
   ];
 }

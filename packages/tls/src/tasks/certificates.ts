@@ -3,13 +3,11 @@ import {
   type ClusterSettings,
   certificateDays,
   isLasting,
-  minuteMs,
   onVolume,
   readSettings,
 } from '@krillmanager/core';
 import { issueCertificate, issueKrillCertificate, renewTlsCa } from '@krillmanager/plan';
-import type { Task } from '@krillmanager/tasks';
-import { failsAs, publishedSettings } from '@krillmanager/tasks';
+import { failsAs, publishedSettings, type Task } from '@krillmanager/tasks';
 import type { TlsTaskPorts } from './ports.ts';
 
 /** Renews the certificates of the cluster's own TLS CA. */
@@ -23,7 +21,6 @@ export function renewCertificates(ports: TlsTaskPorts): Task {
     name: 'certificates',
     roles: allRoles,
     everyMs: 30_000,
-    timeoutMs: 5 * minuteMs,
     runsOn: 'leader',
     isNeeded: (view) => publishedSettings(view) !== null,
     retryMs: 30_000,

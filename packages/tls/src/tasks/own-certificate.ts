@@ -1,6 +1,14 @@
 import { access } from 'node:fs/promises';
-import type { CertificateSource, ClusterSettings, PairFiles, Ports } from '@krillmanager/core';
-import { allRoles, chainExpiryMs, minuteMs, onVolume, UserError } from '@krillmanager/core';
+import {
+  allRoles,
+  type CertificateSource,
+  type ClusterSettings,
+  chainExpiryMs,
+  onVolume,
+  type PairFiles,
+  UserError,
+  type VolumeFiles,
+} from '@krillmanager/core';
 import { readGivenFile } from '@krillmanager/host';
 import { publishCertificate } from '@krillmanager/plan';
 import type { Findings, NodeView, Task } from '@krillmanager/tasks';
@@ -20,12 +28,11 @@ export const followOwnCertificate = ({ files, certificates, log }: TlsTaskPorts)
   name: 'own-certificate',
   roles: allRoles,
   everyMs: 30_000,
-  timeoutMs: 5 * minuteMs,
   isNeeded: (view) => publishedSettings(view)?.tls.mode === 'own',
   run: async (view) => {
     const settings = publishedSettings(view);
     if (settings?.tls.mode !== 'own') return {};
-    const state = await takeUpOwnFiles(settings.tls, settings, { files });
+    const state = await takeUpOwnFiles(settings.tls, settings, files);
     if (state === 'published') log('now uses the renewed certificate');
     if (state !== 'absent') return sourceIs(view, { present: true });
     const pem = await files.read(onVolume.certificate);
@@ -49,17 +56,15 @@ function sourceIs(view: NodeView, source: Omit<CertificateSource, 'file'>): Find
     : {};
 }
 
-type OwnFiles = 'absent' | 'kept' | 'published';
-
 /**
  * A better pair replaces the one on the volume.
  * @throws UserError if the files are invalid, or worse than the current certificate
  */
 async function takeUpOwnFiles(
   pairFiles: PairFiles,
-  { domains }: Pick<ClusterSettings, 'domains'>,
-  { files }: Pick<Ports, 'files'>,
-): Promise<OwnFiles> {
+  { domains }: ClusterSettings,
+  files: VolumeFiles,
+): Promise<'absent' | 'kept' | 'published'> {
   if (!(await exists(pairFiles.certificate))) return 'absent';
   const served = (await files.read(onVolume.certificate)) ?? '';
   // If two nodes published at the same moment, the files may be from different pairs.

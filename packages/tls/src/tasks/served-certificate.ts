@@ -1,13 +1,5 @@
-import {
-  allRoles,
-  type ClusterSettings,
-  type Fault,
-  fault,
-  minuteMs,
-  paths,
-} from '@krillmanager/core';
-import type { Task } from '@krillmanager/tasks';
-import { hasSettings, isRunning, settingsOf } from '@krillmanager/tasks';
+import { allRoles, type ClusterSettings, type Fault, fault, paths } from '@krillmanager/core';
+import { hasSettings, isRunning, settingsOf, type Task } from '@krillmanager/tasks';
 import { isSignedBy } from '../certificates/certificate-names.ts';
 import type { judgeServer } from '../certificates/judge-pair.ts';
 import type { TlsTaskPorts } from './ports.ts';
@@ -45,7 +37,6 @@ export function checkServedCertificate({ local, tls: { judgeServer: judge } }: T
     name: 'served-certificate',
     roles: allRoles,
     everyMs: () => (wasFaulty ? retryMs : everyMs),
-    timeoutMs: 5 * minuteMs,
     isNeeded: (view) => hasSettings(view) && isRunning(view),
     dependsOn: ({ localState }) => localState.loaded ?? '',
     run: async (view) => {
