@@ -4,7 +4,6 @@ import {
   fault,
   type Ip,
   isUnverified,
-  membersOnly,
   ownAddress,
   type PeerReport,
   paths,
@@ -27,7 +26,6 @@ export function checkPeers(ports: HealthTaskPorts & Writes<HealthState, 'peerVer
   const filterLasting = lastingFaults();
   return {
     name: 'peers',
-    roles: membersOnly,
     everyMs: 5000,
     run: async ({ localState: { cluster, settings }, addresses }) => {
       const nodes = settings?.nodes ?? [];

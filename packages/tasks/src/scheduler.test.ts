@@ -1,7 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { allRoles, dayMs, hourMs, membersOnly, minuteMs } from '@krillmanager/core';
-import type { Task } from './task.ts';
-import { backOff } from './task.ts';
+import { allRoles, dayMs, hourMs, minuteMs } from '@krillmanager/core';
+import { backOff, type Task } from './task.ts';
 import { problemIn } from './testing/problem-in.ts';
 import { tryTasks } from './testing/try-tasks.ts';
 
@@ -11,7 +10,7 @@ function scheduled(change: Partial<Task> = {}) {
   const wall = { aheadMs: 0 };
   let ms = 0;
   const task: Task = {
-    ...{ name: 'example', roles: membersOnly, everyMs: minuteMs, timeoutMs: minuteMs },
+    ...{ name: 'example', everyMs: minuteMs },
     ...change,
     run: (view) => {
       ranAt.push(ms / 1000);
@@ -45,7 +44,7 @@ test.each([100 * dayMs, -2 * hourMs])(
 );
 
 test.each<[string, Partial<Task>, object, number]>([
-  ['of members, on a mirror', {}, { role: 'mirror' }, 0],
+  ['without roles, on a mirror', {}, { role: 'mirror' }, 0],
   ['of the leader, on another node', { runsOn: 'leader' }, {}, 0],
   ['of the leader, on the leader', { runsOn: 'leader' }, { swarm: { leader: true } }, 1],
   ['of the leader, on a mirror', { runsOn: 'leader', roles: allRoles }, { role: 'mirror' }, 1],
@@ -91,17 +90,24 @@ test('failures back off, hide no earlier finding, and end with a success', async
   expect(tried).toMatchObject({ notes: ['run 6'], faults: [] });
 });
 
-test('a task that hangs is a fault until it ends, and is not started again', async () => {
-  const { promise, resolve } = Promise.withResolvers<undefined>();
-  const { tried, pass } = scheduled({ run: () => promise });
-  await pass(60);
-  expect(tried.faults).toEqual([]);
-  expect(await pass(600)).toEqual([0]);
-  expect(tried.faults).toMatchObject([{ code: 'task-hangs' }]);
-  resolve(undefined);
-  await pass(10);
-  expect(tried.faults).toEqual([]);
-});
+test.each([
+  [{}, 300],
+  [{ timeoutMs: minuteMs }, 60],
+])(
+  'a task with %j that hangs for over %d s is a fault, and is not restarted',
+  async (limit, seconds) => {
+    const { promise, resolve } = Promise.withResolvers<undefined>();
+    const { tried, pass } = scheduled({ ...limit, run: () => promise });
+    await pass(seconds);
+    expect(tried.faults).toEqual([]);
+    await pass(10);
+    expect(tried.faults).toMatchObject([{ code: 'task-hangs' }]);
+    expect(await pass(600)).toEqual([0]);
+    resolve(undefined);
+    await pass(10);
+    expect(tried.faults).toEqual([]);
+  },
+);
 
 test.each([
   ['20 s ago', -20_000, 40],

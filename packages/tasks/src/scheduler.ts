@@ -1,5 +1,5 @@
 import type { Clock, Metric } from '@krillmanager/core';
-import { durationText, fault, isFresh, messageOf, minuteMs } from '@krillmanager/core';
+import { durationText, fault, isFresh, membersOnly, messageOf, minuteMs } from '@krillmanager/core';
 import type { IsChosen } from './choose-node.ts';
 import type { NodeView } from './node-view.ts';
 import { type Findings, failsAfter, type Interval, seeLog, type Task } from './task.ts';
@@ -70,12 +70,8 @@ function schedule<View extends NodeView>(
   task: Task<View>,
   { monotonicMs, clock, isChosen, warn }: SchedulerPorts,
 ) {
-  const {
-    name,
-    runsOn,
-    timeoutMs = 5 * minuteMs,
-    explain = failsAfter(defaultGraceMs, name),
-  } = task;
+  const { name, runsOn, roles = membersOnly, timeoutMs = 5 * minuteMs } = task;
+  const { explain = failsAfter(defaultGraceMs, name) } = task;
   let current: TaskState | null = null;
   let startedAtMs = Number.NEGATIVE_INFINITY;
   let busySinceMs: number | null = null;
@@ -100,7 +96,7 @@ function schedule<View extends NodeView>(
   };
 
   const runIfDue = async (view: View): Promise<void> => {
-    const isOurs = task.roles.includes(view.role) && (!runsOn || isChosen(runsOn, view));
+    const isOurs = roles.includes(view.role) && (!runsOn || isChosen(runsOn, view));
     if (!isOurs || (await task.isNeeded?.(view)) === false) {
       current = null;
       return;

@@ -33,7 +33,8 @@ export type Interval<View> = number | ((count: number, view: View) => number);
 export interface Task<View extends NodeView = NodeView> {
   /** In faults, metrics and the log. */
   readonly name: string;
-  readonly roles: readonly Role[];
+  /** Default: members only, because a mirror has no volume, Swarm or Krill. */
+  readonly roles?: readonly Role[];
   /** Default: on every node with one of these roles. */
   readonly runsOn?: RunsOn;
   /** 0: at each observation of the loop, which comes every 10 s at rest. */

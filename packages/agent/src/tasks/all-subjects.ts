@@ -1,4 +1,3 @@
-import { membersOnly } from '@krillmanager/core';
 import { subjects } from '@krillmanager/machine/subjects';
 import { failsAs, seeLog, type Task } from '@krillmanager/tasks';
 import type { View } from '../reconcile/view.ts';
@@ -13,7 +12,6 @@ import type { TaskPorts } from './task-ports.ts';
 /** Keeps the port and the heartbeats between agents, and on the leader its duties. */
 export const keepLink = ({ link }: TaskPorts): Task<View> => ({
   name: 'link',
-  roles: membersOnly,
   everyMs: 0,
   run: async (view) => ({ faults: await link.follow(view) }),
   explain: failsAs('cluster-port-fails', 'cluster port: ', seeLog),

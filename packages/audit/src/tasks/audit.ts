@@ -15,7 +15,6 @@ import {
   hourMs,
   isFresh,
   judgeAudit,
-  membersOnly,
   messageOf,
   minuteMs,
   noAudit,
@@ -41,7 +40,6 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
 
   const reportTask: Task = {
     name: 'audit-result',
-    roles: membersOnly,
     everyMs: 1000,
     run: async ({ volume, localState: { settings } }) => {
       hasContent ||=
@@ -76,7 +74,6 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
 
   const auditTask: Task = {
     name: 'audit',
-    roles: membersOnly,
     runsOn: 'lowest-address',
     everyMs,
     timeoutMs: 2 * hourMs,
@@ -101,7 +98,6 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
 
   const refreshParentsTask: Task = {
     name: 'refresh-parents',
-    roles: membersOnly,
     runsOn: 'lowest-address',
     everyMs: 0,
     retryMs: minuteMs,

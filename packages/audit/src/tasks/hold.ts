@@ -20,7 +20,6 @@ import {
   holdDelayMinutes,
   type Ip,
   isFresh,
-  membersOnly,
   messageOf,
   minuteMs,
   onVolume,
@@ -101,7 +100,6 @@ export function watchHold(ports: HoldPorts): Task {
 
   return {
     name: 'hold',
-    roles: membersOnly,
     everyMs: 2000,
     timeoutMs: 10 * minuteMs,
     run: async (view) => {

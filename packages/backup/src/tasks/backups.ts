@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { fault, hourMs, membersOnly, messageOf, minuteMs, paths, until } from '@krillmanager/core';
+import { fault, hourMs, messageOf, minuteMs, paths, until } from '@krillmanager/core';
 import type { Findings, NodeView, Task } from '@krillmanager/tasks';
 import { backOff, settingsOf, staggeredStartMs } from '@krillmanager/tasks';
 import { backupJob } from '../jobs.ts';
@@ -46,7 +46,6 @@ export function backupTasks(ports: BackupTaskPorts): readonly Task[] {
 
   const list: Task = {
     name: 'backup-list',
-    roles: membersOnly,
     runsOn: 'first-two',
     everyMs: minuteMs,
     isNeeded: isScheduled,
@@ -63,7 +62,6 @@ export function backupTasks(ports: BackupTaskPorts): readonly Task[] {
 
   const make: Task = {
     name: 'backup',
-    roles: membersOnly,
     runsOn: 'first-two',
     everyMs: (_, view) => {
       if (wantsExtra(view)) return extraBackupLimits.restMs;

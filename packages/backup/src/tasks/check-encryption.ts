@@ -1,4 +1,4 @@
-import { membersOnly, messageOf, minuteMs } from '@krillmanager/core';
+import { messageOf, minuteMs } from '@krillmanager/core';
 import { type NodeView, settingsOf, type Task } from '@krillmanager/tasks';
 import { type CleartextPorts, cleartextFault } from '../retention/cleartext-remote.ts';
 
@@ -12,7 +12,6 @@ export function checkEncryption(ports: CleartextPorts, lastBackup: () => string 
   const remoteOf = (view: NodeView): string => view.localState.settings?.backup.remote ?? '';
   const task: Task = {
     name: 'backup-encryption',
-    roles: membersOnly,
     everyMs: () => (isRefused ? 1 : 10) * minuteMs,
     timeoutMs: 10 * minuteMs,
     isNeeded: (view) => view.localState.cluster !== null && remoteOf(view) !== '',

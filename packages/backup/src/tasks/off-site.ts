@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { dayMs, fault, hourMs, membersOnly, messageOf, minuteMs } from '@krillmanager/core';
+import { dayMs, fault, hourMs, messageOf, minuteMs } from '@krillmanager/core';
 import { allAddressesOf, remoteAdvice } from '@krillmanager/host';
 import { backOff, type NodeView, settingsOf, type Task } from '@krillmanager/tasks';
 import { CleartextRemote } from '../retention/cleartext-remote.ts';
@@ -53,7 +53,6 @@ export function copyOffSite(
 
   return {
     name: 'off-site',
-    roles: membersOnly,
     everyMs: Number.POSITIVE_INFINITY,
     timeoutMs: dayMs,
     isNeeded: (view) =>

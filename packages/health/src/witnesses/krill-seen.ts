@@ -8,7 +8,6 @@ import {
   type Ip,
   isUnverified,
   krillPortOf,
-  membersOnly,
   minuteMs,
   type PeerReport,
   paths,
@@ -78,7 +77,7 @@ export function recordKrillSeen(ports: HealthTaskPorts & WritesLastSeen): readon
     const states = await Promise.all(nodes.map((ip) => hasStayedUp(ip, view)));
     return allowsRevert(states.filter((isUp) => !isUp).length, nodes.length);
   };
-  const schedule = { roles: membersOnly, everyMs: 1000, timeoutMs: minuteMs };
+  const schedule = { everyMs: 1000, timeoutMs: minuteMs };
   const findKrill: Task = {
     ...schedule,
     name: 'krill-seen',

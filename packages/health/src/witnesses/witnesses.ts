@@ -14,7 +14,6 @@ import {
   hasClockJumped,
   type Ip,
   isUnverified,
-  membersOnly,
   minuteMs,
   paths,
   readableToAll,
@@ -37,7 +36,6 @@ export function askWitnesses(ports: HealthTaskPorts): Task {
   const { local, monotonicMs, state } = ports;
   return {
     name: 'witnesses',
-    roles: membersOnly,
     everyMs: 1000,
     timeoutMs: 15 * minuteMs,
     isNeeded: (view) => state.krillLastSeen.is !== 'seen' && hasSettings(view),

@@ -8,7 +8,6 @@ import {
   comparesWithBgp,
   hourMs,
   listNames,
-  membersOnly,
   messageOf,
   minuteMs,
   onVolume,
@@ -36,7 +35,6 @@ export function routeTasks({ files, clock, jobs }: TaskPorts): readonly Task[] {
 
   const reportTask: Task = {
     name: 'routes-result',
-    roles: membersOnly,
     everyMs: 30_000,
     timeoutMs: hourMs,
     isNeeded: isCompared,
@@ -53,7 +51,6 @@ export function routeTasks({ files, clock, jobs }: TaskPorts): readonly Task[] {
 
   const checkTask: Task = {
     name: 'routes',
-    roles: membersOnly,
     runsOn: 'lowest-address',
     everyMs: hourMs,
     retryMs: hourMs,

@@ -4,7 +4,7 @@
  *
  * Invariant: while all bricks are connected, or the backlog is small, GlusterFS works as configured.
  */
-import { count, membersOnly, minuteMs } from '@krillmanager/core';
+import { count, minuteMs } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
 import type { StorageTaskPorts } from './ports.ts';
 
@@ -26,7 +26,6 @@ export function absentBrickTasks(ports: StorageTaskPorts): readonly Task[] {
 
   const paceSweeps: Task = {
     name: 'heal-sweeps',
-    roles: membersOnly,
     everyMs: 0,
     run: async () => {
       absentIds = await findAbsentIds();
@@ -39,7 +38,6 @@ export function absentBrickTasks(ports: StorageTaskPorts): readonly Task[] {
 
   const orderFullHeals: Task = {
     name: 'full-heals',
-    roles: membersOnly,
     everyMs: 10 * minuteMs,
     timeoutMs: 15 * minuteMs,
     isNeeded: () => absentIds.length > 0,

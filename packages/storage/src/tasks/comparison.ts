@@ -6,7 +6,6 @@ import {
   fault,
   hourMs,
   isFresh,
-  membersOnly,
   minuteMs,
 } from '@krillmanager/core';
 import { backOff, failsAfter, hasSettings, type NodeView, type Task } from '@krillmanager/tasks';
@@ -75,7 +74,6 @@ export function comparisonTasks({
 
   const reportTask: Task = {
     name: 'comparison-result',
-    roles: membersOnly,
     everyMs: 5000,
     isNeeded: hasReplicas,
     run: async () => {
@@ -93,7 +91,6 @@ export function comparisonTasks({
 
   const dailyTask: Task = {
     name: 'comparison',
-    roles: membersOnly,
     runsOn: 'lowest-address',
     everyMs: () => (lastComparison?.awaitsHeal ? 0 : dayMs),
     timeoutMs: 2 * hourMs,
@@ -107,7 +104,6 @@ export function comparisonTasks({
 
   const symptomTask: Task = {
     name: 'comparison-for-symptom',
-    roles: membersOnly,
     everyMs: (runs) => backOff(minuteMs / 2, longestPauseMs())(runs),
     timeoutMs: 2 * hourMs,
     isNeeded: (view) => canCompare(view) && hasSymptom() && !isDegraded() && !awaitsPermit(),

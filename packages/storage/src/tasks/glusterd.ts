@@ -1,11 +1,4 @@
-import {
-  hostName,
-  type Ip,
-  membersOnly,
-  minuteMs,
-  type PoolRecord,
-  volumeName,
-} from '@krillmanager/core';
+import { hostName, type Ip, minuteMs, type PoolRecord, volumeName } from '@krillmanager/core';
 import { backOff, failsAs, isDrained, selfOf, settingsOf, type Task } from '@krillmanager/tasks';
 import type { StorageTaskPorts } from './ports.ts';
 
@@ -31,7 +24,6 @@ export function restartGlusterd(ports: StorageTaskPorts): Task {
 
   return {
     name: 'glusterd',
-    roles: membersOnly,
     everyMs,
     timeoutMs: 10 * minuteMs,
     // An operator may work on the disk of a drained server.

@@ -1,4 +1,4 @@
-import { fault, isFresh, membersOnly, minuteMs, timeoutsMs, volumeName } from '@krillmanager/core';
+import { fault, isFresh, minuteMs, timeoutsMs, volumeName } from '@krillmanager/core';
 import type { Findings, NodeView, Task } from '@krillmanager/tasks';
 import type { StorageTaskPorts } from './ports.ts';
 
@@ -41,7 +41,6 @@ export function keepHealing({ pool, monotonicMs, actions, state }: StorageTaskPo
   };
   return {
     name: 'healing',
-    roles: membersOnly,
     everyMs: minuteMs / 4,
     timeoutMs: 10 * minuteMs,
     run,

@@ -1,12 +1,4 @@
-import {
-  dayMs,
-  describeKeys,
-  fault,
-  hourMs,
-  membersOnly,
-  messageOf,
-  minuteMs,
-} from '@krillmanager/core';
+import { dayMs, describeKeys, fault, hourMs, messageOf, minuteMs } from '@krillmanager/core';
 import { backOff, type Findings, failsAfter, selfOf, type Task } from '@krillmanager/tasks';
 import { repairKeysJob } from '../jobs.ts';
 import { storeKeys } from '../keys/collect-keys.ts';
@@ -27,7 +19,6 @@ function storeNewKeys({ keys }: StorageTaskPorts): Task {
   let listedCtimes: readonly (number | null)[] = [];
   return {
     name: 'key-store',
-    roles: membersOnly,
     everyMs: 10_000,
     timeoutMs: hourMs,
     isNeeded: async () => (await keys.hasDataBrick()) === true,
@@ -47,7 +38,6 @@ function watchKeys({ actions, collectEvents, jobs, keys, monotonicMs }: StorageT
     null;
   return {
     name: 'keys',
-    roles: membersOnly,
     everyMs: 2 * minuteMs,
     firstAfterMs: minuteMs / 2,
     retryMs: minuteMs / 2,
@@ -77,7 +67,6 @@ function repairStore({ keys }: StorageTaskPorts): Task {
   let lastFingerprint: string | null = null;
   return {
     name: 'key-store-check',
-    roles: membersOnly,
     everyMs: 2 * minuteMs,
     timeoutMs: hourMs,
     isNeeded: async ({ volume }) => volume === null && (await keys.hasDataBrick()) === true,
@@ -104,7 +93,6 @@ function findingsOf({ lostKeys, isRestartDue }: KeyReport): Findings {
 /** A node has lost its data brick to another one, or has become the arbiter. */
 const handOverKeys = ({ keys }: StorageTaskPorts): Task => ({
   name: 'key-handover',
-  roles: membersOnly,
   everyMs: minuteMs,
   retryMs: backOff(10_000, hourMs),
   timeoutMs: 2 * hourMs,

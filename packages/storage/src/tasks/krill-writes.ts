@@ -1,4 +1,4 @@
-import { dayMs, hourMs, membersOnly, minuteMs } from '@krillmanager/core';
+import { dayMs, hourMs, minuteMs } from '@krillmanager/core';
 import { hasSettings, type NodeView, settingsOf, type Task } from '@krillmanager/tasks';
 import type { StorageTaskPorts } from './ports.ts';
 
@@ -11,7 +11,6 @@ export function syncKrillWrites({ release, krill, storage }: StorageTaskPorts): 
   };
   return {
     name: 'krill-writes',
-    roles: membersOnly,
     everyMs: dayMs,
     retryMs: minuteMs,
     timeoutMs: hourMs,

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path';
-import { membersOnly, messageOf, minuteMs, openDirectory, paths } from '@krillmanager/core';
+import { messageOf, minuteMs, openDirectory, paths } from '@krillmanager/core';
 import type { SharedState, Task, Writes } from '@krillmanager/tasks';
 import { failsAs, hasSettings } from '@krillmanager/tasks';
 import { tuneGlusterd } from '../glusterd/glusterd-options.ts';
@@ -30,7 +30,6 @@ export async function prepareGluster(ports: PreparationPorts): Promise<void> {
  */
 export const prepareStorage = (ports: PreparationPorts): Task => ({
   name: 'prepare-storage',
-  roles: membersOnly,
   everyMs: minuteMs,
   timeoutMs: 10 * minuteMs,
   isNeeded: (view) =>

@@ -1,4 +1,4 @@
-import { type Fault, fault, membersOnly, minuteMs, paths } from '@krillmanager/core';
+import { type Fault, fault, minuteMs, paths } from '@krillmanager/core';
 import { hasSettings, heartbeatTimeoutMs, settingsOf, type Task } from '@krillmanager/tasks';
 import type { StorageTaskPorts } from './ports.ts';
 
@@ -10,7 +10,6 @@ export const revertTasks = ({
 }: StorageTaskPorts): readonly Task[] => [
   {
     name: 'brick-stamps',
-    roles: membersOnly,
     everyMs: minuteMs,
     timeoutMs: 15 * minuteMs,
     isNeeded: (view) => hasSettings(view) && settingsOf(view).nodes.length > 1,
@@ -24,7 +23,6 @@ export const revertTasks = ({
   },
   {
     name: 'outvoted-data',
-    roles: membersOnly,
     everyMs: 10_000,
     run: async () => ({ faults: (await local.list(paths.outvoted)).map(outvotedFault) }),
   },

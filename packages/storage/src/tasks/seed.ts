@@ -1,7 +1,6 @@
 import {
   hourMs,
   type Ip,
-  membersOnly,
   messageOf,
   minuteMs,
   onVolume,
@@ -87,7 +86,6 @@ export function seedBrick(ports: StorageTaskPorts): Task {
 
   return {
     name: 'seed',
-    roles: membersOnly,
     everyMs: 0,
     timeoutMs: 2 * hourMs,
     isNeeded: async ({ volume }) =>

@@ -1,4 +1,4 @@
-import { count, fault, membersOnly, minuteMs } from '@krillmanager/core';
+import { count, fault, minuteMs } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
 import { isHealing } from './healing.ts';
 import type { StorageTaskPorts } from './ports.ts';
@@ -6,7 +6,6 @@ import type { StorageTaskPorts } from './ports.ts';
 /** Finds split-brains that failed writes have left on this brick. The fault starts a comparison, which repairs them. */
 export const watchSplitBrain = (ports: StorageTaskPorts): Task => ({
   name: 'split-brain',
-  roles: membersOnly,
   // Without its quorum, the volume refuses intact files, too.
   isNeeded: (view) => isHealing(ports, view),
   // Most heals are over by then.

@@ -45,7 +45,6 @@ export function storageTasks(
 
   const pollTask: Task = {
     name: 'storage',
-    roles: membersOnly,
     everyMs: () => (isSettled ? storagePollMs : faultPollMs),
     timeoutMs: 15 * minuteMs,
     retryMs: faultPollMs,
@@ -75,7 +74,6 @@ export function storageTasks(
 
   const checkAdmitted: Task = {
     name: 'admitted',
-    roles: membersOnly,
     everyMs: 0,
     timeoutMs: minuteMs,
     run: async (view) => ({ faults: unfinishedInit(view, allowedIps) }),
@@ -135,7 +133,6 @@ function unfinishedInit({ volume }: NodeView, allowedIps: readonly string[]): re
 /** Reports strangers and barred bricks. A timer finds them, and sets the firewall. */
 export const reportAdmission = ({ admission }: StorageTaskPorts): Task => ({
   name: 'admission',
-  roles: membersOnly,
   everyMs: 0,
   timeoutMs: minuteMs,
   run: async () => ({ faults: admission.faults() }),

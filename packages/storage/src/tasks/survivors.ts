@@ -1,12 +1,4 @@
-import {
-  count,
-  type Fault,
-  type FaultCode,
-  fault,
-  hourMs,
-  membersOnly,
-  minuteMs,
-} from '@krillmanager/core';
+import { count, type Fault, type FaultCode, fault, hourMs, minuteMs } from '@krillmanager/core';
 import type { NodeView, Task } from '@krillmanager/tasks';
 import { backOff, failsAfter, hasSettings, selfOf } from '@krillmanager/tasks';
 import { removeOrphansJob, repairSurvivorsJob } from '../jobs.ts';
@@ -55,7 +47,6 @@ export function keepSurvivorsEqual(ports: StorageTaskPorts): Task {
 
   return {
     name: 'survivors',
-    roles: membersOnly,
     isNeeded,
     // One node after the other, so that the later ones find the work done.
     firstAfterMs: (_runs, view) => 10_000 * (1 + runningNodes.indexOf(selfOf(view) ?? '')),
@@ -97,7 +88,6 @@ function faultsOf(result: SurvivorResult, isHeldBack: boolean): readonly Fault[]
 /** Removes the orphaned directories that keep a heal from ever ending. */
 export const removeOrphans = (ports: StorageTaskPorts): Task => ({
   name: 'orphans',
-  roles: membersOnly,
   isNeeded: (view) => isHealing(ports, view),
   // Most heals are over by then.
   firstAfterMs: 2 * minuteMs,

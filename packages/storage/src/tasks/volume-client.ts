@@ -9,7 +9,6 @@ import {
   type ClusterSettings,
   hasComponent,
   mebibyte,
-  membersOnly,
   minuteMs,
   statusOfAll,
   timeoutsMs,
@@ -27,7 +26,6 @@ const remountShare = 0.7;
 
 export const watchVolumeClient = (ports: StorageTaskPorts): Task => ({
   name: 'volume-client',
-  roles: membersOnly,
   everyMs: minuteMs,
   retryMs: minuteMs,
   timeoutMs: 15 * minuteMs,

@@ -1,4 +1,4 @@
-import { fault, killedWithSupervisor, membersOnly, minuteMs } from '@krillmanager/core';
+import { fault, killedWithSupervisor, minuteMs } from '@krillmanager/core';
 import { phaseFile } from '@krillmanager/health/failover/krill-calls';
 import { isRunning, type Task } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
@@ -6,7 +6,6 @@ import type { TaskPorts } from '../task-ports.ts';
 /** The supervisor records why Krill has exited, unless it was killed itself. */
 export const recordKrillExit = ({ actions, containers, local, krill }: TaskPorts): Task => ({
   name: 'krill-exit',
-  roles: membersOnly,
   everyMs: minuteMs / 2,
   isNeeded: (view) => view.containers !== null,
   run: async () => {
@@ -23,7 +22,6 @@ export const recordKrillExit = ({ actions, containers, local, krill }: TaskPorts
 /** `init` has checked `krill.files`. But without this, a later loss would show only at a failover. */
 export const checkKrillFiles = ({ server: { missingFiles } }: TaskPorts): Task => ({
   name: 'krill-files',
-  roles: membersOnly,
   everyMs: minuteMs,
   run: async ({ localState: { settings } }) => {
     const missingPaths = await missingFiles(settings?.krill.files ?? []);

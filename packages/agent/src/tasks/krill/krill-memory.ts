@@ -1,4 +1,4 @@
-import { floodBytes, mebibyte, membersOnly, minuteMs } from '@krillmanager/core';
+import { floodBytes, mebibyte, minuteMs } from '@krillmanager/core';
 import { hasSettings, settingsOf, type Task } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 
@@ -8,7 +8,6 @@ const warningShare = 0.7;
 /** Warns before the kernel kills a Krill that has reached its limit. */
 export const checkKrillMemory = ({ containers, krill, docker }: TaskPorts): Task => ({
   name: 'krill-memory',
-  roles: membersOnly,
   everyMs: minuteMs,
   isNeeded: (view) => view.containers !== null && hasSettings(view),
   run: async (view) => {

@@ -1,4 +1,4 @@
-import { krillPortOf, krillUid, membersOnly, minuteMs } from '@krillmanager/core';
+import { krillPortOf, krillUid, minuteMs } from '@krillmanager/core';
 import { selfOf, settingsOf, type Task, type Writes } from '@krillmanager/tasks';
 import { checkFacts } from '../server/server-checks.ts';
 import type { AgentState } from '../state.ts';
@@ -10,7 +10,6 @@ export const checkKrillPort = ({
   network,
 }: TaskPorts & Writes<AgentState, 'isKrillPortTaken'>): Task => ({
   name: 'krill-port',
-  roles: membersOnly,
   everyMs: 1000,
   timeoutMs: minuteMs,
   isNeeded: (view) => selfOf(view) !== null,

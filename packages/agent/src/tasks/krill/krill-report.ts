@@ -1,4 +1,4 @@
-import { fault, krillPortOf, membersOnly } from '@krillmanager/core';
+import { fault, krillPortOf } from '@krillmanager/core';
 import { hasSettings, selfOf, settingsOf, type Task } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 
@@ -13,7 +13,6 @@ export function checkKrillReport({ clock, network, krill }: TaskPorts): Task {
   let misses = 0;
   return {
     name: 'krill-report',
-    roles: membersOnly,
     everyMs: 15_000,
     isNeeded: hasSettings,
     run: async (view) => {

@@ -3,7 +3,6 @@ import {
   assessPublishers,
   isListOutdated,
   listNames,
-  membersOnly,
   minuteMs,
   onVolume,
   type PublisherList,
@@ -26,7 +25,6 @@ export function watchPublishers({
   let isListBehind = false;
   return {
     name: 'publishers',
-    roles: membersOnly,
     // The supervisor lists a serial some seconds after the nodes serve it.
     everyMs: () => (isListBehind ? 5000 : minuteMs),
     isNeeded: (view) => hasSettings(view) && settingsOf(view).krill.mode !== 'third-party',

@@ -1,4 +1,4 @@
-import { allRoles, dayMs, membersOnly, minuteMs } from '@krillmanager/core';
+import { allRoles, dayMs, minuteMs } from '@krillmanager/core';
 import { archiveCommands } from '@krillmanager/logs/events/command-archive';
 import { failsAfter, publishedSettings, selfOf, type Task } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
@@ -17,7 +17,6 @@ export const keepEvents = ({ actions, collectEvents }: TaskPorts): Task => ({
 /** Copies this node's events of commands to the volume, as soon as there is a new one. */
 export const keepCommands = ({ actions, files, clock }: TaskPorts): Task => ({
   name: 'commands',
-  roles: membersOnly,
   everyMs: dayMs,
   isNeeded: (view) => publishedSettings(view) !== null,
   dependsOn: () => String(actions.commandCount()),

@@ -1,11 +1,10 @@
-import { hourMs, membersOnly, paths, systemAccounts } from '@krillmanager/core';
+import { hourMs, paths, systemAccounts } from '@krillmanager/core';
 import type { Task } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 
 /** Permissions go by user id: an account with Krill's user id can do all that Krill can. */
 export const checkAccounts = ({ server: { accountsOf } }: TaskPorts): Task => ({
   name: 'accounts',
-  roles: membersOnly,
   everyMs: hourMs,
   run: async () => {
     const lines = (await accountsOf(systemAccounts.map(({ id }) => String(id)))).split('\n');

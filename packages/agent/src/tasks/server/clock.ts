@@ -4,7 +4,6 @@ import {
   clockAwaitedMs,
   hasClockJumped,
   hourMs,
-  membersOnly,
   minuteMs,
   paths,
   readableToAll,
@@ -60,7 +59,6 @@ export function checkClock(ports: ClockPorts): Task {
   const { clock, monotonicMs, state } = ports;
   return {
     name: 'clock',
-    roles: membersOnly,
     everyMs: () => {
       const { state: clockState, offsetMs } = state.clockReport;
       if (hasClockJumped(clock.now() - monotonicMs(), offsetMs)) return 0;

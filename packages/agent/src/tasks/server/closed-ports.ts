@@ -5,7 +5,6 @@ import {
   filterNodes,
   type Ip,
   krillPortOf,
-  membersOnly,
   ownAddress,
   usualSettings,
 } from '@krillmanager/core';
@@ -50,7 +49,6 @@ export function checkClosedPorts({ network: { reaches, resolve } }: TaskPorts): 
 
   return {
     name: 'closed-ports',
-    roles: membersOnly,
     everyMs: () => (problems.length === 0 ? everyMs : confirmAfterMs),
     run: async ({ localState: { settings }, addresses }) => {
       const formerProblems = problems;

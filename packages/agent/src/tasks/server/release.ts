@@ -1,7 +1,6 @@
 import {
   isUnderWay,
   loadRecord,
-  membersOnly,
   onVolume,
   type ReleaseChange,
   readableToAll,
@@ -40,7 +39,6 @@ export function installOrderedRelease(ports: InstallationPorts): Task {
 
   return {
     name: 'release',
-    roles: membersOnly,
     everyMs: 1000,
     run: async (view) => {
       const change = await readInstallation(ports);

@@ -5,7 +5,6 @@ import {
   allRoles,
   type CheckedServer,
   checkForStatus,
-  membersOnly,
   minuteMs,
   type NodeFacts,
   paths,
@@ -70,7 +69,6 @@ export function checkDocker(ports: TaskPorts): Task {
 
 export const checkSwarmLock = (ports: TaskPorts): Task => ({
   name: 'swarm-lock',
-  roles: membersOnly,
   everyMs: 5000,
   isNeeded: hasSettings,
   dependsOn: ({ swarm }) => String(swarm?.state),
@@ -86,7 +84,6 @@ export const checkSwarmLock = (ports: TaskPorts): Task => ({
 
 export const checkMemoryAndClock = (ports: TaskPorts): Task => ({
   name: 'memory-and-clock',
-  roles: membersOnly,
   everyMs: 5000,
   timeoutMs: minuteMs,
   isNeeded: hasSettings,
@@ -113,7 +110,6 @@ export function checkGluster({ pool, isDegraded, state, storage }: TaskPorts): T
   const isBrickDown = (): boolean => state.storage.health === 'down';
   return {
     name: 'gluster',
-    roles: membersOnly,
     everyMs: () => (isAnswering && !isBrickDown() ? 5 * minuteMs : 10_000),
     timeoutMs: 15 * minuteMs,
     // A stalled disk has its own fault, and would keep one of Node's four file threads.

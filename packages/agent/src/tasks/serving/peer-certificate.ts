@@ -1,4 +1,4 @@
-import { membersOnly, minuteMs, type ServerPair } from '@krillmanager/core';
+import { minuteMs, type ServerPair } from '@krillmanager/core';
 import { type NodeView, selfOf, type Task, type Writes } from '@krillmanager/tasks';
 import type { AgentState } from '../state.ts';
 import type { TaskPorts } from '../task-ports.ts';
@@ -22,7 +22,6 @@ export function fetchPeerCertificate({
   };
   return {
     name: 'peer-certificate',
-    roles: membersOnly,
     everyMs: minuteMs,
     // A pair that was kept beyond the volume's return would be outdated at the next loss.
     dependsOn: ({ volume }) => String(volume === null),

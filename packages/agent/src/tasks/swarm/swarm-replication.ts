@@ -4,7 +4,7 @@
  * answers the leader's heartbeats, and Docker calls it reachable. If one more manager is lost, the
  * leader stays but commits nothing, and Krill cannot fail over.
  */
-import { type Fault, fault, membersOnly, minuteMs, type Replication } from '@krillmanager/core';
+import { type Fault, fault, minuteMs, type Replication } from '@krillmanager/core';
 import { managerCountFor } from '@krillmanager/plan';
 import { hasSettings, type NodeView, settingsOf, type Task } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
@@ -61,7 +61,6 @@ export function checkSwarmReplication(ports: TaskPorts): Task {
 
   return {
     name: 'swarm-replication',
-    roles: membersOnly,
     everyMs: () => (streak.outcome === 'replicated' ? 10 * minuteMs : 10_000),
     isNeeded: (view) => {
       const isNeeded = isOneOfSeveralManagers(view) && view.swarm?.problem === null;

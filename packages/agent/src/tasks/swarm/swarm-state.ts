@@ -1,4 +1,4 @@
-import { fault, membersOnly, minuteMs } from '@krillmanager/core';
+import { fault, minuteMs } from '@krillmanager/core';
 import { backOff, failsAs, hasSettings, type NodeView, type Task } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 import { isQuorum, mayLeaveSwarm, otherManagers, resetSwarm } from './may-leave-swarm.ts';
@@ -20,7 +20,6 @@ export function repairSwarmState(ports: TaskPorts): readonly Task[] {
 
   const saveRoot: Task = {
     name: 'docker-root',
-    roles: membersOnly,
     everyMs: 10 * minuteMs,
     isNeeded: (view) => hasSettings(view) && view.containers !== null,
     run: async () => void (await docker.raftState.saveRoot((await containers.info()).rootDir)),
@@ -28,7 +27,6 @@ export function repairSwarmState(ports: TaskPorts): readonly Task[] {
 
   const restartAfterCrash: Task = {
     name: 'swarm-state',
-    roles: membersOnly,
     everyMs: 5000,
     timeoutMs: 10 * minuteMs,
     isNeeded: (view) => hasSettings(view) && view.containers === null,
@@ -58,7 +56,6 @@ export function repairSwarmState(ports: TaskPorts): readonly Task[] {
   // After a revert, the other managers may know this one by another Swarm id.
   const rejoinIfLeaderless: Task = {
     name: 'swarm-left-out',
-    roles: membersOnly,
     everyMs: leaderlessMs,
     timeoutMs: 10 * minuteMs,
     isNeeded: (view) => hasSettings(view) && lacksLeader(view) && mayLeaveSwarm(view, ports),
