@@ -473,7 +473,7 @@ paths:
   proves: "Owners and modes are repaired on one brick and on all. `status` names an immutable file, and why the agent does not start. `recover` creates a single server's volume again. The last server can leave"
   paths:
     - packages/{core/src/config/path-table,host/src/facts/inspect-paths,host/src/files/repair-permissions,host/src/system/unit-failure}
-    - packages/{agent/src/tasks/server/paths,plan/src/checks/check-volume-records,cli/src/status/explain-silent-agent}
+    - packages/{agent/src/tasks/server/paths,plan/src/checks/check-volume-records,cli/src/commands/status}
 clients:
   needs: [hosts, routinator]
   minutes: 8
@@ -589,7 +589,7 @@ nodes:
   paths:
     - packages/plan/src/{observe/observe,drain/observe,observe/peer-facts,observe/read-volume-contents}
     - packages/plan/src/{plans/plan-members,state/observed,plans/plan-leaving,plans/plan-pool,plans/plan-storage,checks/check-removal,plans/bricks,state/layout,steps/join,observe/enrolment-facts,steps/leave}
-    - packages/agent/src/reconcile/{decide/next-membership,decide/next-swarm-join}
+    - packages/agent/src/reconcile/decide/next-membership
     - packages/{health/src/membership,storage/src/keys/take-over-keys,backup/src/removal,plan/src/steps/remove-key-copies,plan/src/steps/send-enrolment}
 own-settings:
   needs: [hosts, optimised, routinator, pebble]
@@ -626,7 +626,7 @@ recover:
   proves: Two of four servers are lost for good, and the quorum with them. The others continue with every ROA, and clients notice nothing. The lost ones boot again and stop serving. New ones are added. With `--full`, a killed `recover` runs again
   paths:
     - packages/{cli/src/recover,cli/src/commands/recover,plan/src/scopes/plan-recovery}
-    - packages/agent/src/reconcile/{decide/next-membership,decide/next-swarm-join}
+    - packages/agent/src/reconcile/decide/next-membership
     - packages/health/src/membership
 swarm-revert:
   needs: [hosts]
@@ -640,7 +640,7 @@ admission:
   minutes: 8
   proves: No change fails beside a stranger at a dead node's address, and `init` removes such a node. The node returns with a dead agent. A barred brick and a replaced disk are not used, also after reboots, until `init` fills a new one. A reverted brick heals
   paths:
-    - packages/storage/src/{admission,reverts,glusterd/read-pool-peers,brick/generation,tasks/admission}
+    - packages/storage/src/{admission,reverts,glusterd/read-pool-peers,brick/generation,tasks/storage}
     - packages/host/src/firewall/storage-rules
 survivors:
   needs: [hosts, routinator]
@@ -711,7 +711,7 @@ security:
     - packages/cli/src/{commands/replace-keys,open-cluster-ports}
     - packages/storage/src/{glusterd/glusterfs-tls-files,glusterd/storage-tls}
     - packages/{machine/src/enrolment,core/src/status/enrolment,host/src/firewall,peers}
-    - packages/agent/src/api/{admit-known,agent-routes,all-routes,caller,cluster-routes,listen}
+    - packages/agent/src/api/{admit-known,agent-routes,all-routes,listen,serve}
     - packages/plan/src/{scopes/plan-new-keys,plans/plan-storage-tls,checks/check-storage-tls,steps/storage-tls}
     - packages/core/src/{status/storage-trust,config/policy}
     - docs/after-a-theft.md
