@@ -1,6 +1,6 @@
 import { fault, killedWithSupervisor, minuteMs } from '@krillmanager/core';
 import { phaseFile } from '@krillmanager/health/failover/krill-calls';
-import { isRunning, type Task } from '@krillmanager/tasks';
+import type { Task } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 
 /** The supervisor records why Krill has exited, unless it was killed itself. */
