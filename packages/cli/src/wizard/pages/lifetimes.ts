@@ -25,10 +25,10 @@ export const lifetimes: Ask = ({ isInitialised }) => ({
   ask: async (answers) => {
     const { settings: current = {}, ...krill } = answers.krill;
     const isLong = await askChoice(
-        'ROAs stay valid while Krill is down for:',
-        choices,
-        coversWeekend(current),
-      );
+      'ROAs stay valid while Krill is down for:',
+      choices,
+      coversWeekend(current),
+    );
     if (isInitialised && isLong !== coversWeekend(current))
       log('  Afterwards, run "krillmanager reissue", so that this applies at once.');
     const settings = Object.fromEntries([
