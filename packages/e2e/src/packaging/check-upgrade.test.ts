@@ -8,7 +8,7 @@ import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { testIfRoot } from '@krillmanager/testkit/test-if-root';
 import { root } from './run-script.ts';
 
-const preinst = 'scripts/package.d/krillmanager/preinst';
+const preinst = 'scripts/release/check-upgrade';
 const settingsFile = 'var/lib/krillmanager/local/settings.json';
 const named = (version: string): string => `${version}-0123456789ab`;
 
