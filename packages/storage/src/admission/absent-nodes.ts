@@ -20,6 +20,7 @@ interface AbsencePorts {
 }
 
 interface Address {
+  /** `absent`: its glusterd is silent. `suspect`: one handshake has failed. `stranger`: several in a row have. */
   state: 'open' | 'absent' | 'suspect' | 'stranger';
   /** When the node was last known to have this address. */
   provedAtMs: number;

@@ -1,7 +1,7 @@
 /**
- * A bar keeps a brick offline whose changes were given up (brick/generation.ts). This keeps the node's
- * record of the bars current: from its own brick, from `init`, and from the other nodes. The record is
- * on the system disk, so nodes without a brick have it, too (docs/adr/0044).
+ * `compare-copies --from` may give up the changes of absent bricks. That begins a numbered generation, whose bars
+ * keep those bricks offline. This file updates the node's record of the bars: from its own brick, from `init`, and
+ * from the other nodes. The record is on the system disk, so nodes without a brick have it, too (docs/adr/0044).
  *
  * Invariant: the firewall has a bar before any other node hears of it from this one. A barred brick
  * never gets the current generation.
@@ -79,9 +79,10 @@ export function barKeeper({ local, brickState, enforce }: KeeperPorts) {
     const oldBars = await readBars(position);
     let bars = oldBars;
     if (self !== null) {
-      // A brick with the generation that has barred its node is a new one.
+      // Adopt the generation that the brick stores. If that bars this node, the brick is a new one, so its bar ends.
       bars = mergeBars(bars, endBars({ ...brickGeneration, endedNodes: [] }, [self]), self, self);
     } else if (brickGeneration.number > bars.number) bars = { ...brickGeneration, endedNodes: [] };
+    // `init` lists the addresses at which it has taken in new servers. Their bars end.
     const newServers = bars.number === 0 ? [] : await local.list(paths.newServers);
     bars = endBars(change(bars), newServers.filter(isIp).map(parseIp));
     const isOwnBarred = self !== null && activeBars(bars).includes(self);

@@ -1,5 +1,5 @@
 /**
- * A bar keeps a brick offline whose changes were given up (brick/generation.ts). This enforces the bars
+ * A bar keeps a brick offline after `compare-copies --from` has given up its changes. This file enforces the bars
  * in the node's firewall, and exchanges them with the other nodes.
  */
 import { json } from 'node:stream/consumers';
@@ -23,7 +23,7 @@ import type { Membership } from './member-lists.ts';
 
 const barsPath = '/brick-bars';
 const answerTimeoutMs = 3000;
-/** For a node that is silent. */
+/** The pause before the bars are sent again to a node that did not answer. */
 const retryMs = 10_000;
 
 export function barWatch(machine: AskingMachine, membership: () => Promise<Membership>) {

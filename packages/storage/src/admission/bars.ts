@@ -1,6 +1,7 @@
 /**
  * The bars of the newest generation that a node knows, and how it merges them with those of another
- * node. A bar keeps a brick offline whose changes were given up (brick/generation.ts).
+ * node. `compare-copies --from` may give up the changes of absent bricks. That begins a numbered generation, whose
+ * bars keep those bricks offline. A bar ends when its brick is gone.
  *
  * Invariant: within one generation, a bar can end but not begin. So all nodes come to the same result,
  * in whichever order they meet.

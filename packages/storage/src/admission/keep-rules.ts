@@ -3,10 +3,7 @@ import { closureExpiresSeconds } from '@krillmanager/host';
 
 const renewEveryMs = (closureExpiresSeconds * 1000) / 3;
 
-/**
- * Keeps one table of the firewall in the desired state. The periodic renewal also restores it after a
- * flush of all rules.
- */
+/** Keeps one firewall table in the desired state. The periodic renewal also restores it after a flush of all rules. */
 export function keepRules(apply: (rules: string) => Promise<void>, monotonicMs: () => number) {
   const enqueue = oneAtATime();
   let lastApplied = { rules: '', atMs: 0 };

@@ -1,7 +1,8 @@
 /**
- * Decides with whom this node's GlusterFS may talk (docs/adr/0044). It has two parts: it closes the
- * addresses of absent nodes, and it enforces the bars on bricks. It has its own timer, because the
- * agent's loop waits for the volume. The two parts do not wait for each other: a brick's disk may hang.
+ * Decides with whom this node's GlusterFS may talk (docs/adr/0044). It closes the addresses of absent nodes, which
+ * another server (a stranger) could take. It also enforces bars, which keep a brick offline whose changes were given
+ * up. It has its own timer, because the agent's loop waits for the volume. The two parts do not wait for each other:
+ * a brick's disk may hang.
  */
 import { type Actions, type Fault, type Glusterd, type Ip, messageOf } from '@krillmanager/core';
 import {
@@ -105,6 +106,7 @@ export function watchAdmission(ports: AdmissionPorts) {
   const followAbsent = async (): Promise<void> => {
     const checks = absentWatch.follow(await lists.otherNodes());
     await Promise.all(
+      // Apply the rules after each check, and also immediately (`null`), so that a slow check delays no other.
       [...checks, null].map(async (check) => {
         await check;
         await applyRules();

@@ -13,10 +13,7 @@ export interface ListingScope {
   readonly share?: number;
 }
 
-/**
- * The daily comparison reads one share of Krill's old commands, so it reaches each command within this
- * many days.
- */
+/** The daily comparison reads one share of Krill's old commands, so it reaches each command within this many days. */
 export const historyShares = 60;
 /** The comparison reads this many of each CA's last commands every day. */
 const recentCommandCount = 100;

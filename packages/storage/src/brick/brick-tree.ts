@@ -74,7 +74,8 @@ export const awaitsFullHeal = (marks: Entry['marks']): boolean =>
 /**
  * The marks are read first, so no mark is newer than the names and contents that it is compared with.
  * An entry may vanish meanwhile. Any other error leaves out the last line. The uptime is that of the
- * first process, which also holds in a container.
+ * first process, which also holds in a container. The output has the lines "server" (clock and uptime), "stored" (a
+ * record), getfattr's dump, "changed" (an indexed name), "entry" (from find), sha256sum's hashes, and "end".
  */
 const listScript = `export LC_ALL=C
   each() { find . '(' -path './.glusterfs*' -o -name '*[\\\\

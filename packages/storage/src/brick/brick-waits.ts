@@ -20,6 +20,7 @@ export function parseFrames(text: string): ReadonlyMap<string, number> {
   const nowSeconds = frames.reduce((newest, [, , seconds]) => Math.max(newest, Number(seconds)), 0);
   const waits = new Map<string, number>();
   for (const [, translator = '', seconds, fields = ''] of frames) {
+    // Skips finished calls, and lock calls, whose names end in "lk" (inodelk, entrylk).
     if (!fields.includes('"Complete": 0') || !/"Wind_to": "[^"]*(?<!lk)"/.test(fields)) continue;
     const waitMs = Math.round(1000 * (nowSeconds - Number(seconds)));
     waits.set(translator, Math.max(waitMs, waits.get(translator) ?? 0));

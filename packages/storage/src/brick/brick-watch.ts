@@ -20,10 +20,7 @@ interface DirectoryWatch {
   check: 'none' | 'open' | 'outdated';
 }
 
-/**
- * Null unless the path is a directory. It includes the birth time, because a new directory may reuse an
- * inode number.
- */
+/** A directory's identity; null for anything else. It has the birth time, because inode numbers are reused. */
 async function identityOf(path: string): Promise<string | null> {
   const stats = await lstat(path, { bigint: true }).catch(() => null);
   return stats?.isDirectory() ? `${stats.dev} ${stats.ino} ${stats.birthtimeNs}` : null;
@@ -51,10 +48,7 @@ export function brickWatch(
     }
   };
 
-  /**
-   * Node reports a change of a directory's attributes in the same way as its replacement, so the
-   * identity decides.
-   */
+  /** Node reports a change of a directory's attributes in the same way as its replacement, so the identity decides. */
   const dropIfReplaced = async (directory: string): Promise<void> => {
     const entry = watches.get(directory);
     if (entry === undefined) return;

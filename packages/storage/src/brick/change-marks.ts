@@ -30,7 +30,7 @@ const nothingPending = '0'.repeat(24);
 
 /**
  * A file is addressed by its GFID, because its name may belong to another file by now. A directory is
- * addressed by its path, because its GFID link is a symlink, which a view does not follow.
+ * addressed by its path, because its GFID link is a symlink, and `brick` is a mount that follows none.
  */
 const targetOf = ({ path, gfid, isDirectory }: EntryName): string =>
   isDirectory ? path : gfidLinkOf('', gfid);
@@ -77,6 +77,7 @@ async function writeMarks(
 }
 
 async function runIn(brick: string, command: string, input: string): Promise<string> {
+  // setfattr exits with 1, and xargs with 123, if an entry is gone. stderr shows any other failure.
   const options = { input, accept: [1, 123], timeoutMs: 5 * minuteMs };
   const argv = ['sh', '-c', `cd "$1" && ${command}`, 'sh', brick] as const;
   const { stdout, stderr } = await runCommand(argv, options);

@@ -1,5 +1,4 @@
-// Finds the split-brains that a write leaves if it misses its quorum, e.g. on full disks. GlusterFS
-// never heals them.
+// Finds the split-brains that a write leaves if it misses its quorum, e.g. on full disks. GlusterFS never heals them.
 import { readdir, realpath } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { minuteMs } from '@krillmanager/core';

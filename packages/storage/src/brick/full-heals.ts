@@ -84,12 +84,13 @@ async function* findFullHeals(brick: string, brickId: string, minNames: number) 
   const index = indexOf(brick, 'entry-changes');
   for (const entry of await orWhenMissing([], readdir(index, { withFileTypes: true }))) {
     if (!entry.isDirectory()) continue;
-    const hasChanged = async (names: number): Promise<boolean> =>
+    const indexHasAtLeast = async (names: number): Promise<boolean> =>
       (await orWhenMissing(0, countNames(join(index, entry.name), names))) >= names;
-    if (!(await hasChanged(minNames))) continue;
+    if (!(await indexHasAtLeast(minNames))) continue;
     const directory = gfidLinkOf(brick, entry.name);
     const currentNames = await orWhenMissing(null, countNames(directory));
-    if (currentNames === null || !(await hasChanged(2 * currentNames + 1))) continue;
+    // A full heal visits the current names on two bricks. It is cheaper only if more names than that have changed.
+    if (currentNames === null || !(await indexHasAtLeast(2 * currentNames + 1))) continue;
     const mark = (await readMarks(directory)).get(brickId);
     if (mark !== undefined && mark.names > 0) yield { gfid: entry.name, mark };
   }

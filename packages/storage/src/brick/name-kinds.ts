@@ -31,7 +31,7 @@ export const areaOf = (path: string): string => path.replace(/\/.*/s, '');
 export const isScratch = (path: string): boolean => scratchAreas.includes(areaOf(path));
 
 const workDirectory = `${data}/(?:\\.tmp|\\.locks|tasks|status|repo)`;
-/** Of an atomic write. */
+/** The temporary file of an atomic write: ".NAME.UUID". */
 const temporaryFile = '(?:.+/)?\\.[^/]+\\.[\\da-f-]{36}';
 
 const expendableNames = anyOf(
@@ -60,10 +60,7 @@ const derivedNames = anyOf(
   temporaryFile,
 );
 
-/**
- * Whether the file's writer makes it again from Krill's state. So a brick that has missed it lacks no
- * accepted change.
- */
+/** Whether its writer rebuilds the file from Krill's state. A brick that has missed it lacks no accepted change. */
 export const isDerived = (path: string): boolean => derivedNames.test(path);
 
 /**

@@ -22,7 +22,7 @@ import { removeWithoutGfid } from './rewrite/remove-without-gfid.ts';
 
 const brickDefinitions = `/var/lib/glusterd/vols/${volumeName}/bricks`;
 
-/** The cache expires, because a file may be marked for one more brick without a change of the index. */
+/** The marks are read again after this time, because a file may get another mark without a change of the index. */
 const cacheMs = 30_000;
 const largeIndexSize = 1000;
 /** Steady writes leave single marks. The self-heal daemon heals them every 10 s. */
@@ -31,6 +31,7 @@ const briefLead = { files: 5, ms: 30_000 };
 /** This server's brick. It needs neither glusterd nor the mount. */
 export function ownBrick(brick: string = paths.brick, definitions = brickDefinitions) {
   const completeFile = join(metaDirOf(brick), 'krillmanager-complete');
+  /** GlusterFS's index of the marked files. It has one name for each file's id (GFID). */
   const index = indexOf(brick, 'xattrop');
   let cache = { changedMs: Number.NaN, atMs: 0, isLong: false, aheadOf: [] as readonly Ip[] };
   /** When each marked file was first seen. Empty if they are too many for a brief lead. */
@@ -39,7 +40,7 @@ export function ownBrick(brick: string = paths.brick, definitions = brickDefinit
 
   const readMarks = async (): Promise<readonly Ip[]> => {
     const { mtimeMs: changedMs } = await stat(index);
-    // The heal of a new brick changes the index all the time, and has a mark for each file.
+    // A long index is read only when the cache expires: the heal of a new brick changes it all the time.
     if (
       (changedMs !== cache.changedMs && !cache.isLong) ||
       Math.abs(Date.now() - cache.atMs) > cacheMs
@@ -120,10 +121,7 @@ export async function lastUnhealedFiles(brick: string): Promise<readonly string[
   return stdout.split('\0').filter((path) => path !== '');
 }
 
-/**
- * The ids of the bricks that lack changes of these files. Each attribute counts the changes of one file
- * that one other brick lacks.
- */
+/** The ids of the bricks that lack changes of these files, by the marks on the files. */
 export async function markedBricks(files: readonly string[]): Promise<ReadonlySet<string>> {
   if (files.length === 0) return new Set();
   // xargs exits with 123 if a file was healed and removed meanwhile.
@@ -131,6 +129,7 @@ export async function markedBricks(files: readonly string[]): Promise<ReadonlySe
     input: files.join('\n'),
     accept: [123],
   });
+  // Takes "VOLUME-client-1" from "trusted.afr.VOLUME-client-1=0x…", unless all its counters are zero.
   return new Set(stdout.match(/(?<=^trusted\.afr\.)\S+-client-\d+(?==0x0*[1-9a-f])/gm));
 }
 

@@ -9,6 +9,7 @@ import { readTlsFile } from '../glusterd/glusterfs-tls-files.ts';
 /** The call with which GlusterFS's clients ping a brick: one record of ONC RPC (RFC 5531). */
 const ping = Buffer.alloc(44);
 const [lastFragment, dumpProgram, pingProcedure] = [0x8000_0000, 123_451_501, 2];
+// The words: record mark with the length, call id, CALL, RPC version, program, its version, procedure.
 for (const [at, word] of [lastFragment + 40, 1, 0, 2, dumpProgram, 1, pingProcedure].entries()) {
   ping.writeUInt32BE(word, at * 4);
 }

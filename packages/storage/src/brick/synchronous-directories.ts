@@ -7,8 +7,7 @@ import { orWhenMissing, runCommand, withoutLinks } from '@krillmanager/host';
  * option dirsync for that. New files and directories inherit it, and each write to such a file is synced.
  */
 export function synchronousDirectories(root: string) {
-  // Exit code 1: a directory was removed meanwhile. The top directory shows whether the file system can
-  // do it.
+  // Exit code 1: a directory was removed meanwhile. The top directory shows whether the file system can do it.
   const changeAll = (change: '+S' | '-S', order: readonly string[]) =>
     withoutLinks(root, (view) =>
       runCommand(
@@ -24,7 +23,7 @@ export function synchronousDirectories(root: string) {
     return stdout.split(' ')[0]?.includes('S') === true;
   };
   return {
-    /** Changes if the directory is replaced; null if there is none. */
+    /** A text that changes if the directory is replaced; null if there is no directory. */
     identity: async (): Promise<string | null> => {
       const stats = await orWhenMissing(null, stat(root));
       return stats && `${stats.ino} ${stats.birthtimeMs}`;

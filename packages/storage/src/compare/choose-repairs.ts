@@ -1,5 +1,7 @@
 /**
- * Decides which version of a file stays, when all bricks run.
+ * Decides which version of a file stays, when all bricks run. A version is "GFID HASH": GlusterFS's id of the file,
+ * and the hash of its content. In a choice, `right` is the version that stays, and `odd` a brick with another one.
+ * `aheadOf` lists, for each brick, the bricks that lack some of its changes.
  *
  * Invariant: content decides before any majority. A damaged copy never replaces an intact one.
  */
@@ -80,13 +82,14 @@ function byContent(evidence: Evidence, choice: Choice): Choice {
   const damagedReplicas = replicas.filter(({ isDamaged }) => isDamaged);
   const intactReplicas = replicas.filter(({ isDamaged }) => !isDamaged);
   if (damagedReplicas.length === 0) return choice;
-  // Without its split-brain, the volume at least takes another file of that name.
+  // All copies are damaged. A split-brain is still resolved, so that the file can at least be written again.
   if (intactReplicas.length === 0) return splitBrains.has(path) ? choice : undecided(path);
 
   // A majority or a split-brain may have settled which file is the current one.
   const chosenGfid = choice.losers.length > 0 ? gfidOf(choice.right ?? '') : null;
   const currentReplicas = intactReplicas.filter(({ version }) => gfidOf(version) === chosenGfid);
   const candidates = currentReplicas.length > 0 ? currentReplicas : intactReplicas;
+  // A key's name is the hash of its public key, so any intact copy of a key is the right one.
   const isUnanimous = isKey(path) || new Set(candidates.map(({ version }) => version)).size === 1;
   const hasMissedNothing = (node: Ip): boolean =>
     [...aheadOf.values()].every((staleNodes) => staleNodes?.includes(node) === false);

@@ -34,8 +34,8 @@ interface Examination {
 }
 
 /**
- * Reads each brick from its own disk, and finds the files that differ, with their repairs.
- * `ListingScope` explains the share.
+ * Lists each brick from its own disk, twice if files differ, and finds the lasting differences with their repairs.
+ * @param share limits Krill's old commands to one day's share; undefined reads all files
  */
 export async function examineBricks(
   { agents, bricks, clock }: BrickPorts,
@@ -46,6 +46,7 @@ export async function examineBricks(
   const { holders, aheadOf, isMixed, answers } = await findHolders(agents, settings);
   const mayBeBehind = !isAutomatic && isHealStuck(answers);
   const nodes = [...aheadOf.keys()];
+  // `isMixed`: the nodes run different releases. All bricks then list every file.
   const list = async (scope: ListingScope): Promise<Listings> =>
     new Map(
       await Promise.all(

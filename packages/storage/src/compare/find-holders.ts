@@ -8,7 +8,11 @@ import {
   UserError,
 } from '@krillmanager/core';
 
-/** The nodes whose bricks have data. @throws UserError unless all of them answer, and are complete */
+/**
+ * Finds the holders: the nodes whose bricks have content, which an arbiter lacks. `aheadOf` lists, for each brick,
+ * those that lack some of its changes. `isMixed`: the nodes run different releases.
+ * @throws UserError unless all bricks answer, and have finished their first heal
+ */
 export async function findHolders(agents: Agents, settings: ClusterSettings) {
   const answers = await statusOfAll(settings.nodes, agents);
   const completeNodes = settings.nodes.filter((ip) => answers.get(ip)?.brick?.complete);
@@ -34,8 +38,8 @@ export async function findHolders(agents: Agents, settings: ClusterSettings) {
 }
 
 /**
- * Why this brick may differ from the others without being corrupt; null if it may not.
- * @param mayBeBehind GlusterFS will not heal the file by itself
+ * Why this brick may differ from the others without being corrupt; null if there is no such reason.
+ * @param mayBeBehind missed changes are no such reason, because GlusterFS will not heal the file by itself
  */
 export function whyUnsettled(node: Ip, answers: Answers, mayBeBehind: boolean): string | null {
   const statuses = [...answers.values()];

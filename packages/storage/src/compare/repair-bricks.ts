@@ -1,5 +1,6 @@
 /**
- * Replaces corrupt files of a brick.
+ * Replaces corrupt files of a brick. In a repair, the brick on `node` has the `wrong` version of a file, and gets the
+ * `right` one from `source`. A version is "GFID HASH": GlusterFS's id of the file, and the hash of its content.
  *
  * Invariant: a file is replaced only if it is still the wrong one *after* its brick was found to lack
  * no change. A file that was merely behind has been healed by then.
@@ -135,7 +136,7 @@ async function filterStillMissing(
   });
 }
 
-/** One step covers all hard links of a file. */
+/** One step for each repair, but only one for all hard links of a file that is rewritten in place. */
 function stepsOf(repairs: readonly Repair[]): readonly Step[] {
   const byFile = new Map(
     repairs.map((each) => [`${each.node} ${each.right} ${isRewrite(each) ? '' : each.path}`, each]),
@@ -146,4 +147,5 @@ function stepsOf(repairs: readonly Repair[]): readonly Step[] {
   }));
 }
 
+/** The file keeps its GFID (its id in GlusterFS), and only its content is replaced. */
 const isRewrite = ({ right, wrong = '' }: Repair): boolean => gfidOf(right) === gfidOf(wrong);

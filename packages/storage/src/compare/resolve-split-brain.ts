@@ -2,6 +2,7 @@ import { findDifferences, type Ip, type Listing } from '@krillmanager/core';
 
 type Listings = ReadonlyMap<Ip, Listing>;
 
+/** An entry of a listing is "GFID HASH". The GFID is GlusterFS's id of the file. */
 export const gfidOf = (entry: string): string => entry.replace(/ .*/, '');
 
 const onlyGfids = (listings: Listings): Listings =>
@@ -36,6 +37,7 @@ export function resolveSplitBrain(
   if (marks.includes(null)) return [];
   const versions = [...listings].flatMap(([node, files]) => {
     const entry = files.get(path);
+    // The number of bricks that this one is ahead of; 0 if it lacks changes itself.
     const lead = marks.flat().includes(node) ? 0 : (aheadOf.get(node)?.length ?? 0);
     return entry === undefined ? [] : [{ node, entry, gfid: gfidOf(entry), lead }];
   });

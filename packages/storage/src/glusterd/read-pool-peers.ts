@@ -3,9 +3,7 @@ import { join } from 'node:path';
 import { type Ip, ipOfHost } from '@krillmanager/core';
 import { orWhenMissing, readText } from '@krillmanager/host';
 
-/**
- * The nodes to which this server's glusterd connects, by its records. This works without a running glusterd.
- */
+/** The nodes to which this server's glusterd connects, by its records. This works without a running glusterd. */
 export async function readPoolPeers(records = '/var/lib/glusterd/peers'): Promise<readonly Ip[]> {
   const files = await orWhenMissing([], readdir(records));
   const texts = await Promise.all(

@@ -1,3 +1,5 @@
+// The trust list has each server's certificates, with the active one first. A new key waits in `next-identity.pem`
+// until an adopted list has its certificate in first place.
 import {
   accessOf,
   type Glusterd,
@@ -87,10 +89,7 @@ export function storageTls({ local, glusterd, selfSigned }: TlsPorts) {
     },
     /** @returns the certificate of a key that is used as soon as a list has it in first place */
     makeNext: () => makeKey(nextFile),
-    /**
-     * Lets glusterd talk to no other server, unless it is in use. The key is new, because this disk may
-     * be a copy of another one.
-     */
+    /** Closes an unused glusterd to all other servers. It gets a new key, because this disk may be a clone. */
     close: async (): Promise<void> => {
       const isUsed = (await glusterd.isPooled()) || (await glusterd.volumes()).length > 0;
       if (isUsed || (await glusterd.tls()) === 'foreign') return;

@@ -34,7 +34,7 @@ export async function storeKeys(
 /** Stores the keys among the copies that repairs have kept, also those of earlier releases. */
 export async function storeKeptKeys(store: KeyStore, brick: BrickFiles): Promise<void> {
   for (const path of await listKeptFiles(brick)) {
-    // A copy may have a time or a number after its name.
+    // A key id is 40 hex digits in the file name. A time or a number may follow it.
     const [id] = /[\dA-F]{40}(?=[^/]*$)/.exec(path) ?? [];
     if (id !== undefined) await store.offer(id, await readCopy(brick, path));
   }

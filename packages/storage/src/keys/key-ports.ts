@@ -1,3 +1,4 @@
+// A key store is a node's copy of Krill's private keys, outside GlusterFS. Each node with a data brick has one.
 import { lstat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { json, text } from 'node:stream/consumers';

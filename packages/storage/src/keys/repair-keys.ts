@@ -105,6 +105,7 @@ async function findDamage(
     const text = await store.read(id);
     if (text !== null) copies.set(id, text);
   }
+  // The brick is checked again, because it may have fallen behind meanwhile.
   return ids.length === 0 || (await hasGoodBrick(settings, machine))
     ? { missingKeys, copies }
     : null;

@@ -63,7 +63,7 @@ const peerBehindPattern = /^(Locking|Staging|Pre Validation) failed on (?!localh
 /** Only a brick's own server checks this, so it says nothing about what that server has missed. */
 const brickInUsePattern = /Source brick must be stopped|contained by an existing brick/;
 
-/** In milliseconds from the first attempt. */
+/** How long to retry, in milliseconds from the first attempt; -1 for no retry. */
 function retryTimeoutMs(output: CliOutput, { busyMs = busyTimeoutMs }: GlusterRequest): number {
   if (output.opErrno === errnos.busy) return busyMs;
   if (brickInUsePattern.test(output.opErrstr)) return -1;

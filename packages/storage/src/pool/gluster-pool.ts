@@ -93,8 +93,7 @@ export function glusterPool({ run = runGluster }: { run?: RunGluster } = {}): St
       return answer?.opRet === 0 && answer.body ? parsePeers(answer.body) : null;
     },
     probe: (host) => change(`adding ${host} to the pool`, ['peer', 'probe', host]),
-    // `force`: glusterd otherwise refuses while any other peer is down. It still refuses if the peer
-    // has bricks.
+    // `force`: glusterd otherwise refuses while any other peer is down. It still refuses if the peer has bricks.
     detach: (host) =>
       change(`taking ${host} out of the pool`, ['peer', 'detach', host, 'force'], [notAPeer]),
     createVolume: async ({ name, bricks, replica, arbiter, options }) => {

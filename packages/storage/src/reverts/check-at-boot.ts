@@ -16,7 +16,8 @@ const everyMs = 250;
 
 /**
  * The work of krillmanager-brick.service. It finishes before glusterd starts, so that no client reads a
- * reverted or barred brick. The agent starts later, so this answers on its port meanwhile.
+ * brick that was reverted to a snapshot, or barred because its changes were given up. The agent starts later, so
+ * this process answers on the agent's port meanwhile.
  */
 export async function checkBrickAtBoot(
   machine: Omit<RevertPorts, 'isBarred'> & { readonly units: Units; readonly keys: KeyPorts },

@@ -14,8 +14,8 @@
  * | diverged  | has no ally                               | saves its data, and yields              |
  * | older     | has no ally, and no data (as an arbiter)  | yields                                  |
  *
- * A brick yields by looking reverted, so that it is overwritten. It first waits for the answers of
- * all peers, because a silent one may be an ally.
+ * A mark is GlusterFS's record that another brick lacks changes. A brick yields by looking reverted (`own: 1`),
+ * so that it is overwritten. It first waits for the answers of all peers, because a silent one may be an ally.
  */
 import type { Ip } from '@krillmanager/core';
 import type { Stamps } from '../brick/stamps.ts';

@@ -39,8 +39,9 @@ export interface RevertPorts extends AskingMachine {
 }
 
 /**
- * GlusterFS takes a reverted brick for a current one. This finds it by exchanging stamps
- * (judge-stamps.ts), and has it healed from the newer bricks.
+ * GlusterFS takes a brick that was reverted to a snapshot for a current one. This finds such a brick, and has it
+ * healed from the newer ones. Each brick stores two rising numbers (stamps) for each peer: its `own`, and the peer's
+ * as last `seen`. An `own` below the peer's `seen` proves a revert.
  * @param onRevert is called while the stamps still show the revert, of this brick or another
  */
 export function revertWatch(
@@ -51,10 +52,7 @@ export function revertWatch(
 ) {
   const { local, brick, clock, isBarred } = machine;
   const enqueue = oneAtATime();
-  /**
-   * Updates run one at a time, so that no stamp is sent before it is durable. Otherwise a power cut
-   * would look like a revert.
-   */
+  /** One at a time, so that no stamp is sent before it is durable. Otherwise a power cut would look like a revert. */
   const updateStamps = (change: (oldStamps: StampsByNode) => StampsByNode): Promise<StampsByNode> =>
     enqueue(async () => {
       const oldStamps = (await loadRecord(local, stampsFile, stampsSchema).catch(() => null)) ?? {};
@@ -100,14 +98,14 @@ export function revertWatch(
     const hasSilentPeer = peers.length < others.length;
     const ownState = { hasData, isBooting, hasSilentPeer, nowMs: clock.now() };
     const { toHeal, isReverted, isAtRisk, stamps } = judgeStamps(peers, ownState);
-    const isFound = toHeal.length > 0 || isReverted;
-    if (isFound) onRevert();
+    const hasFoundRevert = toHeal.length > 0 || isReverted;
+    if (hasFoundRevert) onRevert();
     if (isAtRisk) await saveOutvoted(local, clock);
     if (toHeal.length > 0) {
       record(`the brick on ${toHeal.join(' and ')} was reverted: it is healed from this one`);
       await markForHeal(toHeal.flatMap((ip) => brickIds.get(ip) ?? []));
     }
-    if (isFound) await recordComparison(local, { atMs: 0, awaitsHeal: true });
+    if (hasFoundRevert) await recordComparison(local, { atMs: 0, awaitsHeal: true });
     await updateStamps((storedStamps) => mergeStamps(oldStamps, stamps, storedStamps));
     // Until the others have the new stamps, they would not find a revert to a moment ago.
     const peersToUpdate = peers.filter(({ ip, ours }) => stamps[ip]?.own !== ours.own);

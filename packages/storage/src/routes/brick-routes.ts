@@ -66,7 +66,7 @@ export function clusterBricks(
         const replacements = [{ path, found: uuidOf(gfidOf(wrong)), wanted }];
         await survivorPorts(machine).change(node, { replacements, source, isForArbiter });
       }
-      // A lookup heals a missing name. The volume's client remembers names for a second.
+      // `refusedFiles` looks the name up, which heals it if it is missing. The client caches names for a second.
       for (let attempt = 0; attempt < 2; attempt += 1) {
         await pause(1100);
         await refusedFiles([path]);

@@ -5,10 +5,7 @@ import type { Jobs } from '@krillmanager/tasks';
 import { takeOverKeysJob } from '../jobs.ts';
 import type { KeyPorts } from '../keys/key-ports.ts';
 
-/**
- * The key store's routes on the cluster port. Each caller is a node, and so can read the same keys on
- * the volume.
- */
+/** The key store's routes on the cluster port. Each caller is a node, and so can read the same keys on the volume. */
 export const keyRoutes = (
   keys: Pick<KeyPorts, 'openStore' | 'hasDataBrick'>,
   jobs: Jobs,

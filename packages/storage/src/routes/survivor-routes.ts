@@ -14,8 +14,7 @@ export function survivorRoutes(
   jobs: Jobs,
   stopKrill: () => Promise<void>,
 ): Readonly<Record<string, Route>> {
-  // Without the cluster's lock, two nodes may repair at once. Their changes would share one staging
-  // directory.
+  // Without the cluster's lock, two nodes may repair at once. Their changes would share one staging directory.
   const enqueueChange = oneAtATime();
   return {
     '/brick-tree': async (query, response, signal) => {

@@ -20,9 +20,10 @@ import { chooseFullHeals, fullHealsSchema, markFullHeal } from '../brick/full-he
 import { markedBricks, readBrickIds } from '../brick/own-brick.ts';
 import { readGfids } from '../brick/read-gfids.ts';
 
+/** The GFID (GlusterFS's id) of a volume's root directory. */
 const rootId = '00000000-0000-0000-0000-000000000001';
 
-/** Fills a brick that is not part of the volume yet with Krill's files from another one (docs/adr/0038). */
+/** A seed is an archive of Krill's files in another brick. It fills a brick before that joins (docs/adr/0038). */
 export function brickSeed({
   brick,
   volume,

@@ -37,7 +37,7 @@ const replacementsSchema = recordOf(() => ({
   isForArbiter: field.flag,
 }));
 
-/** Changes this server's brick, as a repair on any node asks. */
+/** Carries out a repair's order on this server's brick: to change heal marks, or to copy entries from `source`. */
 export function changeBrick(
   request: unknown,
   { pack }: Pick<SurvivorPorts, 'pack'>,
@@ -53,9 +53,9 @@ export function changeBrick(
       await store(repairRecordFileOf(brick), change.record);
       return changeMarks(view, change.marks);
     }
-    const order = replacementsSchema.parse(request);
-    if (order === null) throw new Error('this is no change of a brick');
-    const { replacements, source, isForArbiter } = order;
+    const replacementOrder = replacementsSchema.parse(request);
+    if (replacementOrder === null) throw new Error('this is no change of a brick');
+    const { replacements, source, isForArbiter } = replacementOrder;
     for (const each of replacements) requireOnVolume(each.path);
     return replaceEntries(view, replacements, {
       pack: (entryPaths) => pack(source, entryPaths),

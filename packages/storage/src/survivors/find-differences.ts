@@ -1,6 +1,6 @@
 // Compares the running bricks while one is absent. A source is the brick that a repair copies from, and
 // a sink one that it copies to. A brick blames another if it has a mark (a `trusted.afr` attribute)
-// that the other has missed a change.
+// that the other has missed a change. A GFID is GlusterFS's id of a file or directory.
 import { dirname } from 'node:path';
 import { hourMs, type Ip, minuteMs } from '@krillmanager/core';
 import { type BrickTree, type Entry, indexedDirectories } from '../brick/brick-tree.ts';
@@ -25,7 +25,7 @@ export function survivorOf(tree: BrickTree, identity: Identity) {
   const { entries } = tree;
   return {
     ...tree,
-    /** Those of its `disputedFiles` that fail their check. The survey adds them. */
+    /** Those of its `disputedFiles` that fail their content check. `surveyBricks` fills this in. */
     damagedPaths: new Set() as ReadonlySet<string>,
     ...identity,
     powerCut: lastPowerCut(tree),
@@ -52,7 +52,7 @@ export const isBlamedFor = (
   path: string,
 ): boolean => survivors.some(({ entries }) => entries.get(path)?.marks[id] !== undefined);
 
-/** As `isBlamedFor`, but a brick that has missed only derived names lacks nothing. */
+/** As `isBlamedFor`, but ignores derived names: files that their writer makes again, such as tasks. */
 export const lacksChangeAt = (
   survivors: readonly Survivor[],
   brick: Survivor,
@@ -66,10 +66,12 @@ export const lacksChangeAt = (
     if (!isDirectory) return !isDerived(path) || gfid === brick.entries.get(path)?.gfid;
     if (isDerived(path)) return false;
     if (!indexedDirectories.includes(path) || !onlyNamesPending.test(mark)) return true;
+    // GlusterFS's index lists the missed names of this directory. An empty list proves nothing.
     const missedPaths = [...changedPaths].filter((each) => dirname(each) === path);
     return missedPaths.length === 0 || !missedPaths.every(isDerived);
   });
 
+/** A mark has three counters of 8 hex digits: data, metadata and names. Here the first two are zero. */
 const onlyNamesPending = /^0{16}/;
 
 /** The files of this brick that have a content check, and of which another brick has another version. */
@@ -91,7 +93,7 @@ export const disputedFiles = (
     return isDisputed && !ownEntry.isDirectory && hasContentCheck(path) ? path : [];
   });
 
-/** An entry in which a sink differs from a source. All below it differs, too, if the GFIDs do. */
+/** A path where the sink's entry (`found`) differs from the source's (`wanted`). Of a tree, only the top is listed. */
 export interface Difference {
   readonly path: string;
   readonly sink: Survivor;

@@ -3,6 +3,9 @@
  *
  * The source is the brick that a repair copies from, and the sink the one that it copies to. The source
  * has missed no change, but its disk may have lost, emptied or damaged a file.
+ * - `wanted` is the source's entry at the path, and `found` the sink's. A GFID is GlusterFS's id of an entry.
+ * - A brick is blamed if another has a mark (a `trusted.afr` attribute) that it has missed a change.
+ * - An entry is dirty if a write to it has not ended, and expendable if its writer deletes it routinely.
  *
  * Invariant: a damaged file never replaces an intact one, whatever the marks or the operator say. A
  * sink gives up a name only on evidence that a writer has deleted it, or that nobody was promised it. A
@@ -57,7 +60,7 @@ export function judgeDifference(comparison: Comparison, difference: Difference):
     !isEmpty(sink, path, found);
   if (wanted === undefined || isEmptied) return judgeMissing(comparison, difference, found);
   if (differsInContent(source, difference)) {
-    // Such a file was synced before it got its name, so nothing but damage leaves two intact contents.
+    // A key or JSON file is synced before it gets its name. So two valid contents under one GFID mean corruption.
     const areBothIntact =
       hasContentCheck(path) && !source.damagedPaths.has(path) && wanted.hash && found.hash;
     const isExplained =
@@ -159,8 +162,9 @@ function showsDeletion(comparison: Comparison, difference: Difference, found: En
 }
 
 /**
- * An index lists creations, too, so one brick that lacks a listed name may have lost it. But a sink that
- * has taken the creation lists it as well, and one that has got it by a repair awaits a full heal.
+ * Whether GlusterFS's index of changed names proves a deletion. It lists creations, too, so a brick that lacks a
+ * listed name may have lost it. Two such bricks are needed if the name may be new: the sink lists it as well, or
+ * awaits a full heal after a repair.
  */
 function isIndexedAsDeleted({ survivors }: Comparison, { path, sink }: Difference): boolean {
   const witnesses = survivors.filter(
@@ -171,14 +175,14 @@ function isIndexedAsDeleted({ survivors }: Comparison, { path, sink }: Differenc
   return witnesses.length >= (mayBeNew ? 2 : 1);
 }
 
-/** Both bricks have the same history around this number, so the entry belongs to the source's, too. */
+/** For a numbered file such as command-7.json: the source also has the same 6 and 8, if the sink has them. */
 const isGapInSharedHistory = (source: Survivor, sink: Survivor, path: string): boolean =>
   neighboursOf(path)?.every((name) => {
     const gfid = sink.entries.get(name)?.gfid;
     return gfid === undefined || gfid === source.entries.get(name)?.gfid;
   }) ?? false;
 
-/** The other brick has this entry under a name that its own brick does not know for it. */
+/** Whether the entry was renamed: `other` has its GFID at a path where `own` does not. */
 const isMoved = ({ gfid }: Entry, own: Survivor, other: Survivor): boolean =>
   other.pathsOf(gfid).some((path) => own.entries.get(path)?.gfid !== gfid);
 

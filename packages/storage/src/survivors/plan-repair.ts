@@ -5,7 +5,8 @@
  * - Area: a top directory of the volume. Krill's state is one area.
  * - A brick blames another if it has a mark (a `trusted.afr` attribute) against it: the other has
  *   missed a change. Marks on derived names, such as Krill's tasks, do not count.
- * - Source: the one brick from which an area is repaired. The others are its sinks.
+ * - Source: the one brick from which an area is repaired. The other running bricks (survivors) are its sinks.
+ * - Survey: a listing of all survivors. In a difference, `wanted` is the source's entry and `found` the sink's.
  *
  * Invariant: a source has all accepted changes of its area, unless the operator names it. An accepted
  * change is on a majority of the bricks, which have marked the others. The survivors are a majority,
@@ -26,7 +27,7 @@ import { type Comparison, judgeDifference, type Ruling } from './judge-differenc
 export interface AreaRepair {
   readonly area: string;
   readonly source: Survivor;
-  /** What the source has lost, and gets back from a sink. That comes first. */
+  /** What the source has lost, and gets back from a sink. These are copied before any difference. */
   readonly restorations: readonly Difference[];
   readonly differences: readonly Difference[];
   /** Entries in which a sink has a mark against the source. */
@@ -157,6 +158,7 @@ function judgeArea(evidence: Evidence, area: string, paths: readonly string[]): 
     })
     .toSorted((a, b) => a.costs.map((cost, at) => cost - (b.costs[at] ?? 0)).find(Boolean) ?? 0);
   const unblamedCandidates = candidates.filter(({ source }) => !blamedBricks.includes(source));
+  // A blamed brick may be the source only by the operator's choice, or in a scratch area, which its writers renew.
   const bestCandidate =
     unblamedCandidates.find(({ doubtful }) => doubtful.length === 0) ??
     candidates.find(

@@ -58,11 +58,13 @@ export async function recordRepairs(
   if (repairs.length === 0) return false;
   const { survivors, absent } = bricks;
   const barredNodes = [...absent.keys()];
+  // Accepted changes are given up. A new generation keeps the absent bricks offline, because they may have them.
   if (repairs.some(({ losesChanges }) => losesChanges)) {
     const number = 1 + Math.max(...survivors.map(({ generation }) => generation.number));
     for (const { node } of survivors)
       await change(node, { marks: [], generation: { number, barredNodes } });
   }
+  // The GFIDs (file ids) that a sink will lose, where the source has nothing, a directory or an empty file.
   const droppedGfids = repairs
     .flatMap(({ differences }) => differences)
     .filter(({ wanted, found }) => !wanted?.size && wanted?.gfid !== found?.gfid)

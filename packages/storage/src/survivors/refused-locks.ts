@@ -7,6 +7,7 @@ import type { AreaRepair } from './plan-repair.ts';
 const clusterLocks = volumeLockFiles(onVolume.lock);
 const krillLocks = krillLockFiles(onVolume.krillGuard);
 
+/** Whether the path is one of these files, or a directory above one. */
 const leadsTo = (files: readonly string[], path: string): boolean =>
   files.some((file) => `${file}/`.startsWith(`${path}/`));
 

@@ -1,9 +1,9 @@
 /**
- * An orphan is a directory that only one brick has, with no mark that it is new. It was deleted, and that
- * brick has lost the deletion. GlusterFS never finishes the heal of what lies below it.
+ * An orphan is a directory that only one brick has, while its parent has no mark (a `trusted.afr` attribute) that
+ * others lack a change. The brick has lost its deletion, and GlusterFS never finishes the heal below it.
  *
  * An accepted mkdir is on a majority of the bricks. But a new brick has not got it yet, and one disk may have
- * lost it. So a directory is an orphan only if two complete bricks lack it, or one if it is expendable.
+ * lost it. So a directory is an orphan only if two complete bricks lack it, or one if its writer deletes it routinely.
  */
 import { dirname } from 'node:path';
 import { type Agents, type Clock, type Ip, onVolume, ownAddress } from '@krillmanager/core';
@@ -41,7 +41,7 @@ export function findMissing(
   });
 }
 
-/** Only the counter of data is left, which on a directory demands a full heal. */
+/** Of a mark's three counters (data, metadata, names), only the first is set. It demands a full heal. */
 const strandedMark = /^(?!0{8})\w{8}0{16}$/;
 
 /**

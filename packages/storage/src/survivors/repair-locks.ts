@@ -16,7 +16,10 @@ export interface LockContext {
   readonly log: (line: string) => void;
 }
 
-/** The cluster's lock, and Krill's. Each is taken when a repair first needs it. */
+/**
+ * The locks for a repair of the running bricks while one is absent. The cluster's lock keeps commands and other
+ * repairs away. Krill's locks keep Krill stopped while its directory changes. Each is taken when it is first needed.
+ */
 export function repairLocks({ machine, lockCluster, log }: LockContext) {
   let clusterLock: Awaited<ReturnType<typeof lockCluster>> | null = null;
   let krillLocks: KrillLocks | null = null;

@@ -2,7 +2,8 @@
  * Makes the running bricks equal while a brick is absent. GlusterFS heals only with all bricks, and
  * refuses each name that too few of them have.
  *
- * It surveys the bricks, plans, changes them, and surveys again, until the plan is empty.
+ * It surveys (lists) the bricks, plans, changes them, and surveys again, until the plan is empty. An area is a top
+ * directory of the volume. If Krill's data may go back, Krill is ordered to reissue its manifests.
  *
  * Invariant: Krill's area is changed only while this process holds Krill's locks, and by a survey
  * that began under them. The exception is the lock files themselves: if the volume refuses them, no Krill runs.
@@ -104,6 +105,7 @@ export async function repairSurvivors(
       const { repairs, doubts, holdings, outdatedPaths } = plan;
       const isSettled = repairs.length === 0 && outdatedPaths.length === 0;
       const update = mayRepair ? recordOfProgress(bricks, plan, atMs) : {};
+      // Krill's area is repaired: order the reissue before the record of it is cleared.
       if (update.isReissueDue === false && isReissueDue(bricks)) await reissue();
       await updateRecords(bricks, update, change);
       if (plan.isKrillEqual) await heldLocks.releaseKrill();
@@ -121,8 +123,7 @@ export async function repairSurvivors(
       await requireSameBricks(machine, runningBricks);
       if (finishedRepairs.length === 0 && dueRepairs.length > 0)
         await announce(machine, dueRepairs, from);
-      // The reissue is ordered now, in case the repair is interrupted. The volume may still refuse the
-      // order's file.
+      // The reissue is ordered now, in case the repair is interrupted. The volume may still refuse the order's file.
       if (await recordRepairs(bricks, dueRepairs, from, change))
         await reissue().catch(() => undefined);
       for (const repair of dueRepairs) {

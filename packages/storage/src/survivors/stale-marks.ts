@@ -2,6 +2,9 @@
  * A mark is a `trusted.afr` attribute by which one brick blames another for a missed change. A repair clears
  * marks only on the running bricks. So a brick that returns may blame one that was repaired in its absence.
  *
+ * An agreement records when a repair found the running bricks equal, and their stamps. A stamp is a number that
+ * rises whenever the agents of two bricks meet. `holder` has the marks, and they blame the brick `against`.
+ *
  * Invariant: those marks are stale if the returning brick has accepted no change since. A change needs a
  * majority, and so a brick that ran at the repair. Both the stamps and the file times have to rule that out:
  * an agent can be dead, and a clock can jump.
@@ -52,11 +55,11 @@ export const withoutStaleMarks = (brick: Survivor, staleMarks: readonly StaleMar
   return { ...brick, entries: new Map(entries) };
 };
 
-/** A brick that runs now shows by its own marks what the two have done together. */
+/** Whether the holder may have met a brick of the agreement since. One that runs now shows that by its own marks. */
 const hasMet = (holder: Survivor, { stamps }: Agreement, survivors: readonly Survivor[]): boolean =>
   Object.entries(stamps).some(([node, ownStamps]) => {
     const stamp = ownStamps[holder.node];
-    if (stamp === undefined) return true;
+    if (stamp === undefined) return true; // The holder was not absent then.
     if (survivors.some((brick) => brick.node === node)) return false;
     return (holder.stamps[node]?.seen ?? Number.POSITIVE_INFINITY) > stamp;
   });

@@ -13,7 +13,8 @@ export interface SurveyPorts {
 }
 
 /**
- * Lists each running brick, without its stale marks, and checks the files in which they differ.
+ * Lists each running brick, and checks the content of the files in which they differ. It leaves out stale marks:
+ * heal attributes by which a returned brick still blames one that was repaired in its absence.
  * @param change also clears the stale marks on the bricks. That needs no lock, and they may be why the
  * volume refuses a lock
  * @returns null if these bricks are not to be repaired from each other

@@ -1,3 +1,4 @@
+// Schedules the comparison of all bricks, which finds and repairs corrupt files that GlusterFS does not notice.
 import {
   count,
   dayMs,

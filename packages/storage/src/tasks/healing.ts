@@ -16,6 +16,7 @@ const stallFault = fault(
 
 /** Restarts self-heal daemons that have exited, which glusterd does not do. Reports a heal that has stalled. */
 export function keepHealing({ pool, monotonicMs, actions, state }: StorageTaskPorts): Task {
+  /** The number of unhealed entries that does not change, and when it was first and last seen. */
   let stall: { entries: number | null; sinceMs: number; seenMs: number } | null = null;
 
   const startDaemons = async (): Promise<void> => {
@@ -47,10 +48,7 @@ export function keepHealing({ pool, monotonicMs, actions, state }: StorageTaskPo
   };
 }
 
-/**
- * Files wait for a heal, and it can run: nothing heals while a brick is down or shut out. Without
- * the mount, they are not counted.
- */
+/** Whether a heal is pending and can run. None runs while a brick is down or shut out. Counting needs the mount. */
 export function isHealing({ isDegraded, state }: StorageTaskPorts, { mount }: NodeView): boolean {
   const { health, allRun } = state.storage;
   return health === 'healing' && allRun && mount.answering && !isDegraded();

@@ -1,3 +1,4 @@
+// Tasks for the key store: a copy of Krill's private keys outside GlusterFS, on each node with a data brick.
 import { dayMs, describeKeys, fault, hourMs, messageOf, minuteMs } from '@krillmanager/core';
 import { backOff, type Findings, failsAfter, selfOf, type Task } from '@krillmanager/tasks';
 import { repairKeysJob } from '../jobs.ts';
@@ -62,7 +63,7 @@ function watchKeys({ actions, collectEvents, jobs, keys, monotonicMs }: StorageT
   };
 }
 
-/** Without the volume, no job runs. But the heal at the node's return may take a key from its brick. */
+/** Fills the store while the volume is away, and no job runs: the heal afterwards may delete a key from the brick. */
 function repairStore({ keys }: StorageTaskPorts): Task {
   let lastFingerprint: string | null = null;
   return {

@@ -1,3 +1,4 @@
+// Finds the state of the volume and of this node's brick. A brick is complete once its first heal has finished.
 import {
   type Brick,
   brickSchema,

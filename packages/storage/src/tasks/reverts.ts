@@ -1,3 +1,4 @@
+// Detects a brick that was reverted to a snapshot, by the stamps (rising numbers) that the bricks exchange.
 import { type Fault, fault, minuteMs, paths } from '@krillmanager/core';
 import { hasSettings, heartbeatTimeoutMs, settingsOf, type Task } from '@krillmanager/tasks';
 import type { StorageTaskPorts } from './ports.ts';

@@ -54,10 +54,7 @@ export function seedBrick(ports: StorageTaskPorts): Task {
     await writeProgress(why === null ? { state: result } : { state: 'failed', why });
   };
 
-  /**
-   * The order's file is older than the seed. While it is marked as missing on the lost brick, so are
-   * all later changes.
-   */
+  /** The order's file predates the seed. While it is marked for a heal of the lost brick, so is each later change. */
   const requireMarks = async ({ lost }: SeedOrder): Promise<void> => {
     const isMarked = () => brickSeed.isMarked(onVolume.seedOrder, lost);
     await waitAWhile(isMarked, { clock, timeoutMs: markTimeoutMs });
@@ -72,6 +69,7 @@ export function seedBrick(ports: StorageTaskPorts): Task {
       await recordComparison(local, { atMs: 0, awaitsHeal: true });
       lastOrderId = id;
     }
+    // The stages: the source packs, the target unpacks, and the source confirms that its marks still hold.
     const [source, target] = [await stateOf(order, from), await stateOf(order, to)];
     if (addresses.includes(to) && source === 'packed' && target === 'working')
       await runStage(order, to, 'done', () => jobs.run(unpackSeedJob, { id }));

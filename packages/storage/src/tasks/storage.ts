@@ -64,8 +64,7 @@ export function storageTasks(
       return { faults, notes: isHealing(ports, view) ? [healingText(result.unhealedEntries)] : [] };
     },
     explain: ({ times }) => {
-      // If glusterd is busy once, the brick does not count as down. After that, the fault `brick-down`
-      // reports it.
+      // If glusterd is busy once, the brick does not count as down. After that, the fault `brick-down` reports it.
       const health = times > 1 ? 'down' : state.storage.health;
       state.storage = { ...state.storage, health, bricks: null, isBrickDown: false };
       return {};
@@ -83,7 +82,7 @@ export function storageTasks(
   const checkLeftoverPeers: Task = {
     name: 'leftover-peers',
     roles: membersOnly,
-    // The question starts a process.
+    // Asking glusterd starts a process, so it is rare.
     everyMs: () => (hasLeftovers ? storagePollMs : hourMs),
     retryMs: 5 * minuteMs,
     timeoutMs: 15 * minuteMs,
@@ -130,7 +129,7 @@ function unfinishedInit({ volume }: NodeView, allowedIps: readonly string[]): re
   ];
 }
 
-/** Reports strangers and barred bricks. A timer finds them, and sets the firewall. */
+/** Reports foreign servers at a node's address, and bricks that are kept offline. A timer finds and blocks them. */
 export const reportAdmission = ({ admission }: StorageTaskPorts): Task => ({
   name: 'admission',
   everyMs: 0,

@@ -60,7 +60,7 @@ export function keepSurvivorsEqual(ports: StorageTaskPorts): Task {
       const startedAtMs = ports.monotonicMs();
       // The job's event counts against the action's budget, so it is collected at once.
       const result = await jobs.run(repairSurvivorsJob, { mayRepair }).finally(ports.collectEvents);
-      // The other nodes may get this release soon.
+      // Retry soon after a null result, too: the other nodes may just be getting this release.
       const isSettled = result?.isSettled === true && result.doubts.length === 0;
       pauseMs = isSettled ? hourMs : pauseAfter(ports.monotonicMs() - startedAtMs);
       if (result === null) return {};

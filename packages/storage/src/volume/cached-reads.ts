@@ -8,10 +8,7 @@ import { minuteMs, onVolume, type VolumeFiles } from '@krillmanager/core';
 
 /** The kernel and GlusterFS's client each show a replaced file for up to a second. */
 const settleMs = 3000;
-/**
- * The cache's limit, in case of a write into an existing file, which changes no directory. No program
- * of ours writes that way.
- */
+/** The cache's limit, for a write into an existing file, which changes no directory. Our programs make none. */
 const maxAgeMs = 2 * minuteMs;
 
 const parentOf = (path: string): string => path.split('/').slice(0, -1).join('/');

@@ -11,6 +11,7 @@ export interface HeldProcess {
 
 /** PF_EXITING (include/linux/sched.h): the process closes its files, which can hang. */
 const exitingFlag = 0x4;
+/** The bit of signal 9 in a mask of pending signals. */
 const sigkill = 1n << 8n;
 
 /**
@@ -29,7 +30,7 @@ export async function heldProcesses(
   const processes: HeldProcess[] = [];
   for (const pid of await processesIn(proc)) {
     const leader = parseStat(await readProcFile(`${proc}/${pid}/stat`));
-    // This runs for every process, so nothing more is read for those in a normal state.
+    // Only D (uninterruptible) and Z (zombie) matter. This runs for every process, so no more is read for the rest.
     if (leader === null || !(leader.state === 'D' || leader.state === 'Z')) continue;
     for (const thread of await readdir(`${proc}/${pid}/task`).catch(() => [])) {
       const task = `${proc}/${pid}/task/${thread}`;

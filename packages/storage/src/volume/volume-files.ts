@@ -48,7 +48,7 @@ function requestSender({ root, child, timeoutMs = callTimeoutMs }: VolumeFilesOp
   };
 
   return async (request: VolumeRequest) => {
-    segmentsOf(request.args[0]);
+    segmentsOf(request.args[0]); // Throws if the path could lead out of the volume.
     if (stuckChildren.size >= maxStuck)
       throw volumeError(root, request, `${stuckChildren.size} earlier calls hang`);
     if (currentChild === null || !currentChild.isAlive()) currentChild = startVolumeChild(child);

@@ -1,3 +1,4 @@
+// A GFID is GlusterFS's id of a file or directory. A brick stores it as an attribute, and as a link in `.glusterfs`.
 import { lstat, rmdir, unlink } from 'node:fs/promises';
 import { relative } from 'node:path';
 import { minuteMs } from '@krillmanager/core';

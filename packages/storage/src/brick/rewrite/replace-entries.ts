@@ -1,6 +1,7 @@
 /**
  * Replaces entries of a running brick by those of another one, with their GFIDs. No other code
- * overwrites or removes content of a brick in a repair.
+ * overwrites or removes content of a brick in a repair. A GFID is GlusterFS's id of an entry, and has a link in
+ * `.glusterfs`. The source's entries are unpacked in a staging directory (`stage`), and then moved into place.
  *
  * Invariants:
  * - A copy that fails its content check never replaces one that passes, whoever asks for it.
@@ -105,7 +106,7 @@ export async function replaceEntries(
   await syncFileSystem(brick);
   const stagedGfids = await listGfids(stage, { trees: copiedPaths });
   const currentGfids = await listGfids(brick, {
-    trees: replacements.filter(changesName).map(({ path }) => path),
+    trees: replacements.filter(changesGfid).map(({ path }) => path),
     entries: replacements.flatMap(({ path }) => [path, dirname(path)]),
   });
   // Other programs than Krill may have changed a name on either brick since the listing.
@@ -116,9 +117,10 @@ export async function replaceEntries(
   );
   const placedPaths = dueReplacements.filter(needsCopy).map(({ path }) => path);
   const stagedTrees = subtrees(stagedGfids, placedPaths);
+  // A file that keeps its GFID is overwritten in place. All other entries are removed, and placed anew.
   const rewrittenFiles = dueReplacements.flatMap((each) => {
     const gfidLink = gfidLinkOf(brick, each.found ?? '');
-    return needsCopy(each) && !changesName(each) && existsSync(gfidLink)
+    return needsCopy(each) && !changesGfid(each) && existsSync(gfidLink)
       ? [[each.path, gfidLink] as const]
       : [];
   });
@@ -129,9 +131,9 @@ export async function replaceEntries(
     stagedTrees.delete(path);
     if (!isForArbiter) await orWhenMissing(undefined, overwrite(gfidLink, join(stage, path)));
   }
-  for (const each of dueReplacements.filter(changesName)) await unlinkMislabelled(brick, each);
+  for (const each of dueReplacements.filter(changesGfid)) await unlinkMislabelled(brick, each);
   // All removals come first: after a lost rename, a GFID moves from one name to another.
-  const removedPaths = dueReplacements.filter(changesName).map(({ path }) => path);
+  const removedPaths = dueReplacements.filter(changesGfid).map(({ path }) => path);
   for (const [path, gfids] of subtrees(currentGfids, removedPaths))
     await removeEntry(brick, path, gfids, currentGfids);
   for (const [path, gfids] of stagedTrees) {
@@ -147,11 +149,11 @@ export async function replaceEntries(
   await rm(stage, { recursive: true });
 }
 
-const changesName = ({ found, wanted }: Replacement): boolean => found !== (wanted?.gfid ?? null);
+const changesGfid = ({ found, wanted }: Replacement): boolean => found !== (wanted?.gfid ?? null);
 
 /** A directory with the right GFID differs only in its rights. */
 const needsCopy = (each: Replacement): boolean =>
-  each.wanted !== null && (changesName(each) || !each.wanted.isDirectory);
+  each.wanted !== null && (changesGfid(each) || !each.wanted.isDirectory);
 
 /** For each of these paths, the GFIDs at and below it. */
 function subtrees(gfids: ReadonlyMap<string, string>, tops: readonly string[]) {
@@ -175,10 +177,7 @@ async function protectIntactFiles(brick: string, stage: string, stagedGfids: Gfi
   }
 }
 
-/**
- * Writes through the GFID link, because Krill may give the name to a newer file meanwhile. All its hard
- * links follow.
- */
+/** Writes through the GFID link, because Krill may give the name to a newer file meanwhile. All hard links follow. */
 async function overwrite(gfidLink: string, staged: string): Promise<void> {
   await using file = await open(gfidLink, 'r+');
   // Not emptied first: a crash must not destroy content that is written again unchanged.
@@ -196,13 +195,10 @@ async function unlinkMislabelled(brick: string, { path, wanted }: Replacement): 
   if (statsByName && statsByName.ino === statsByGfid?.ino) await rm(gfidLink);
 }
 
-/**
- * Saves the entries that will be replaced. They are copied and not moved, because a file may have other
- * hard links.
- */
+/** Saves the entries that will be replaced. They are copied and not moved, because a file may have other hard links. */
 async function keepCopies(brick: string, replacements: readonly Replacement[]): Promise<void> {
   const paths = replacements
-    .filter((each) => each.found !== null && (changesName(each) || needsCopy(each)))
+    .filter((each) => each.found !== null && (changesGfid(each) || needsCopy(each)))
     .map(({ path }) => path);
   if (paths.length === 0) return;
   await mkdir(damagedDirOf(brick), { recursive: true, mode: 0o700 });
@@ -222,7 +218,7 @@ async function removeEntry(
   brick: string,
   top: string,
   gfids: Gfids,
-  gfidList: Gfids,
+  brickGfids: Gfids,
 ): Promise<void> {
   await rm(join(brick, top), { recursive: true, force: true });
   for (const [path, gfid] of gfids) {
@@ -231,7 +227,7 @@ async function removeEntry(
     // The link of a file stays for its other names, and that of a directory if it leads elsewhere.
     const target = stats?.isSymbolicLink() ? await readlink(gfidLink) : '';
     const isUnused = target.startsWith('../../')
-      ? target === directoryLinkTarget(gfidList.get(dirname(path)) ?? '', path)
+      ? target === directoryLinkTarget(brickGfids.get(dirname(path)) ?? '', path)
       : stats?.nlink === 1;
     if (isUnused) await rm(gfidLink, { force: true });
   }
