@@ -34,11 +34,13 @@ export function checkPeers(ports: HealthTaskPorts & Writes<HealthState, 'peerVer
       const nodeCount = others.length + 1;
       peerReports.nodes = others;
       await peerReports.poll(peers.report, monotonicMs());
+      // Reports came over mutual TLS. Claims are unauthenticated: they can raise a fault, but prove nothing.
       const [reports, claims] = [peerReports.authenticated(), peerReports.claims()];
       const allReports = [...reports.values(), ...claims.values()];
       const isOurs = (report: PeerReport | undefined) => report?.cluster?.id === cluster?.id;
       const clusterReports = [...reports].filter(([, report]) => isOurs(report));
       for (const [, { pause }] of clusterReports) if (pause) void actions.offerPause(pause);
+      // Any pause of the peers is known now, so automatic actions need not wait for it any longer.
       actions.awaitPeers(false);
 
       const ownReport =
@@ -84,10 +86,7 @@ export function checkPeers(ports: HealthTaskPorts & Writes<HealthState, 'peerVer
   };
 }
 
-/**
- * A fault is reported once it has lasted this long: longer than an agent's start, a round of
- * `replace-keys`, or an election of VRRP.
- */
+/** A fault must last this long: longer than an agent's start, a round of `replace-keys`, or a VRRP election. */
 const lastingAfterMs = 30_000;
 
 function lastingFaults() {

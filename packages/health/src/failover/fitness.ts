@@ -19,9 +19,7 @@ export interface SeenNode {
   readonly majority: boolean;
   /** How far its clock is ahead of this one. */
   readonly skewMs: number;
-  /**
-   * It is shut out, or has a failing link. This counts at once, because the shut-out vote has its own delay.
-   */
+  /** It is shut out, or has a failing link. This counts at once, because the shut-out vote has its own delay. */
   readonly isDegraded?: boolean;
   readonly krillPortTaken?: true;
   readonly krillImageDamaged?: true;
@@ -33,6 +31,7 @@ const maxSkewMs = 30_000;
 const lostAfterMs = 30_000;
 const recoveredAfterMs = 5000;
 
+/** Each node's fitness at this moment. A clock is wrong if it is far from the median, on which a majority agrees. */
 export function fitnessNow(nodes: readonly SeenNode[]): ReadonlyMap<Ip, Fitness> {
   const skewsMs = nodes.filter(({ seen }) => seen).map(({ skewMs }) => skewMs);
   const medianMs = skewsMs.sort((a, b) => a - b)[Math.floor(skewsMs.length / 2)] ?? 0;

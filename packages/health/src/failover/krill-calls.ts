@@ -2,15 +2,9 @@
  * Keeps API calls away from a Krill that will not answer them. If NGINX has not sent a request yet, it
  * tries the next Krill. Otherwise it tells the client that the outcome is unknown.
  *
- * | Krill
- * the agent
- * |------------------------------------|------------------------------------------------------------|
- * stops on this node
- * refuses new connections, so that the open ones can finish
- * | was killed here, but still exists
- * resets its sockets, which last as long as the volume hangs
- * | is on a lost or shut-out node
- * resets the connections to it, which TCP would keep         |
+ * - While Krill stops on this node, the agent refuses new connections, so that the open ones can finish.
+ * - If Krill was killed here but still exists, the agent resets its sockets, which last as long as the volume hangs.
+ * - If Krill is on a lost or shut-out node, the agent resets the connections to it, which TCP would keep.
  *
  * Invariant: a call to another node is reset only if Krill's port there accepts no connection. So a
  * dead agent beside a healthy Krill ends no call.

@@ -1,6 +1,6 @@
 /**
  * Swarm starts Krill only on a node with the label `krill=ok`. The leader's agent replaces `ok` by
- * the reason why Krill should not run there: a `Fitness`, or that the node leads the Swarm.
+ * the reason why Krill should not run there: a fault such as `lost-volume`, or that the node leads the Swarm.
  *
  * Invariant: labels change only if some node has `ok` afterwards, because a Krill on a faulty node is
  * better than none. A node without the label gets none: `init` is adding or removing it.
@@ -69,6 +69,7 @@ export function labelKeeper(
       if (krillPortTaken) fitnessByNode.set(ip, 'port-taken');
       if (isDegraded) fitnessByNode.set(ip, 'degraded');
     }
+    // Silent, but not yet for the 30 s after which its fitness changes.
     const isNewlySilent = ({ ip, silentMs = 0 }: SeenNode): boolean =>
       silentMs > silentAfterMs && !fitnessByNode.has(ip);
     const input = JSON.stringify([[...fitnessByNode], nodes.map((node) => node.krillImageDamaged)]);

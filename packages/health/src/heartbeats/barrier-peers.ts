@@ -1,7 +1,7 @@
-/*
- * Tells krillsync which other nodes are at the barrier, so that the nodes need not keep rewriting their
- * markers on the volume (docs/adr/0022). In doubt a node is left out: krillsync then checks that node
- * through the volume.
+/**
+ * At the barrier, each node's krillsync waits until all live nodes have a new serial. A node shows that it takes part
+ * by a marker file on the volume. This file tells krillsync which nodes do, so that they need not keep rewriting their
+ * markers (docs/adr/0022). In doubt a node is left out: krillsync then checks that node through the volume.
  */
 import { renameSync, utimesSync, writeFileSync } from 'node:fs';
 import { heartbeatTimeoutMs, type SeenByHeartbeats } from '@krillmanager/tasks';

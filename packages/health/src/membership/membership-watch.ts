@@ -41,9 +41,7 @@ export type Standing =
 const unchanged: Standing = { is: 'unchanged' };
 
 const pollEveryMs = 10_000;
-/**
- * A doubt outlasts a reboot of the peer that raised it. Otherwise a second Krill could start here.
- */
+/** A doubt outlasts a reboot of the peer that raised it. Otherwise a second Krill could start here. */
 const doubtLastsMs = 10 * minuteMs;
 
 interface WatchPorts extends Pick<PeerQueries, 'membership'> {
@@ -55,16 +53,11 @@ interface WatchPorts extends Pick<PeerQueries, 'membership'> {
 }
 
 interface Observation {
-  /**
-   * The agent's state on the local disk. `former` is set while the node is suspended after a
-   * removal.
-   */
+  /** The agent's state on the local disk. `former` is set while the node is suspended after a removal. */
   readonly localState: Pick<LocalState, 'cluster' | 'settings' | 'former'>;
   readonly addresses: readonly Ip[];
   readonly seesVolume: boolean;
-  /**
-   * The peer that raised an earlier doubt. It is stored on disk, so it survives an agent restart.
-   */
+  /** The peer that raised an earlier doubt. It is stored on disk, so it survives an agent restart. */
   readonly krillBlockedBy: string | null;
 }
 
@@ -101,8 +94,7 @@ export function membershipWatch(ports: WatchPorts) {
   let standing = unchanged;
 
   const pollPeers = async (peers: readonly Ip[], seesVolume: boolean) => {
-    // If glusterd does not answer, assume that the pool is intact as long as the volume is
-    // readable.
+    // If glusterd does not answer, assume that the pool is intact as long as the volume is readable.
     const isInPool = (ip: Ip) =>
       pool.peers().then(
         (poolPeers) => isMember(poolPeers, ip),

@@ -20,7 +20,7 @@ interface EnforcePorts {
   readonly record: Actions['record'];
 }
 
-/** Keeps this node's firewall as decided. The rules expire unless they are renewed. */
+/** Blocks the shut-out node, brick or link in this node's firewall. The rules expire unless they are renewed. */
 export function enforceShutOut({ apply, monotonicMs, record }: EnforcePorts) {
   let activeShutOut: ShutOut | null = null;
   let appliedAtMs = 0;
@@ -46,10 +46,10 @@ export function enforceShutOut({ apply, monotonicMs, record }: EnforcePorts) {
   return {
     follow: (decision: Decision): void => {
       if (pendingChange !== null) return;
-      const isNew = !isSameShutOut(decision.shutOut, activeShutOut);
-      const isDue = activeShutOut !== null && monotonicMs() - appliedAtMs >= renewEveryMs;
-      if (isNew) recordChange(decision);
-      if (isNew || isDue) pendingChange = change(decision.shutOut);
+      const hasChanged = !isSameShutOut(decision.shutOut, activeShutOut);
+      const isRenewalDue = activeShutOut !== null && monotonicMs() - appliedAtMs >= renewEveryMs;
+      if (hasChanged) recordChange(decision);
+      if (hasChanged || isRenewalDue) pendingChange = change(decision.shutOut);
     },
     faults: (): readonly Fault[] =>
       failure === null || activeShutOut === null

@@ -73,8 +73,8 @@ const clusterOf = (settings: ClusterSettings, { actions }: HealthPorts) => ({
 });
 
 /**
- * Measures, votes with the other nodes, and shuts out what is degraded. It has its own timer,
- * because the agent's loop waits for Docker and the volume.
+ * Measures disks, brick and links, votes with the other nodes, and shuts out (blocks by firewall) what is degraded.
+ * Unfit nodes must not run Krill. It has its own timer, because the agent's loop waits for Docker and the volume.
  */
 export function watchHealth(ports: HealthPorts, self: Ip, firstSettings: ClusterSettings) {
   let settings = firstSettings;
@@ -110,7 +110,7 @@ export function watchHealth(ports: HealthPorts, self: Ip, firstSettings: Cluster
   const act = (decision: Decision, formerDecision: Decision | null): void => {
     if (decision.causes.length > (formerDecision?.causes.length ?? 0))
       for (const { what } of degradedFaults(decision)) ports.warn(what);
-    // From the proposal on, so that the supervisor knows it before any lock is free.
+    // Krill's supervisor gets this time. It counts from the proposal, so that it is known before any lock is free.
     const isBeginning =
       decision.proposal?.kind === 'node' && formerDecision?.shutOut?.kind !== 'node';
     if (isBeginning) nodeShutOutAtMs = monotonicMs();

@@ -1,5 +1,6 @@
 /**
- * One agent's part in the vote on a shut-out: it reports, reads the other reports, and decides.
+ * One agent's part in the vote on a shut-out: it reports, reads the other reports, and decides. A shut-out blocks a
+ * degraded node, brick or link in the firewalls. The history (`memory`) has the one in force (`held`) and earlier ones.
  *
  * Invariant: the restart of an agent ends no shut-out. The new agent takes over the history of another
  * one, and reports nothing until it has. Meanwhile the others count its last report.
@@ -40,6 +41,7 @@ export function shutOutVoter(options: VoterOptions, connect: Connect) {
     unheard: cluster().nodes.filter((ip) => ip !== self && !hasHeartbeats(ip)),
     proposal: decision?.proposal ?? null,
     suspicions: links.suspicions(),
+    // Its times are sent relative to now, because each node has its own monotonic clock.
     ...(nodesIn(memory).length > 0 && { memory: shiftHistory(memory, -monotonicMs()) }),
     drained: cluster().drained,
   });

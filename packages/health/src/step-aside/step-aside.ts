@@ -1,7 +1,7 @@
 /**
  * A node that cannot be current steps aside: it refuses clients, so that they ask another node.
  *
- * A node has an *obstacle* if its disk stalls, or if its krillsync fails or is silent. Load and holds are not
+ * A node has an *obstacle* if its disk stalls, or if its krillsync fails or is silent. Load and held updates are not
  * obstacles. A node is *impaired* if it has fallen behind with an obstacle, or if its requests fail on a
  * stalled disk. A *substitute* is a peer that is ready, undrained and not impaired.
  *
@@ -78,8 +78,8 @@ export function stepAside(ports: StepAsidePorts) {
   const trackStaleMs = (own: RepositoryVersion, versions: readonly RepositoryVersion[]): number => {
     const nowMs = monotonicMs();
     for (const version of versions) {
-      const isNew = missedVersions.every((missedVersion) => isBehind(missedVersion, version));
-      if (isNew) missedVersions.push({ ...version, seenAtMs: nowMs });
+      const isNewest = missedVersions.every((missedVersion) => isBehind(missedVersion, version));
+      if (isNewest) missedVersions.push({ ...version, seenAtMs: nowMs });
     }
     const isAloneInSession = versions.every(({ session }) => session !== own.session);
     missedVersions = missedVersions.filter(({ session, serial }) =>

@@ -50,8 +50,7 @@ export function askWitnesses(ports: HealthTaskPorts): Task {
 async function findRevertRisk(ports: HealthTaskPorts, view: NodeView): Promise<string | null> {
   const doubt = await askPeers(ports, view);
   if (doubt !== null) return doubt;
-  // Any node may be the one that finds a reverted brick. After this exchange of stamps, this node knows
-  // of any.
+  // Any node may be the one that finds a reverted brick. After this check with the other bricks, this node knows.
   const stamps = await ports.reverts.check();
   if (stamps?.hasSilentPeer) return describeRisk(['another brick does not answer']);
   if (ports.state.krillLastSeen.hasFoundRevert)

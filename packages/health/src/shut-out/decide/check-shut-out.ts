@@ -1,6 +1,7 @@
 /**
  * Decides whether a shut-out is safe: the healthy nodes then block a degraded node, brick or link in their
- * firewalls. docs/adr/0036 lists these rules.
+ * firewalls (docs/adr/0036). The picture is the cluster's layout with each node's health report. Voters are the nodes
+ * that have to agree. `strain` is a score that rises while a probe is overdue.
  *
  * Invariant: the remaining nodes have a quorum of the volume and of the Swarm, and current data of every
  * file. Only a node that reports counts as remaining. So the voters have a majority of the bricks, and any
@@ -74,9 +75,7 @@ function lastDataBrick(shutOut: ShutOut, { bricks, arbiter }: HealthPicture): Ip
 const isBehind = (ip: Ip, witnesses: readonly Ip[], { reports }: HealthPicture): boolean =>
   witnesses.some((witness) => reports.get(witness)?.brick?.aheadOf?.includes(ip));
 
-/**
- * A heal needs all bricks. It can finish despite a slow disk or a bad link, but not with one of these causes.
- */
+/** A heal needs all bricks. It can finish despite a slow disk or a bad link, but not with one of these causes. */
 const blocksHeals = (cause: Cause): boolean =>
   cause.kind === 'disk' ? cause.disk.strain >= failingScore : cause.kind !== 'link';
 

@@ -1,3 +1,7 @@
+// A shut-out blocks a degraded node, brick or link in the firewalls. A cause is one measured failure, and the picture
+// is the cluster's layout with each node's health report. Each agent proposes the smallest shut-out that removes all
+// causes. It takes effect when all voters propose it: the remaining nodes, and those of a shut-out brick or link.
+// `held` in the history is the shut-out in force. It ends after a back-off time without a failure (readmission).
 import {
   type Cause,
   type HealthPicture,
@@ -46,21 +50,21 @@ export function decideShutOut(
   const urgentCauses =
     smallestCover(causes) === null ? withoutIrrelevantNodes(causes, picture) : causes;
   const candidate = smallestCover(urgentCauses);
-  const extension = extendShutOut(picture, urgentCauses, history, nowMs);
+  const continued = extendShutOut(picture, urgentCauses, history, nowMs);
   // A pause prevents only a new shut-out.
   const isOngoing = causes.length > 0 && (history.held !== null || history.isInterrupted === true);
   const isPaused = picture.isPaused && !isOngoing;
   const whyNot =
-    extension !== null || causes.length === 0
+    continued !== null || causes.length === 0
       ? null
       : whyNotNow(candidate, { ...picture, isPaused }, urgentCauses);
-  const proposal = extension?.shutOut ?? (whyNot === null ? candidate : null);
+  const proposal = continued?.shutOut ?? (whyNot === null ? candidate : null);
   const isAgreed = (shutOut: ShutOut): boolean =>
     votersOf(shutOut, picture).every((ip) =>
       isSameShutOut(picture.reports.get(ip)?.proposal ?? null, shutOut),
     );
   const shutOut = proposal !== null && isAgreed(proposal) ? proposal : null;
-  const held = extension ?? (shutOut && { shutOut, failedAtMs: nowMs });
+  const held = continued ?? (shutOut && { shutOut, failedAtMs: nowMs });
   const readmission =
     held === null && history.held && countReadmission(history.held.shutOut, history, nowMs);
   return {
@@ -85,10 +89,7 @@ function whyNotNow(
   return whyNotBegin(candidate, picture, causes) ?? (picture.isOn ? pauseReason : switchedOff);
 }
 
-/**
- * A node that neither counts for a quorum nor runs Krill must not prevent the shut-out of another
- * degraded node.
- */
+/** A node that neither counts for a quorum nor runs Krill must not prevent the shut-out of another degraded node. */
 function withoutIrrelevantNodes(
   causes: readonly Cause[],
   picture: HealthPicture,

@@ -1,3 +1,5 @@
+// A cause is a failure that may lead to a shut-out by firewall. The picture has each node's health report. `strain`
+// is a score that rises with each second in which a probe is overdue. A witness is a node that measures another.
 import type { Cause, HealthPicture, HealthReport, Ip } from '@krillmanager/core';
 import { failingScore, slowerDiskTimes, slowWriteMs } from '../thresholds.ts';
 import { countsForQuorum } from './check-shut-out.ts';
@@ -20,10 +22,7 @@ export function findCauses(
   return [...nodeCauses, ...failingLinks(picture)];
 }
 
-/**
- * What the others have measured of this node. A witness outside all quorums is ignored, because it may
- * not be using the volume.
- */
+/** What the other nodes have measured of this one. One outside all quorums is ignored: it may not use the volume. */
 const suspicionsOf = (ip: Ip, picture: HealthPicture) =>
   [...picture.reports]
     .filter(([witness]) => witness !== ip && countsForQuorum(witness, picture))
@@ -73,6 +72,7 @@ function failingLinks({ nodes, reports }: HealthPicture): readonly Cause[] {
     const ends = [...failingEnds(one, other), ...failingEnds(other, one)];
     if (ends.length === 0) return [];
     const isSilent = isUnheard(one, other) || isUnheard(other, one);
+    // Requests fill a whole packet, and heartbeats are small. If only heartbeats pass, large packets are lost.
     const loses = ends.every((end) => end.isAnswering) ? 'some' : isSilent ? 'all' : 'large';
     return [{ kind: 'link', nodes: [one, other], loses }];
   };

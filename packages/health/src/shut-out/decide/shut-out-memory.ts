@@ -1,3 +1,4 @@
+// The history of shut-outs (firewall blocks of a degraded part): `held` is in force, and a readmission has ended one.
 import {
   hourMs,
   type Ip,
@@ -37,10 +38,7 @@ const recentReadmissions = (history: ShutOutHistory, nowMs: number): readonly Re
 const lastReadmission = ({ nodes }: ShutOut, history: ShutOutHistory, nowMs: number) =>
   recentReadmissions(history, nowMs).find((each) => each.nodes.join() === nodes.join());
 
-/**
- * How long a node, brick or link has to be healthy before it is readmitted. Each repeated shut-out
- * doubles that.
- */
+/** How long a node, brick or link has to be healthy before it is readmitted. Each repeated shut-out doubles that. */
 export const backoffMs = (shutOut: ShutOut, history: ShutOutHistory, nowMs: number): number =>
   Math.min(
     longestBackoffMs,

@@ -28,7 +28,7 @@ export interface LinkPorts {
 const pingPortOf = (report: HealthReport | undefined): number | undefined =>
   report?.brick === null ? glusterdPort : report?.brick.port;
 
-/** Asks every other node for its report at each tick, and measures the link and the node by that. */
+/** Asks each other node for its health report every second (a tick). The answers measure the link and that node. */
 export function measureLinks(ports: LinkPorts, connect: Connect) {
   const { peerTable, hasHeartbeats, mtu, monotonicMs } = ports;
   const links = new Map<Ip, PeerLink>();

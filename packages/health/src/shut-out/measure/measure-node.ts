@@ -18,9 +18,7 @@ import { brickPinger, connectToBrick, readBrickPort } from '@krillmanager/storag
 import { withoutOverlap } from '../../without-overlap.ts';
 import { scoreGauge } from './degradation-score.ts';
 
-/**
- * The number of timed writes. Their median ignores a burst, and follows a lasting change after half of them.
- */
+/** The number of timed writes. Their median ignores a burst, and follows a lasting change after half of them. */
 const writeSamples = 21;
 
 export function diskGauge(path: string, timeWrite: (sent: () => void) => Promise<number>) {
@@ -39,7 +37,10 @@ export function diskGauge(path: string, timeWrite: (sent: () => void) => Promise
 /** The files of the brick change slowly, and each failed ping is a line in its log. */
 const checkEveryTicks = 5;
 
-/** Measures this node's disks and its brick. No answer waits for a disk. */
+/**
+ * Measures this node's disks and brick each second (a tick). `strain` is a score that rises while a probe is
+ * overdue. No answer of this object waits for a disk.
+ */
 export function measureNode(brick: OwnBrick, self: Ip) {
   // While the brick is shut out, its own address is rejected here, too.
   const loopback = self.includes(':') ? '::1' : '127.0.0.1';
@@ -61,6 +62,7 @@ export function measureNode(brick: OwnBrick, self: Ip) {
   };
 
   const pings = scoreGauge(async (sent) => {
+    // A brick that is down is pinged only at every fifth tick.
     if (!isRunning && pingMs !== null && ticks % checkEveryTicks !== 1) return;
     const beganMs = monotonicMs();
     isRunning = await pinger.ping(sent);

@@ -13,9 +13,9 @@ import { failingScore, healthyScore } from '../thresholds.ts';
 import { scoreAfter, scoreGauge } from './degradation-score.ts';
 
 const slowPingMs = 300;
-/** A ROA needs hundreds of the brick's answers. */
+/** A call to a brick is slow above this time, because one ROA needs hundreds of calls. */
 const slowCallMs = 75;
-/** A stopped agent is no sign of a slow server, and an upgrade keeps the disk busy. */
+/** The limit while the peer's agent is stopped. That is no sign of a slow server, and an upgrade keeps disks busy. */
 const stalledCallMs = 2000;
 const slowerTimes = 10;
 const downAfterTicks = 3;
@@ -34,11 +34,9 @@ export interface PeerSample {
   readonly unanswered: number;
   /** How long that answer took. */
   readonly answerMs: number;
-  /**
-   * The peer's kernel does not acknowledge packets. That shows a network fault, because even a busy
-   * server sends ACKs.
-   */
+  /** The peer's kernel acknowledges no packets. That is a network fault, because even a busy server sends ACKs. */
   readonly isLossy: boolean;
+  /** The peer's heartbeats arrive. */
   readonly isHeard: boolean;
   /** The server is up, and its agent is stopped. */
   readonly isRefused: boolean;
@@ -63,6 +61,7 @@ function holdsUpWrites({ callMs, roundTripMs, ...sample }: PeerSample): boolean 
 }
 
 export function peerGauge(pinger: BrickPinger, monotonicMs: () => number) {
+  // Each score rises while the peer's agent, or its brick, is late, and falls slowly otherwise.
   let agentScore = 0;
   let brickScore = 0;
   let lastPing: { readonly isAnswered: boolean; readonly ms: number } | null = null;

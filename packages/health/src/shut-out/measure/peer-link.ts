@@ -33,7 +33,8 @@ export type PeerLink = ReturnType<typeof openPeerLink>;
 export function openPeerLink(options: LinkOptions, connect: Connect) {
   const { dialer, pinger, lacks, onAnswer, mtu, monotonicMs } = options;
   const gauge = peerGauge(pinger, monotonicMs);
-  // `unanswered` counts the ticks since the last answer, and `wasDown` covers the same time.
+  // `unanswered` counts the ticks since the last answer, and `wasDown` tells whether the peer was down in them.
+  // `strain` is the link's degradation score: it rises while answers are overdue and packets are lost.
   const state = { unanswered: 0, wasDown: false, answerMs: 0, strain: 0 };
   let lostAtMs = Number.NEGATIVE_INFINITY;
 
