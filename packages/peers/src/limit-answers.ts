@@ -43,6 +43,7 @@ export function nextAnswer<T>(
   clock: Clock,
   everyMs: number,
 ): () => Promise<T> {
+  // A leaky bucket: each question moves `dueAtMs` on by `everyMs`, and may come up to `slackMs` before it.
   const slackMs = (burstSize - 1) * everyMs;
   let dueAtMs = Number.NEGATIVE_INFINITY;
   let next: Promise<T> | null = null;

@@ -1,3 +1,5 @@
+// The binary frames of a heartbeat. A question is the caller's clock, as a double. Its echo has the same 8 bytes,
+// then the answering node's clock in 8 more, and one byte with a bit for each flag of `NodeState`.
 /** The state that a node reports with every echo. */
 export interface NodeState {
   /** The volume is mounted and answers. */
