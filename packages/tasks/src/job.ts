@@ -14,15 +14,15 @@ import { ourselves, runCommand } from '@krillmanager/host';
 export interface Job<Input, Output, Context = never> {
   /** The process is `krillmanager job NAME`. */
   readonly name: string;
-  /** Then the process is killed. */
+  /** After this time, the process is killed. */
   readonly timeoutMs: number;
   /** Nobody waits for it, so it runs at a low priority. */
   readonly isBackground?: true;
-  /** It imports its code only here, because the agent loads this definition. */
+  /** Import the job's code inside this function, because the agent loads the rest of this definition. */
   readonly run: (input: Input, context: Context) => Promise<Output>;
 }
 
-/** The context of a command fits. @template Machine the adapters that the job uses */
+/** What a job gets to work with. A command's context has these fields, too. @template Machine the adapters it uses */
 export interface JobContext<Machine> {
   readonly machine: Machine;
   /** Progress, for a person who has started the work by a command. */

@@ -90,7 +90,7 @@ function schedule<View extends NodeView>(
     const doneAtMs = task.doneAtMs?.() ?? null;
     if (doneAtMs !== null && isFresh(clock.now() - doneAtMs, everyMs)) return false;
     const retryMs = task.retryMs ?? Math.min(everyMs, usualRetryMs);
-    // Without a success since it is needed, there are no findings that could last for a whole interval.
+    // A task without a success since it became needed has no findings yet, so it waits only for the retry interval.
     const isRetry = Boolean(failed) || succeededAtMs === undefined;
     return monotonicMs() - startedAtMs >= (isRetry ? ms(retryMs, failed?.times ?? 0) : everyMs);
   };
@@ -102,7 +102,7 @@ function schedule<View extends NodeView>(
       return;
     }
     const state = begin();
-    // The operator may have done it by hand.
+    // A new stored success ends the failures: the operator may have done the task's work by hand.
     if (state.failed && state.failed.doneAtMs !== task.doneAtMs?.()) state.failed = null;
     const dependency = await task.dependsOn?.(view);
     if (dependency !== state.dependency) {

@@ -20,7 +20,7 @@ export interface BrickCounts {
 
 interface StorageState {
   readonly health: StorageHealth;
-  /** Only one agent of the cluster knows them. */
+  /** Null except on the one agent that polls glusterd for the cluster. */
   readonly bricks: BrickCounts | null;
   readonly replicaCount?: number | undefined;
   /** This node's brick was complete, and does not run. */
