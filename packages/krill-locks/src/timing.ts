@@ -27,10 +27,7 @@ export const maxShutOutKillMs = maxRenewalAgeMs + 2000;
 export const maxRenewalAgeAloneMs = 120_000;
 /** How often the age of the last renewal is checked. */
 export const checkEveryMs = 100;
-/**
- * The wait for the locks' release. Krill is killed after 4 s, and GlusterFS gives up on bricks
- * after 5 s.
- */
+/** The wait for the locks' release. Krill is killed after 4 s, and GlusterFS gives up on bricks after 5 s. */
 export const releaseTimeoutMs = 3000;
 
 export const acquireEveryMs = 500;
