@@ -13,6 +13,7 @@ export interface Frame {
   readonly bytes: Buffer;
 }
 
+/** A frame's header: byte 0 is the stream (1 stdout, 2 stderr), and bytes 4 to 7 are the length. */
 const headBytes = 8;
 /** The stream on which dockerd reports its own failure to read a log. */
 const failureStream = 3;
@@ -159,8 +160,7 @@ export async function runAttached(container: Container, streams: OnceStreams): P
     stderr: true,
   };
   const stream = await container.attach(attachOptions);
-  // If a program exits without reading all of its input, the connection may break. That is no failure:
-  // its exit code counts.
+  // A program that exits before it has read all its input may break the connection. Only its exit code counts.
   const output = forwardOutput(stream, streams).catch(() => undefined);
   const removed = container.wait({ condition: 'removed' });
   removed.catch(() => undefined);

@@ -33,10 +33,7 @@ export const containerState = (inspected: ContainerInspectInfo): ContainerState 
   restarts: inspected.RestartCount,
 });
 
-/**
- * The state under the container's own name: a replacement and a retired container are listed apart
- * from the current one.
- */
+/** The state under the container's own name, so that a replacement and a retired container are listed apart. */
 export function listedState(container: ContainerInspectInfo): ContainerState {
   const state = containerState(container);
   const { name } = state;

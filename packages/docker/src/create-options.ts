@@ -67,10 +67,7 @@ export const lastingOptions = (spec: ContainerSpec, name: string): ContainerCrea
   HostConfig: { ...hostConfig(spec), RestartPolicy: { Name: 'unless-stopped' } },
 });
 
-/**
- * A container that runs once and is removed. It has no labels of ours, because it is not part of
- * the serving stack.
- */
+/** A container that runs once and is removed. It has no labels of ours, because it is not part of the serving stack. */
 export const onceOptions = (spec: ContainerSpec, stdin: boolean): ContainerCreateOptions => ({
   ...program(spec),
   AttachStdin: stdin,

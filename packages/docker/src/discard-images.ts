@@ -1,4 +1,5 @@
 /*
+ * Removes all versions of these images with their containers. Running commands and the services in `keep` stay.
  * Loading an image replaces no layer that dockerd believes it has. A layer goes only with the last image
  * and container that use it, and our images share layers, also with those of other releases.
  */

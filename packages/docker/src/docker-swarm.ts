@@ -56,7 +56,7 @@ export function ownMembership(
   engine: Engine,
 ): Pick<Swarm, 'membership' | 'init' | 'join' | 'leave'> {
   const local = (timeoutMs = membershipQuestionMs) => askMembership(engine, timeoutMs);
-  /** Without a quorum there is no leader, and dockerd takes long to answer. Null: it is no reachable manager. */
+  /** Whether this node leads; null if it is no reachable manager. Without a quorum, dockerd takes long to answer. */
   const leads = async (nodeId: string): Promise<boolean | null> => {
     const self = await engine.ask<NodeObject>(
       'asking who leads the Swarm',
@@ -139,8 +139,7 @@ const addresses = (advertise: Ip) => ({
 export const initRequest = (advertise: Ip, addressPool: Ipv4Network) => ({
   ...addresses(advertise),
   DefaultAddrPool: [addressPool],
-  // If a pool is given, Docker has no default size: it creates no ingress network, and no service
-  // starts.
+  // If a pool is given, Docker has no default size: it creates no ingress network, and no service starts.
   SubnetSize: 24,
   ForceNewCluster: false,
   Spec: {

@@ -22,6 +22,7 @@ const gapText = '[krillmanager: this log is damaged here, and lines may be missi
 /** The lines after this time, from the files of the driver json-file. A line marks each gap. */
 export async function* linesAfter(path: string, after: string): AsyncGenerator<LogLine> {
   const files: string[] = [];
+  // Collects the rotated files, newest first, until one ends at or before `after`.
   for (let age = 0; age < Number(logMaxFiles); age += 1) {
     const file = age === 0 ? path : `${path}.${age}`;
     let last: LogLine | undefined;

@@ -35,10 +35,7 @@ export function swarmServices(
       docker.getService(containerName(name)).inspect(),
     );
 
-  /**
-   * An update names the version that it is based on. If another update came first, it is made
-   * again.
-   */
+  /** An update names the version that it is based on. If another update came first, it is made again. */
   const apply = async (spec: SingletonSpec): Promise<void> => {
     const existing = await find(spec.name);
     if (existing?.Spec?.Labels?.[specHashLabel] === specHash(spec)) return;
@@ -85,8 +82,7 @@ export function swarmServices(
 
 const container = (spec: SingletonSpec): TaskContainer => ({
   Image: spec.image,
-  // Distinguishes the tasks of this specification from those of the last one, which still run
-  // briefly.
+  // Distinguishes the tasks of this specification from those of the last one, which still run briefly.
   Labels: { [specHashLabel]: specHash(spec) },
   ...(spec.argv.length > 0 && { Command: [...spec.argv] }),
   Env: environment(spec.env),
