@@ -17,7 +17,6 @@ export class Stopped extends UserError {
 /** The operator pressed Esc, to see the previous question again. At the first question, the command stops. */
 export class WentBack extends Stopped {}
 
-/** A line between questions. */
 export const log = (line: string): void => void process.stderr.write(`${line}\n`);
 
 export const isTerminal = (): boolean =>
@@ -30,7 +29,6 @@ interface TextQuestion {
   readonly fault?: (text: string) => string | null | Promise<string | null>;
 }
 
-/** Asks for a line of text. */
 export async function askText({
   message,
   default: defaultValue,
@@ -58,10 +56,7 @@ export async function askText({
   return text.trim();
 }
 
-/**
- * Asks for a secret, with masked input. Of a pasted line it takes the last word, so a label before it
- * does no harm.
- */
+/** Asks with masked input. Of a pasted line it takes the last word, so a label before the secret does no harm. */
 export async function askSecret(
   message: string,
   fault: (secret: Secret) => Promise<string | null>,
@@ -82,7 +77,6 @@ interface Choice<T> {
   readonly description?: string;
 }
 
-/** Lets the operator choose one of several answers. */
 export const askChoice = <T>(
   message: string,
   choices: readonly Choice<T>[],
@@ -117,7 +111,7 @@ async function ask<T>(start: (context: Context) => Promise<T>): Promise<T> {
   const context = { output: process.stderr, signal, clearPromptOnDone: false };
   const onKey = (_text: string, { name }: { readonly name?: string }): void => {
     if (name !== 'escape') return;
-    // A question without an answer would only confuse.
+    // Esc erases the unanswered question from the screen.
     context.clearPromptOnDone = true;
     escapeKey.abort();
   };

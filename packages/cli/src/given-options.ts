@@ -100,7 +100,7 @@ function refuseUnknown(ancestor: Command, command: Command): void {
   );
 }
 
-/** e.g. "config show". */
+/** The command's full name, such as "config show". */
 export const nameOf = (command: Command): string =>
   [command, ...ancestorsOf(command)]
     .slice(0, -1)

@@ -28,8 +28,7 @@ const openMachine = async () => (await import('./run/machine.ts')).openCommandMa
 
 async function krillmanager(argv: readonly string[]): Promise<number> {
   if (!isReadOnly) outliveTerminal();
-  // Node reads this before its first access to a file. With its four threads, the copy of the data
-  // mostly waits.
+  // With Node's four threads for files, a restore's copy mostly waits. Node reads this before its first file access.
   if (argv.includes('restore')) process.env['UV_THREADPOOL_SIZE'] ??= '32';
   const { runProgram } = await import('./program.ts');
   return runProgram(argv, await openMachine());
@@ -169,7 +168,7 @@ const readOnlyCommands = [
   'completion',
   'man-page',
 ];
-/** A later word, or one after these options, may be a file or a CA with the name of a command. */
+/** The first word that is no option or option value. A later one may be a file or a CA that is named like a command. */
 const commandName = process.argv
   .slice(2)
   .find(
@@ -178,7 +177,7 @@ const commandName = process.argv
   );
 const isReadOnly = readOnlyCommands.includes(commandName ?? '');
 
-// A command that changes something continues.
+// If the reader of the output is gone, a read-only command exits. A command that changes something continues.
 onClosedOutput(() => {
   if (isReadOnly) process.exit(0);
 });

@@ -63,10 +63,7 @@ Examples:
   open-cluster-ports --world --dry-run
 `;
 
-/**
- * The command `open-cluster-ports`.
- * @returns exit code: 0 done, 1 failed or still closed, 2 wrong usage
- */
+/** @returns the exit code: 0 done, 1 failed or still closed, 2 wrong usage */
 export async function runOpenClusterPorts(
   argv: readonly string[],
   output: CommandOutput,

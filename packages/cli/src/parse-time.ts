@@ -7,7 +7,7 @@ const unitSeconds: Readonly<Record<string, number>> = {
   d: 86_400,
   w: 604_800,
 };
-/** With the units of journalctl. Each is known by its first letter. */
+/** Such as "1h30m" or "10 min", with the units of journalctl. Each unit is known by its first letter. */
 const durationPattern = /^(\d{1,6} ?([smhdw]|(sec|second|min|minute|hr|hour|day|week)s?) ?)+$/;
 const timePattern = /^\d\d:\d\d(:\d\d)?$/;
 const datePattern =
@@ -27,7 +27,7 @@ export function parseLogTime(option: string, text: string, now: Date): string {
   );
 }
 
-/** Lines are printed in UTC, so an operator may type that where this server's zone is read. */
+/** Says how a time was read. Logs are printed in UTC, so an operator may type UTC where local time is meant. */
 export function describeLogTime(option: string, text: string, now: Date): string {
   const at = parseLogTime(option, text, now);
   const isLocal = /^(today|yesterday|[\d-]{10}|([\d-]{10}[T ])?[\d:.,]+)$/.test(text.trim());

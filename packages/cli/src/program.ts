@@ -25,7 +25,7 @@ import type { CommandMachine } from './run/machine.ts';
 import { requireRole } from './run/require-role.ts';
 import { explainUsage } from './usage-error.ts';
 
-/** These answer at once, or use the terminal themselves: for a prompt, a child process or a live view. */
+/** Commands without the "working …" line. They answer at once, or use the terminal for a prompt, a child or a view. */
 const withoutTicker =
   /^(help|version|completion|man-page|explain|config .*|init|edit|upgrade|stop|users add|krillc|status|logs|probe|(roas|aspas) .*)$/;
 

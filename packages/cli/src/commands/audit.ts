@@ -15,10 +15,7 @@ import { loadSettings } from '@krillmanager/host';
 import { noteOwnAddresses } from '@krillmanager/roas/node-target';
 import type { Context } from '../run/context.ts';
 
-/**
- * Compares what Krill has configured with what relying parties can take. What could not be checked
- * is a failure, too.
- */
+/** Compares what Krill has configured with what relying parties accept. What could not be checked is a failure, too. */
 export async function auditCommand(context: Context): Promise<number> {
   const { machine, print } = context;
   machine.requireRoot('krillmanager audit');

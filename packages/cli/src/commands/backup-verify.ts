@@ -34,10 +34,7 @@ export async function backupVerifyCommand(context: Context, name?: string): Prom
   return ok ? exitCodes.ok : exitCodes.failed;
 }
 
-/**
- * Without a name, this chooses the newest backup of this server. A remote that ends in ":" or "/"
- * stands for its newest.
- */
+/** Without a name: this server's newest backup. For a remote that ends in ":" or "/": the newest one there. */
 async function chooseBackup(
   name: string | undefined,
   proxy: ProxySettings | undefined,

@@ -110,7 +110,7 @@ async function checkOwnSettings(configuration: Configuration, context: Context) 
   return refuseNewRisks({ settings, krillSecrets }, cluster, machine.files);
 }
 
-/** Only root can read its rclone.conf. */
+/** Refuses a new backup remote without encryption. Only root can read rclone.conf, so others skip this check. */
 async function checkBackupRemote({ backup }: Configuration, context: Context) {
   if (!context.machine.isRoot) return [];
   const cluster = await readAppliedSettings(context);

@@ -14,7 +14,7 @@ const listedCount = 20;
 const absentIsBarred =
   'the brick of the absent server is barred from the volume: replace that server, or rebuild its brick';
 
-/** `compare-copies --from`: the operator decides between running bricks that differ. */
+/** `compare-copies --from`: while a brick is absent, copies the chosen brick's files to running bricks that differ. */
 export async function continueFromBrick(context: Context, address: string): Promise<number> {
   const { machine, options, log } = context;
   const from = parseIp(address);
@@ -40,7 +40,7 @@ export async function continueFromBrick(context: Context, address: string): Prom
   };
   const plan = await run({ mayRepair: false, from });
   if (options.dryRun) return report(context, plan);
-  // An interrupted run may have left only its reissue. Nothing is confirmed, so nothing is overruled.
+  // No path needs a copy, but an interrupted run may still owe its reissue. Nothing is confirmed, so `from` is omitted.
   if (plan.due.length === 0) return report(context, await run({ mayRepair: true }));
   log(listDue(plan).trimEnd());
   await context.confirm({

@@ -27,6 +27,7 @@ export async function editCommand(context: Context): Promise<number> {
         print(result, 'Nothing changed.\n');
         code = exitCodes.ok;
       } else code = await applyDraft(context, { name, text }, { file, applied });
+      // Null: the operator wants to edit the text again.
       if (code === null) continue;
       if (options.dryRun && text !== appliedText) log(`To apply your text later: ${howToApply}`);
       else await editorFile.remove();

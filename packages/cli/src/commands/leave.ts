@@ -31,8 +31,8 @@ export async function leaveCommand(context: Context): Promise<number> {
   if (options.force !== true && self !== null) {
     await requireUnwanted({ self, nodes }, machine.peers);
   }
-  // Two lost servers keep their old volume up for each other. If the agent has blocked Krill for that
-  // reason, --force confirms that the cluster has gone on without them.
+  // "Outlived": the cluster went on without this server. Two such servers keep their old volume up for each other.
+  // If the agent has blocked Krill for that reason, --force confirms that this server is outlived.
   const isPresumedOutlived =
     options.force === true && (await machine.local.read(paths.krillBlocked)) !== null;
   const exit = await poolExit(machine, outlived ?? isPresumedOutlived);

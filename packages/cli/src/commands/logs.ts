@@ -22,7 +22,7 @@ import type { Context } from '../run/context.ts';
 import { requireRole } from '../run/require-role.ts';
 
 /** With --follow, how long a line waits for an older line of another node. */
-const timeoutMs = 300;
+const reorderMs = 300;
 
 /**
  * Prints the log of a service from all nodes in the order of time. Each line begins with its node.
@@ -102,14 +102,14 @@ export async function showLogs(
   let failures = problems.length;
   const batches = mergeByTime<NodeEntry>({
     sources,
-    timeoutMs: query.follow ? timeoutMs : Number.POSITIVE_INFINITY,
+    timeoutMs: query.follow ? reorderMs : Number.POSITIVE_INFINITY,
     failed: (source, error) => {
       failures += 1;
       const node = availableLogs[sources.indexOf(source)]?.ip ?? null;
       reportProblem(node, `${messageOf(error)}; its log ends here`);
     },
   });
-  // Each node sends this many lines. Only as many are printed in all.
+  // Each node sends `tail` lines, but only the last `tail` of them all are printed.
   const maxLines = query.tail === null || query.follow ? null : query.tail;
   const textOf = json ? forPrograms : forPeople(logs);
   for await (const entries of maxLines === null ? batches : keepLast(batches, maxLines)) {

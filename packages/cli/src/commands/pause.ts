@@ -51,7 +51,7 @@ async function sendOrder({ machine, log, print }: Context, durationMs: number | 
   const atMs = machine.clock.now();
   const untilMs = durationMs === null ? null : atMs + durationMs;
   const order = {
-    version: Math.max(atMs, ...versions) + 1,
+    version: Math.max(atMs, ...versions) + 1, // The order with the highest version wins.
     atMs,
     untilMs,
     login: await machine.login(),

@@ -34,7 +34,7 @@ export async function probeCommand(
   requireUris(uri, rsync);
   const trustedFile = caFile ?? repository.caFile;
   const trust = await trustedCas(trustedFile === undefined ? '' : await readCaFile(trustedFile));
-  // With --textfile, it runs unattended.
+  // With --textfile, the probe runs unattended, so no timer is set for this notice.
   const slow =
     textfile ?? setTimeout(log, slowMs, 'waiting for slow addresses, for 30 s at most …');
   const serviceAddresses = machine.network.serviceAddresses();

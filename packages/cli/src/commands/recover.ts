@@ -20,7 +20,7 @@ import { desiredCluster } from '../run/desired-cluster.ts';
 /** Time for the other survivors to enter the new Swarm. */
 const joinSeconds = 180;
 
-/** Lets the cluster go on without servers that are lost for good, although it lost its quorum. */
+/** Restores the quorum without servers that are lost for good. The next run resumes an interrupted recovery. */
 export async function recoverCommand(context: Context): Promise<number> {
   const { machine, options, log, print } = context;
   machine.requireRoot('krillmanager recover');
@@ -32,11 +32,12 @@ export async function recoverCommand(context: Context): Promise<number> {
     (await machine.glusterd.volumes()).includes(volumeName),
   );
   if (options.dryRun) for (const line of [`${question.what}:`, ...question.warnings]) log(line);
-  let { isResumed } = survivors;
+  // A recovery that has begun is not refused as needless, although its first steps may have restored the quorum.
+  let hasBegun = survivors.isResumed;
   const scope = recovery({ ...survivors, isLastBrick: options.lastCopy === true });
   const check: CommandScope['check'] = (observed, desired) => {
     const findings = scope.check(observed, desired);
-    return findings.length > 0 || isResumed ? findings : checkRecoveryNeeded(observed, desired);
+    return findings.length > 0 || hasBegun ? findings : checkRecoveryNeeded(observed, desired);
   };
   const outcome = { nodes: living, lost, reinstalled, epoch };
   return changeCluster(context, {
@@ -45,11 +46,12 @@ export async function recoverCommand(context: Context): Promise<number> {
     desired: () => survivingCluster(context, survivors),
     planFields: outcome,
     confirm: async () => {
-      if (survivors.isConfirmed) return;
+      if (survivors.isConfirmed) return; // An interrupted run has asked about these servers.
       await context.confirm(question);
       await recordRecovery(machine.local, survivors);
-      isResumed = true;
+      hasBegun = true;
     },
+    // The question above covers the destructive steps that remove lost servers, so they ask no second one.
     isConfirmed: (step) => 'node' in step && lost.includes(step.node),
     finish: async (_desired, steps) => {
       await machine.local.remove(paths.recovery);
@@ -61,8 +63,8 @@ export async function recoverCommand(context: Context): Promise<number> {
 const electionTimeoutMs = 60_000;
 
 /**
- * Docker needs a while to elect a leader, or to notice that a majority of the managers is lost.
- * Before that, its answers mislead.
+ * Waits until Docker reports a leader if a majority of the managers lives, or no leader if it does not.
+ * Docker needs a while for both, and its answers mislead before that. On a worker, there is nothing to wait for.
  */
 async function awaitSwarm(
   { machine: { swarm, clock, agents }, log }: Context,
@@ -73,10 +75,11 @@ async function awaitSwarm(
   const answers = await statusOfAll(living, agents);
   // During an election, a manager's Docker may not tell its role.
   const managers = living.filter((ip) => answers.get(ip)?.swarm !== 'worker');
-  const isMajority = managers.length * 2 > managerCountFor(settings, nodes.length);
+  const canElectLeader = managers.length * 2 > managerCountFor(settings, nodes.length);
   const isSettled = async (): Promise<boolean> => {
     const { manager, problem } = await swarm.membership(electionTimeoutMs);
-    return !manager || (problem === null) === isMajority;
+    const hasLeader = problem === null;
+    return !manager || (canElectLeader ? hasLeader : !hasLeader);
   };
   await waitAWhile(isSettled, { clock, timeoutMs: electionTimeoutMs });
 }

@@ -42,35 +42,32 @@ import {
 import { releaseBefore } from '../upgrade/release-before.ts';
 import { refuseIgnoredUsers } from '../users/read-logins.ts';
 
-/**
- * Installs a release on all servers. Then its services follow. If it does not work, the release
- * before it comes back.
- */
-export async function upgradeCommand(context: Context, given?: string): Promise<number> {
+/** Installs a release on all servers, then switches the services to it. If it does not work, all roll back. */
+export async function upgradeCommand(context: Context, archive?: string): Promise<number> {
   const { machine, log } = context;
   const { rollback = false, defaults = false } = context.options;
   if (defaults) {
-    if (given === undefined && !rollback && context.options.without === undefined)
+    if (archive === undefined && !rollback && context.options.without === undefined)
       return applyDefaults(context);
     throw usageError(
       '--defaults takes no file, and neither --rollback nor --without',
       'it is a step of its own, after all nodes have the release',
     );
   }
-  if (given !== undefined && rollback) {
+  if (archive !== undefined && rollback) {
     throw usageError(
       '--rollback takes no file',
       'it brings back the release before the present one',
     );
   }
-  if (given === undefined && !rollback && context.options.without !== undefined) {
+  if (archive === undefined && !rollback && context.options.without !== undefined) {
     throw usageError(
       '--without needs a file or --rollback',
       'after an upgrade by package or by hand, "krillmanager upgrade" skips a node that is down',
     );
   }
   machine.requireRoot('krillmanager upgrade');
-  if (given === undefined && !rollback) return followRelease(context);
+  if (archive === undefined && !rollback) return switchServices(context);
   requireRole(
     machine,
     membersOnly,
@@ -81,7 +78,7 @@ export async function upgradeCommand(context: Context, given?: string): Promise<
   const { settings, nodes, self } = cluster;
   const without = parseLeftOut(context.options.without, { nodes, self });
   const own = await ownStatus(machine.agents);
-  if (given === undefined) {
+  if (archive === undefined) {
     const answers = await statusOfAll(
       nodes.filter((ip) => !without.includes(ip)),
       machine.agents,
@@ -107,8 +104,8 @@ export async function upgradeCommand(context: Context, given?: string): Promise<
     });
   }
   return machine.withReleaseDirectory(async (work) => {
-    log(`Checking ${given} …`);
-    const { file, sha256, release } = await machine.openRelease(resolve(given), work);
+    log(`Checking ${archive} …`);
+    const { file, sha256, release } = await machine.openRelease(resolve(archive), work);
     const { release: to, krillVersion } = release;
     const before = await fallbackFor({ to, without }, cluster, own, machine);
     await refuseIgnoredUsers(machine, release);
@@ -125,20 +122,20 @@ export async function upgradeCommand(context: Context, given?: string): Promise<
   });
 }
 
-/** The services of all nodes take the installed release, also after a package was installed. */
-async function followRelease(context: Context): Promise<number> {
+/** `upgrade` without a file: switches the services of all nodes to the installed release, also after apt. */
+async function switchServices(context: Context): Promise<number> {
   const { machine, print } = context;
   const installed = await machine.release();
   const { release, krillVersion } = installed;
   const own = await ownStatus(machine.agents).catch(() => null);
-  // "upgrade FILE" has tried its Krill, has asked, and has made a backup.
-  const isAsked = own?.installation?.change?.to === release;
-  const current = isAsked ? null : await dataVersion(context, installed);
+  // If "upgrade FILE" has installed this release, it has already tried the new Krill, asked, and made a backup.
+  const isFromUpgradeFile = own?.installation?.change?.to === release;
+  const current = isFromUpgradeFile ? null : await dataVersion(context, installed);
   await tryOtherKrill(context, installed, current);
-  const isOther = current !== null && current !== krillVersion;
+  const changesKrill = current !== null && current !== krillVersion;
   return changeCluster(context, {
     name: 'upgrade',
-    scope: isOther ? afterBackup(everything) : everything,
+    scope: changesKrill ? afterBackup(everything) : everything,
     mirrorScope: mirrorOnly,
     desired: () => currentCluster(machine),
     confirm: () => confirmKrill(context, current ?? krillVersion, krillVersion),
@@ -196,7 +193,7 @@ async function install(context: Context, upgrade: Upgrade): Promise<number> {
   } catch (error) {
     if (!(error instanceof UnfitRelease) || before === null || before === wanted.to) throw error;
     const written = upgrade.krillVersion === current ? current : await machine.krillData.version();
-    if (written !== current) throw converted(error, wanted.to, settings);
+    if (written !== current) throw noRollbackError(error, wanted.to, settings);
     log(`✗ ${messageOf(error)}\nRolling back to release ${before} …`);
     await changeTo({ to: before, sha256: null, without: wanted.without });
     throw new UserError(`release ${wanted.to} does not work here: ${messageOf(error)}`, {
@@ -206,7 +203,7 @@ async function install(context: Context, upgrade: Upgrade): Promise<number> {
   }
 }
 
-const converted = (cause: Error, release: string, { backup }: ClusterSettings): UserError =>
+const noRollbackError = (cause: Error, release: string, { backup }: ClusterSettings): UserError =>
   new UserError(
     `release ${release} does not work here: ${cause.message}. Its Krill has converted the data, so there is no automatic rollback`,
     {
@@ -236,7 +233,7 @@ async function dataVersion(
 }
 
 /**
- * @param present the version of the data
+ * @param current the version of the Krill that wrote the data
  * @throws UserError if another version of Krill does not work with a copy of the data
  */
 async function tryOtherKrill(

@@ -62,14 +62,14 @@ export async function usersAdd(context: Context, name: string): Promise<number> 
   const role = `the role ${user.role}${user.cas ? ` for ${user.cas.join(', ')}` : ''}`;
   const endsLogins = current !== undefined && !isSameLogin(current, user);
   const password = current?.password_hash === user.password_hash ? '' : 'a new password, and ';
-  const isFirst = withStoredUsers(logins.keys, logins.stored)['auth_type'] === undefined;
+  const isFirstUser = withStoredUsers(logins.keys, logins.stored)['auth_type'] === undefined;
   return storeUser(context, name, user, {
     command: 'users add',
     change: current
       ? `give the user ${name} ${password}${role}`
       : `add the user ${name} with ${role}`,
     ...(endsLogins && { question: { what: `Changing the user ${name}`, word: 'change' } }),
-    done: `${name} has ${role}.\n${isFirst ? noTokenInBrowser : ''}`,
+    done: `${name} has ${role}.\n${isFirstUser ? noTokenInBrowser : ''}`,
   });
 }
 
@@ -136,7 +136,7 @@ function requirePasswords({ keys }: Logins, atProvider: string): void {
   );
 }
 
-/** A CA may be created after its user. */
+/** Only warns, because a CA may be created after its user. */
 async function warnOfUnknownCas({ machine, log }: Context, { cas = [] }: Rights): Promise<void> {
   const known = await machine.files.list(onVolume.krillCas);
   for (const ca of cas.filter((each) => !each.includes('/') && !known.includes(each)))

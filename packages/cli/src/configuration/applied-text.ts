@@ -36,7 +36,7 @@ export function appliedText(settings: ClusterSettings, lastAppliedFile: string |
 const isSame = (some: readonly Ip[], others: readonly Ip[]): boolean =>
   some.toSorted().join() === others.toSorted().join();
 
-/** Null: another release wrote it, with keys that this one does not know. */
+/** Null if the text is invalid, as when another release wrote it with keys that this one does not know. */
 export function parseIfValid(text: string): Configuration | null {
   try {
     return parseConfiguration({ file: { name: 'the configuration', text } });

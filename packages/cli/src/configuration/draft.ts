@@ -8,14 +8,14 @@ import {
 } from '@krillmanager/core';
 import { runCommand } from '@krillmanager/host';
 
-/** A configuration that replaces this server's file. */
+/** A configuration text that `init` applies instead of this server's file. It comes from the wizard or from `edit`. */
 export interface Draft extends NamedText {
   /**
-   * The applied configuration that the draft changes, if it may come from another server. The
-   * files that it names need not be here.
+   * Only for an edit: the cluster's configuration that the draft is based on. It may have been written on another
+   * server, so the files that it names need not be here.
    */
   readonly applied?: Configuration;
-  /** The cluster gets Krill's data next, so no service starts before. */
+  /** A restore follows, so no service starts yet. */
   readonly awaitsData?: boolean;
   /** Files that the draft names, by their paths. They are saved with it. */
   readonly files?: ReadonlyMap<string, Secret>;

@@ -30,7 +30,7 @@ export const withDraftFiles =
     draftFiles.get(file)?.reveal() ?? read(key, file);
 
 /**
- * Reads the files that the configuration names.
+ * Reads the files that the configuration names. `pair: false` skips those for TLS, `token: false` the admin token's.
  * @throws UserError (usage) with all their faults
  */
 export async function readGivenFiles(
@@ -45,14 +45,14 @@ export async function readGivenFiles(
   const file = token ? krill.adminTokenFile : undefined;
   const parts = await allOrFaults<GivenFiles>([
     ...(file === undefined ? [] : [tokenIn(file).then((adminToken) => ({ adminToken }))]),
-    ...(tls.mode === 'own' && pair ? [pairOf(tls, names, draftFiles)] : []),
+    ...(tls.mode === 'own' && pair ? [certificateAndKeyOf(tls, names, draftFiles)] : []),
     ...(tls.mode === 'acme' && pair ? [acmeFilesOf(tls, draftFiles)] : []),
     ...(publication.mode === 'mirror' ? [originAuthorities(publication).then(() => ({}))] : []),
   ]);
   return Object.assign({}, ...parts);
 }
 
-async function pairOf(
+async function certificateAndKeyOf(
   files: PairFiles,
   names: readonly string[],
   draftFiles: DraftFiles,

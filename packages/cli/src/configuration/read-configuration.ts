@@ -72,6 +72,7 @@ export async function readConfiguration(
   return { ...withDefaults({ domains: ownName }), ownName };
 }
 
+/** KRILLMANAGER_DOMAINS is set, or all three of its variants. */
 const namesAllDomains = (environment: Surroundings['environment']): boolean =>
   [[''], ['_KRILL', '_RRDP', '_RSYNC']].some((names) =>
     names.every((name) => environment[`KRILLMANAGER_DOMAINS${name}`] !== undefined),
@@ -110,7 +111,6 @@ const minimalConfiguration = [
   '  mode: private',
 ].join('\n  ');
 
-/** Exits with 2 and shows the smallest valid file. */
 export const noConfiguration = (name: string = paths.configuration): UserError =>
   usageError(
     `there is no configuration ${name}`,
@@ -160,7 +160,6 @@ const internalSuffixes = [
   'lab lan local localdomain localhost private test',
 ].flatMap((names) => names.split(' '));
 
-/** Whether a server can have this name in the public DNS. */
 export function isPublicName(name: string): boolean {
   const labels = name.toLowerCase().replace(/\.$/, '').split('.');
   const isIp = /^\d+$/.test(labels.at(-1) ?? '');

@@ -19,20 +19,21 @@ import { readKrillSecrets } from './krill-secrets.ts';
 import { noConfiguration, readConfiguration, surroundingsOf } from './read-configuration.ts';
 
 /**
- * The settings that the configuration asks for. Without a file, a formed cluster keeps its
- * settings, except for those that the environment or the command line changes.
- * @param listed all nodes, if the command line names them
+ * The settings that `init` has to apply, from the configuration and the files that it names. Without a configuration
+ * file, a formed cluster keeps its `current` settings, except for those that the environment or an option changes.
+ * @param listedNodes all nodes, if the command line names them
+ * @param draft a text that replaces the configuration file: the wizard's, or an edit of the cluster's configuration
  */
 export async function requestedSettings(
   { machine, options }: Context,
   current: ClusterSettings | null,
-  listed: readonly Ip[] | null,
+  listedNodes: readonly Ip[] | null,
   draft?: Draft,
 ) {
   const source = await readConfiguration(options, {
     ...surroundingsOf(machine),
     currentSettings: async () => current,
-    ...(listed && { nodes: listed }),
+    ...(listedNodes && { nodes: listedNodes }),
     ...(draft && { draft }),
   });
   if (source === null) throw noConfiguration();
@@ -40,33 +41,34 @@ export async function requestedSettings(
   if (ownName !== undefined && !options.yes && !options.dryRun) throw unconfirmedName(ownName);
   if (configuration.publication.mode === 'caching') throw noClusterCaches();
   const services = serviceSettings(configuration);
-  // The volume has the certificate and its key, while the original files may lie on another node.
-  // The pair is read again if the domains changed, because it may not be valid for them.
-  const applied = draft?.applied;
+  const original = draft?.applied; // Only for an edit: the configuration before it.
+  // For an edit, or without a file, the named files may lie on another node. So the volume's certificate and admin
+  // token stay, unless their settings change. Other domains count too, because the certificate may not cover them.
   const keepsTls =
-    (text === null || applied !== undefined) &&
+    (text === null || original !== undefined) &&
     current !== null &&
     isSameJson(configuration.tls, current.tls) &&
     isSameJson(services.domains, current.domains);
-  const hasToken =
-    applied !== undefined && applied.krill.adminTokenFile === configuration.krill.adminTokenFile;
+  const keepsToken =
+    original !== undefined && original.krill.adminTokenFile === configuration.krill.adminTokenFile;
   const draftFiles = draft?.files ?? new Map();
   const givenFiles = await readGivenFiles(configuration, {
     pair: !keepsTls,
-    token: !hasToken,
+    token: !keepsToken,
     draftFiles,
   });
   const reader = { ...machine, readSecretFile: withDraftFiles(draftFiles, machine.readSecretFile) };
-  const { isNew, ...secrets } = await readKrillSecrets(services.krill, current?.krill, reader);
-  // Krill reads its token and its secrets only at its start.
-  const restarts =
-    current && (isNew || (await getsOtherToken(givenFiles.adminToken, machine)))
+  const secretsFile = await readKrillSecrets(services.krill, current?.krill, reader);
+  const { isNew: hasNewSecrets, ...secrets } = secretsFile;
+  // Krill reads its token and its secrets only at its start. Raising a service's counter in the settings restarts it.
+  const restartCounters =
+    current && (hasNewSecrets || (await getsOtherToken(givenFiles.adminToken, machine)))
       ? withRestarted(current, ['krill']).restarts
       : current?.restarts;
   return {
     services: keepsTls ? { ...services, tls: current.tls } : services,
     given: { ...givenFiles, ...secrets },
-    restarts,
+    restarts: restartCounters,
     text,
     nodes: configuration.nodes ?? null,
   };
@@ -87,15 +89,15 @@ const noClusterCaches = (): UserError =>
     'print its NGINX configuration with "krillmanager config nginx" (docs/caching.md), or set publication.mode: files',
   );
 
-/** Also true if an initialised Krill has lost its token, because `init` creates a new one. */
+/** Whether Krill's admin token will change: another is given, or `init` replaces one that an initialised Krill lost. */
 export async function getsOtherToken(
-  givenFiles: Secret | undefined,
+  givenToken: Secret | undefined,
   { files }: Pick<Machine, 'files'>,
 ): Promise<boolean> {
   try {
     const inUse = (await files.read(onVolume.krillToken))?.trim();
     if (!inUse) return (await files.read(onVolume.krillSentinel)) !== null;
-    return givenFiles !== undefined && inUse !== givenFiles.reveal();
+    return givenToken !== undefined && inUse !== givenToken.reveal();
   } catch {
     return false;
   }

@@ -1,7 +1,7 @@
 import { exitCodes, messageOf } from '@krillmanager/core';
 import type { Context } from '../run/context.ts';
 
-/** Monitoring runs these all the time. `krillc` records itself. */
+/** These commands leave no event, because monitoring runs them all the time. `krillc` records itself. */
 const readOnly =
   /^(status|explain|probe|logs|events|report|audit|publishers|certs|backup list|backup verify|config .*|(roas|aspas) export|roas history|help|users list|completion|man-page|version|krillc)$/;
 
@@ -33,8 +33,9 @@ export async function withEvents(
   }
 }
 
-/** Without the other options, which may have a token. Krill's own history has the details. */
+/** Records krillc's subcommands and handles. Other options may have a token; Krill's history has the details. */
 export async function recordKrillc(context: Context, argv: readonly string[]): Promise<void> {
+  // The subcommands: lower-case words that are not the value of a preceding option.
   const words = argv.filter(
     (word, at) => /^[a-z][a-z-]*$/.test(word) && !/^-[^=]*$/.test(argv[at - 1] ?? ''),
   );

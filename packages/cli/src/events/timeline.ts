@@ -31,7 +31,7 @@ export async function archivedCommands({ mount, files }: CommandMachine, sinceMs
 }
 
 /**
- * @param archived events that a node may have, too
+ * @param archived the commands from the volume. The first call returns them, and a node's own copies are dropped
  * @returns a function that gives the events of all nodes since its last call, in order of time
  */
 export function timeline(
@@ -88,7 +88,7 @@ export function timeline(
   };
 }
 
-/** A node knows only that Krill starts there. The node reports that again after each failed health check. */
+/** Marks a start of Krill on another node as a failover, and drops a start that the same node reports again. */
 function failoverNamer() {
   let lastStart: ClusterEvent | null = null;
   return (event: ClusterEvent): readonly ClusterEvent[] => {

@@ -15,9 +15,9 @@ interface DraftOptions extends Pick<Draft, 'applied' | 'awaitsData' | 'files'> {
 }
 
 /**
- * Applies a draft as `init` applies the configuration file. Before the first change it shows the
- * plan and asks. The wizard's file is saved then, so that `init` can continue an interrupted run. An
- * edit is saved only once the cluster has it, so that no later `init` meets a value that was refused.
+ * Applies a draft, the unsaved configuration text of the wizard or of `edit`, as `init` applies the file. Before the
+ * first change it shows the plan and asks. The wizard's file is saved then, so that `init` can continue an interrupted
+ * run. An edit is saved only once the cluster has it, so that no later `init` meets a value that was refused.
  * @returns the exit code; null if the operator wants to change the draft, or has to
  */
 export async function applyDraft(
@@ -35,6 +35,7 @@ export async function applyDraft(
       file === null ? null : await saveConfiguration(machine.local, { ...draft, name: file });
     if (backupName !== null) log(`The previous file is kept as ${backupName}`);
   };
+  // `init` calls this with true before it executes a plan, and with false once the cluster has the settings.
   const accept = async (isPlanned: boolean): Promise<void> => {
     if (!isAccepted) await confirmPlan(isPlanned, options);
     if (isEdit ? !isPlanned : !isAccepted) await save();
@@ -71,7 +72,7 @@ async function wantsRetry({ exitCode }: UserError): Promise<boolean> {
     { name: 'change something', value: 'change' },
     { name: 'stop', value: 'stop' },
   ] as const;
-  // Wrong values stay wrong.
+  // After a usage error, a retry with the same values would fail again.
   const choices = exitCode === exitCodes.usage ? others : [again, ...others];
   const next = await askChoice<'again' | 'change' | 'stop'>('What next?', choices).catch(
     (error: unknown) => {

@@ -54,13 +54,13 @@ import { tryOrigins } from './try-origins.ts';
 import { waitForSlaves } from './wait-for-slaves.ts';
 
 /**
- * Forms or changes the cluster. The given list has all nodes that it should have. Without a list, a
- * formed cluster keeps its nodes.
+ * Forms or changes the cluster. Without a list of nodes, from --slave-ips or `nodes`, a cluster keeps its nodes.
+ * @param given a draft: the text from the wizard or from `edit` that replaces the configuration file
  */
 export async function initMaster(context: Context, given?: Draft): Promise<number> {
   const { machine, options, log } = context;
-  const isUsual = given === undefined && options.config === undefined;
-  const draft = isUsual ? await newerThanFile(context) : given;
+  const usesDefaultFile = given === undefined && options.config === undefined;
+  const draft = usesDefaultFile ? await newerThanFile(context) : given;
   let certificateProblem: string | null = null;
   const warn = onChange(log);
   let originCheck: Promise<void> | undefined;
@@ -76,7 +76,7 @@ export async function initMaster(context: Context, given?: Draft): Promise<numbe
       return requested.desired;
     },
     before: async (desired, observe) => {
-      if (desired.settings.publication) return;
+      if (desired.settings.publication) return; // A mirror has no other nodes.
       await awaitGlusterd(context, desired.nodes);
       await awaitReturns(context, desired.nodes);
       const before = async (): Promise<void> => {
@@ -108,7 +108,7 @@ export async function initMaster(context: Context, given?: Draft): Promise<numbe
   );
 }
 
-/** The plan leaves these options out while a node is down. */
+/** The plan leaves the volume's heal options out while a node is down. */
 async function warnOfSlowHeal({ machine, log }: Context, { settings, volume }: Desired) {
   if (settings.publication || !healsFast(settings)) return;
   const currentVolume = await machine.pool.volume(volume.name).catch(() => null);
@@ -125,7 +125,7 @@ async function logLatency({ machine, log }: Context, { self, nodes }: Desired): 
   if (latencyWarning !== null) log(`! ${latencyWarning}`);
 }
 
-/** An agent starts a glusterd that has failed, and writes its peer files anew if they are damaged. */
+/** Waits while agents restart a failed glusterd. They also rewrite its peer files if those are damaged. */
 async function awaitGlusterd(
   { machine: { agents, clock, pool }, log }: Context,
   nodes: readonly Ip[],
@@ -145,7 +145,7 @@ async function awaitGlusterd(
   await waitAWhile(areStarted, { clock, timeoutMs: timeoutsMs.peerJoin });
 }
 
-/** A node that took itself for removed returns as soon as the other agents report that it is still a member. */
+/** Waits for nodes that took themselves for removed. Each returns once other agents report that it is a member. */
 async function awaitReturns(
   { machine: { agents, clock, pool }, log }: Context,
   nodes: readonly Ip[],

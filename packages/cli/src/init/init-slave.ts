@@ -35,6 +35,7 @@ export async function initSlave(context: Context): Promise<number> {
   const terms = await termsOf(context);
   requireRole(machine, membersOnly, '--slave=1 init', 'run "krillmanager leave" first');
   const store = localStore(machine.local);
+  // `outlived`: a cluster has removed this server, which still has that cluster's files and keys.
   const { outlived, cluster, settings } = await store.load();
   if (cluster !== null && settings !== null) return stayMember(context, terms, settings.nodes);
   // The release contains the agent. If it is missing, nothing is changed.
@@ -75,7 +76,7 @@ async function finish(
   return exitCodes.ok;
 }
 
-/** 128 bits in hex. Anybody can read this server's proof, and then guess offline. */
+/** A join secret has 128 bits, in hex: anybody can read this server's proof of it, and then guess offline. */
 const generatedLength = 32;
 
 /** @returns the secret that the operator has yet to learn; null if it comes from a file */
@@ -178,7 +179,8 @@ async function differencesOf(
   const others = nodes.filter((ip) => !addresses().includes(ip));
   const differences: string[] = [];
   // Otherwise a server that has formed a cluster by mistake would seem to wait for a master.
-  if (joinTerms === null && others[0] !== nodes[0])
+  const isFirstNode = others[0] !== nodes[0];
+  if (joinTerms === null && isFirstNode)
     differences.push('it is its master, and never ran with --slave');
   if (master !== null && !others.includes(master))
     differences.push(`--master=${master} is none of its other nodes`);

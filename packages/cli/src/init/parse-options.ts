@@ -54,10 +54,7 @@ export function otherNodes(
   );
 }
 
-/**
- * The nodes that the cluster should have. If they are the current nodes, their order stays the same. So
- * `init` on another manager changes nothing.
- */
+/** The desired nodes. If they are the current ones, their order stays, so `init` on another manager changes nothing. */
 export function clusterNodes(
   self: Ip,
   slaves: readonly Ip[] | null,
@@ -108,9 +105,8 @@ const insteadOfTwo = ([first, ...others]: readonly Ip[]): string =>
   ].join('\n  ');
 
 /**
- * This server's address in the cluster. An option or a list of nodes can give it. Otherwise it is
- * the address from which the kernel reaches the first slave. To find it, a UDP socket is connected,
- * but nothing is sent.
+ * This server's address in the cluster. An option or a list of nodes can give it. Otherwise it is the address from
+ * which the kernel reaches the first slave. To find it, a UDP socket is connected, but nothing is sent.
  */
 export async function ownClusterAddress(
   advertised: string | undefined,

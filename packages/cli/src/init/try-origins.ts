@@ -22,21 +22,21 @@ export async function tryOrigins({ machine, log }: Context, settings: ClusterSet
   const isUnchanged = (partOf: (settings: ClusterSettings) => unknown): boolean =>
     appliedSettings !== null && isDeepStrictEqual(partOf(appliedSettings), partOf(settings));
   // A mirror that serves this repository already is never refused for its modules: `status` names them.
-  const isNew = !isUnchanged(urisOf);
+  const hasNewUris = !isUnchanged(urisOf);
   const progressTimer = setTimeout(log, 2000, 'Waiting for an origin to answer …');
   const { error, reason, modules } = await machine
     .dryRunKrillsync([
       notificationUri(settings),
       ...originOptions(publication),
       `--ca-file=${publication.originAuthority}`,
-      ...(isNew ? ['--list-modules'] : []),
+      ...(hasNewUris ? ['--list-modules'] : []),
     ])
     .finally(() => clearTimeout(progressTimer));
   const moduleFault = missingModules(modules, settings);
   if (moduleFault)
     throw new UserError(moduleFault.what, { hint: `nothing was changed; ${moduleFault.todo}` });
   if (error === undefined) return;
-  const what = `no origin gives the notification${isNew ? ' and its snapshot' : ''}: ${error}`;
+  const what = `no origin gives the notification${hasNewUris ? ' and its snapshot' : ''}: ${error}`;
   if (isUnchanged(connectionOf)) return log(`! ${what}`);
   throw new UserError(what, { hint: `nothing was changed; ${remedies[reason ?? 'other']}` });
 }

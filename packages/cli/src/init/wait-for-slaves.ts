@@ -13,7 +13,7 @@ import { type Desired, inOtherClusterHint } from '@krillmanager/plan';
 
 type Probe = (ip: Ip) => Promise<boolean>;
 
-/** Fails at once if a wait would be in vain. */
+/** Fails at once if a wait for these silent agents would be in vain. */
 async function requireJoinable(
   silent: readonly Ip[],
   reaches: Probe,
@@ -64,19 +64,19 @@ export async function waitForSlaves(
   // with all other findings.
   const peers = await pool.peers().catch(() => null);
   if (peers === null) return;
-  const strangers = nodes.filter((ip) => ip !== self && !peers.some((peer) => isPeer(peer, ip)));
+  const newNodes = nodes.filter((ip) => ip !== self && !peers.some((peer) => isPeer(peer, ip)));
   const logProgress = onChange(log);
   let lossy: readonly Ip[] = [];
   const findSilent = async (): Promise<readonly Ip[]> => {
-    lossy = await filterNodes(strangers, losesLargePackets);
+    lossy = await filterNodes(newNodes, losesLargePackets);
     refuseLossy(self, lossy);
-    return filterNodes(strangers, async (ip) => (await agents.plainFacts(ip)) === null);
+    return filterNodes(newNodes, async (ip) => (await agents.plainFacts(ip)) === null);
   };
   const initiallySilent = await findSilent();
   if (initiallySilent.length === 0) return;
   await before();
   await requireJoinable(initiallySilent, (ip) => reaches(ip, agentPort), isForeign);
-  requireSecrets(strangers);
+  requireSecrets(newNodes);
   let missing: readonly Ip[] = [];
   await until(
     async () => {

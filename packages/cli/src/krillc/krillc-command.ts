@@ -117,7 +117,7 @@ async function warnOfHold({ machine, log }: Context, settings: ClusterSettings):
   log(`! Publication is held, and all changes wait: ${describeFault(fault)}`);
 }
 
-/** What `<(…)` names exists only in this process. @returns the words, with the paths of copies */
+/** Copies each /dev/fd/N of a shell's `<(…)` to a file, which the container can read. @returns the new arguments */
 export async function copyDescriptors(argv: readonly string[], copyDir: string): Promise<string[]> {
   const words: string[] = [];
   for (const word of argv) {

@@ -1,4 +1,4 @@
-/** Krill enrols publishers whose handles do harm, and refuses other requests without a reason. */
+/** Checks `krillc pubserver publishers add`: Krill accepts harmful handles, and refuses bad XML without a reason. */
 
 import { encodingOf, printable } from '@krillmanager/core';
 
@@ -25,6 +25,7 @@ export function explainRequest(bytes: Uint8Array): string | null {
     .decode(bytes)
     .replaceAll(/<\?[^<>]*>|<!--[^<>]*>/g, '')
     .trim();
+  // The root element's name, without a namespace prefix, and its attributes.
   const [, root, attributes = ''] = /^<(?:\w+:)?(\w{1,50})([^>]*)/.exec(xml) ?? [];
   if (root === undefined || !xml.endsWith('>'))
     return 'is incomplete, or has text around its XML: keep only the whole <publisher_request>';

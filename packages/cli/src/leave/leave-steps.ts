@@ -48,7 +48,7 @@ export function leaveSteps(machine: LeavingMachine, exit: PoolExit): readonly Le
     { kind: 'swarm.leave', what: 'leave the Swarm', run: () => swarm.leave() },
     { kind: 'volume.unmount', what: 'unmount the volume', run: () => mount.unmount() },
     ...(exit.leaves ? [{ kind: 'pool.leave', what, run: () => glusterd.forgetPool() }] : []),
-    // The pool uses these names for a server that stays in it, also to remove it.
+    // A server that stays in the pool keeps the host names: GlusterFS needs them, also to remove that server.
     ...(staysInPool(exit)
       ? []
       : [{ kind: 'names.assign', what: removeNames, run: () => names.assign([]) }]),
@@ -128,7 +128,6 @@ function isHere({ host }: Brick, peers: readonly PoolPeer[]): boolean {
 
 const backupFirst = `it can make no backup afterwards: unless other nodes have Krill's keys, run "krillmanager backup" first`;
 
-/** What the operator has to confirm. */
 export const confirmationFor = (
   self: Ip | null,
   { explanation }: PoolExit,
@@ -154,5 +153,4 @@ export const confirmationOnMirror: SevereAct = {
   word: 'leave',
 };
 
-/** Printed at the end if a brick is left. */
 export const brickLeftNote = `  Its brick is left in ${paths.brick}, and its key store in ${paths.keyStore}. They may be the last copy of Krill's keys.\n  Rename the brick to brick.old before this server joins a cluster.\n`;

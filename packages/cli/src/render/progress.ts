@@ -18,13 +18,13 @@ const frameMs = 200;
 export const progressView = (terminal: Terminal): ProgressView =>
   terminal.isTTY === true ? liveView(terminal) : plainView(terminal);
 
-/** In a log, a line that differs from an earlier one only in its numbers comes this seldom. */
+/** Without a terminal, a line that differs from an earlier one only in its counts is printed at most this often. */
 const countEveryMs = 30_000;
 
 function plainView(terminal: Terminal): ProgressView {
   const shownAtMs = new Map<string, number>();
-  const isNew = (step: number, what: string): boolean => {
-    // The numbers of an address are no count.
+  const isDue = (step: number, what: string): boolean => {
+    // Removes the counts: numbers between spaces, but not those within an address.
     const words = `${step} ${what.replaceAll(/(?<=^| )\d+(?= )/g, '')}`;
     if (performance.now() - (shownAtMs.get(words) ?? -countEveryMs) < countEveryMs) return false;
     shownAtMs.set(words, performance.now());
@@ -34,7 +34,7 @@ function plainView(terminal: Terminal): ProgressView {
     show: (event) => {
       if (event.event === 'started') terminal.write(`${counter(event)} ${event.title} …\n`);
       else if (event.event === 'progress') {
-        if (isNew(event.number, event.what)) terminal.write(`${counter(event)}   ${event.what}\n`);
+        if (isDue(event.number, event.what)) terminal.write(`${counter(event)}   ${event.what}\n`);
       } else if (event.event === 'failed' || event.tookMs >= 1000) {
         terminal.write(`${resultLine(event, terminal)}\n`);
       }

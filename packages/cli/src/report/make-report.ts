@@ -26,7 +26,7 @@ interface ReportSource {
   readonly seconds?: number;
 }
 
-/** Each of these processes of our own uses up to 100 MB. */
+/** Parts that are collected at a time. Each `krillmanager` process uses up to 100 MB. */
 const concurrency = 3;
 /** Of each command's output, the end is kept. */
 const maxCharacters = 2_000_000;
@@ -65,9 +65,9 @@ async function collectAll(
 interface Answer {
   readonly command: string;
   readonly output: string;
-  /** For the file, which has the output too. */
+  /** How the command failed, as written below its output in the part's file. */
   readonly exitNote: string | null;
-  /** For a list of the parts. */
+  /** The failure in one line, for the list of parts on the terminal. */
   readonly problem: string | null;
 }
 

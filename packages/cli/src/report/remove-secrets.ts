@@ -2,7 +2,7 @@ const removed = '[removed]';
 
 const keyBegins = /-----BEGIN [A-Z ]*PRIVATE KEY-----/;
 const keyEnds = /-----END [A-Z ]*PRIVATE KEY-----/;
-/** An RSA key of 8192 bits as PEM, also if each line has a prefix. */
+/** The characters of an RSA key of 8192 bits as PEM, also if each line has a log prefix. */
 const longestKey = 16_384;
 
 /** Secrets that are recognised by their form. `$1` is the text before the secret. */
@@ -30,7 +30,10 @@ export function removeSecrets(text: string, known: readonly string[]): string {
   return forms.reduce((rest, form) => rest.replaceAll(form, `$1${removed}`), withoutKnown);
 }
 
-/** The text may begin or end within a key, because only the end of a log is read. */
+/**
+ * Removes private keys in PEM. The text may begin or end within a key, because only the end of a log is read.
+ * Then `longestKey` characters are removed before the lone END line, or from the lone BEGIN line on.
+ */
 function removeKeys(text: string): string {
   const pieces = text.split(keyEnds);
   return pieces

@@ -71,7 +71,7 @@ export async function restoreData(context: Context, file: string): Promise<numbe
     );
     const newSettings = await settingsChange(machine, settings, conf);
     if (options.dryRun && !options.json) machine.stdout.write(`${losses.join('\n')}\n`);
-    // Otherwise the question has them. A run after an interruption no longer knows who was removed.
+    // --yes skips the question that lists the losses, and a run after an interruption no longer knows who was removed.
     else if (options.yes) losses.forEach(log);
     const result = {
       ...change,
@@ -111,7 +111,7 @@ async function assessBackup(
   settings: ClusterSettings,
 ) {
   const { domains, nodes } = settings;
-  // Other names are refused before the trial, which takes long.
+  // A repository with other URIs is refused before the trial, which takes long.
   const uris = await readRepositoryUris(backup.data);
   if (uris !== null) refuseOtherNames(uris, settings);
   const conf = await openKrillConf(backup, options.krillConf);
@@ -124,15 +124,16 @@ async function assessBackup(
   for (const note of notes) log(`! ${note}`);
   const cluster = await readRecord(machine.files, onVolume.cluster, clusterSchema);
   const isForeign = backup.cluster !== cluster?.id;
+  // The cluster inherits the secrets in the backup of another cluster or Krill, such as its admin token.
   const inherits = isForeign && (await orWhenMissing([], filesBelow(backup.secrets))).length > 0;
-  // A cluster with users of its own takes none.
+  // The backup's users are taken over only if the cluster has none of its own.
   if (inherits && (await machine.files.read(onVolume.krillUsers)) === null)
     await checkUsers(backup, target, (await appliedSecrets(target, machine.files)) ?? '', machine);
-  const isLive = others.withParents.length > 0 || settings.krill.mode === 'third-party';
+  const hasRemotePeer = others.withParents.length > 0 || settings.krill.mode === 'third-party';
   const former = await readFormerSettings(backup);
   const losses = [
     ...describeChange(change),
-    ...(isForeign && isLive ? [originalMustBeOff] : []),
+    ...(isForeign && hasRemotePeer ? [originalMustBeOff] : []),
     ...describeOthers(others, gone),
     ...describeMove(formerAddress ?? addressOfRepository(former, conf, settings), domains),
     ...(inherits && backup.cluster !== null ? [inheritedSecretsWarning] : []),
@@ -238,7 +239,7 @@ async function printRestored(
   print({ ...result, audit: audit.summary }, `${headline}\n${roas}.\n${cleanupHints.join('')}`);
 }
 
-/** A ROA of returned addresses, or of a suspended child, is in the data. No restore makes it valid. */
+/** A ROA may be invalid on purpose, for returned addresses or a suspended child. No restore makes it valid. */
 const isRestored = ({ reasons, cannotSign }: CaAudit): boolean =>
   cannotSign === null && reasons.every(isDeliberate);
 

@@ -39,6 +39,7 @@ export async function applyFile<Payload, Step extends { readonly ca: string }>(
   busy('Checking the effect');
   const { fields, lines, notes } = await change.review(steps, observed, elsewhere);
   const plan = { version: 1, steps, ...fields, removal, notes, commentLines };
+  // At least one of the file's CAs publishes in Krill's own repository.
   const isAnyHere = elsewhere.length < infos.size;
   const remarks = [...describeComments(commentLines), ...notes.map((note) => `! ${note}`)];
   const effects = [
@@ -48,7 +49,7 @@ export async function applyFile<Payload, Step extends { readonly ca: string }>(
     ...(removal.aboveLimits && isAnyHere && target.holdWarning ? [`! ${target.holdWarning}`] : []),
   ];
   const text = [...steps.flatMap(change.describe), ...effects].join('\n');
-  // Without a change, these are no reason to ask.
+  // Without a step, the remarks are only logged: they are no reason to ask for a confirmation.
   if (steps.length === 0) for (const line of remarks) log(line);
   if (options.dryRun) {
     print(plan, `${text || 'nothing to do'}\n`);

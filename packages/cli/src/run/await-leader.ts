@@ -26,8 +26,7 @@ export async function awaitLeader(
       log('Waiting for the managers of the Docker Swarm to elect a leader …');
       isLogged = true;
     }
-    // A Swarm without a leader reports it as a problem. The requests that need a leader wait for
-    // one.
+    // Any answer ends the wait, even "no leader": the later requests that need a leader wait for one themselves.
     if (answer !== null || !isElecting) return;
   }
 }

@@ -37,7 +37,7 @@ export interface ClusterCommand {
   readonly planFields?: object;
   /** Asks the command's own question, once, after the first plan was printed. */
   readonly confirm?: () => Promise<void>;
-  /** The destructive steps that this question covers. */
+  /** The destructive steps that `confirm` covers. Any others get a question of their own. */
   readonly isConfirmed?: (step: Step) => boolean;
   /** Gets a failure that does not end the plan. */
   readonly warn?: Execution['warn'];
@@ -138,7 +138,7 @@ const observeCluster = (
   withTicker(baseContext, async (context) => {
     const { machine, log } = context;
     const joinSecrets = await knownJoinSecrets(context);
-    // `recover` is the remedy for a Swarm that can never elect a leader.
+    // Only `recover` has `lost` nodes. It is not refused, because it repairs a Swarm that can never elect a leader.
     const refuseHopeless = async () => (lost ? undefined : refuseReinstalled(machine));
     if (machine.role === 'member') await awaitLeader(machine, log, refuseHopeless);
     return observe({

@@ -40,6 +40,6 @@ export async function requireWord({ what, word }: Pick<SevereAct, 'what' | 'word
   });
 }
 
-// Most runs ask nothing, and the client that npm installs loads each module from its source.
+// Imported late: most runs ask nothing, and the client that npm installs loads each module from its source.
 const ask: Ask = async (word) =>
   (await import('../ask.ts')).askText({ message: `Type ${word} to go on:` });

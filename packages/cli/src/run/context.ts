@@ -3,7 +3,6 @@ import type { Options } from '../given-options.ts';
 import { type Dialogue, dialogueOf } from './dialogue.ts';
 import type { CommandMachine } from './machine.ts';
 
-/** What every command is given. */
 export interface Context extends Dialogue {
   readonly machine: CommandMachine;
 }

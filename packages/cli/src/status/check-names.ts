@@ -69,9 +69,9 @@ const unresolved = (name: string): string =>
 function mixedNote(name: string, addresses: readonly string[], nodes: readonly Ip[]) {
   const family = nodes[0] === undefined ? null : familyOf(nodes[0]);
   const resolved = addresses.filter(isIp).map(parseIp);
-  const [ours, others] = [true, false].map((isNode) =>
-    resolved.filter((ip) => familyOf(ip) === family && nodes.includes(ip) === isNode),
-  );
-  if (!ours?.length || !others?.length) return null;
+  const inFamily = resolved.filter((ip) => familyOf(ip) === family);
+  const others = inFamily.filter((ip) => !nodes.includes(ip));
+  const pointsToNode = inFamily.some((ip) => nodes.includes(ip));
+  if (!pointsToNode || others.length === 0) return null;
   return `${name} points to servers of this cluster, but also to ${others.join(', ')} outside the cluster: clients may get old data there`;
 }

@@ -81,7 +81,7 @@ interface ChangePorts {
   readonly record: (change: ReleaseChange) => Promise<void>;
 }
 
-/** Installs a release. If the node is not well with it, the release before comes back. */
+/** Installs a release, and rolls back if the node is unhealthy with it. "returning" is the state of that rollback. */
 export async function changeRelease(change: ReleaseChange, ports: ChangePorts): Promise<void> {
   let { problem } = change;
   if (change.state === 'trying') {
@@ -97,31 +97,31 @@ export async function changeRelease(change: ReleaseChange, ports: ChangePorts): 
 
 async function tryRelease(order: ReleaseOrder, ports: ChangePorts): Promise<void> {
   await ports.install(order);
-  await staysWell(order, ports);
+  await awaitHealthy(order, ports);
 }
 
 const healthyTimeoutMs = 180_000;
-/** An agent that ends again and again answers for a moment each time. */
-const wellForMs = 10_000;
+/** The node must stay healthy this long, because an agent in a crash loop answers for a moment each time. */
+const healthyForMs = 10_000;
 
 /**
- * An earlier release only has to answer. It may come back because the services do not work, and they
- * follow later.
+ * In a rollback (`sha256` is null), the agent only has to answer: broken services may be the reason for it,
+ * and they are switched to the release later.
  */
-async function staysWell({ to, sha256 }: ReleaseOrder, { agents, clock }: ChangePorts) {
-  let wellSinceMs: number | null = null;
-  let last = 'its agent does not answer';
+async function awaitHealthy({ to, sha256 }: ReleaseOrder, { agents, clock }: ChangePorts) {
+  let okSinceMs: number | null = null;
+  let lastProblem = 'its agent does not answer';
   const isSteady = async (): Promise<boolean> => {
     const status = await agents.status(parseIp('127.0.0.1'));
-    const well = status?.release === to && (sha256 === null || isHealthy(status));
-    if (status !== null) last = status.problems.join('; ') || status.doing;
-    wellSinceMs = well ? (wellSinceMs ?? clock.now()) : null;
-    return wellSinceMs !== null && clock.now() - wellSinceMs >= wellForMs;
+    const isOk = status?.release === to && (sha256 === null || isHealthy(status));
+    if (status !== null) lastProblem = status.problems.join('; ') || status.doing;
+    okSinceMs = isOk ? (okSinceMs ?? clock.now()) : null;
+    return okSinceMs !== null && clock.now() - okSinceMs >= healthyForMs;
   };
   const what = 'the node to be healthy with the new release';
   await until(isSteady, { clock, timeoutMs: healthyTimeoutMs, everyMs: 1000, what }).catch(
     (cause: unknown) => {
-      throw new UserError(`${messageOf(cause)}: ${last}`, { cause });
+      throw new UserError(`${messageOf(cause)}: ${lastProblem}`, { cause });
     },
   );
 }
@@ -168,7 +168,7 @@ async function installOrdered({ to, sha256 }: ReleaseOrder, machine: Machine): P
 }
 
 async function installFrom(directory: string, machine: Machine): Promise<void> {
-  // Before the agent is replaced. Otherwise it would load them before it answers.
+  // The images are loaded first. Otherwise the new agent would have to load them before it answers.
   const release = await installedRelease(directory);
   const missing = await imagesToLoad(Object.values(release.images), machine);
   if (missing.length > 0) await loadImages(await release.imageArchive(), missing, machine);

@@ -27,7 +27,7 @@ export async function fallbackFor(
   if (settings.release !== to) return settings.release;
   const upgradedNodes = nodes.filter((ip) => !without.includes(ip));
   const answers = [...(await statusOfAll(upgradedNodes, agents)).values()];
-  // The settings name a release only after all nodes have installed it, so this one was left out.
+  // The settings name a release only after all nodes have installed it. So a node that lacks it was left out.
   if (answers.some((status) => !hasRelease(status, to))) return null;
   // Krill changes last. If it works with the release, and so does a serving stack, the upgrade has ended.
   const krillHash = specHash(krillSpec(release, own.cluster?.id ?? '', settings));

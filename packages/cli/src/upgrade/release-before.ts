@@ -19,7 +19,7 @@ export function releaseBefore(
 
 function keptRelease({ installation }: Pick<NodeStatus, 'installation'>, ofServices: string) {
   const { previous = null, change } = installation ?? {};
-  // After a failed upgrade or a rollback, the kept release is the one that was given up.
+  // After a failed upgrade or a rollback, the previous release is the one that was given up, so it is no target.
   // A second rollback only finishes the first.
   if (change?.state === 'returned' && change.to === previous) return null;
   return isRollbackTo(ofServices, installation) ? ofServices : previous;

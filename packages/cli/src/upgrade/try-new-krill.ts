@@ -82,7 +82,7 @@ async function tryOnCopy(context: Context, work: string): Promise<void> {
   });
 }
 
-/** What was wrong before is no fault of the new Krill. */
+/** The first way in which the audit is worse after the trial. @param withRoa the CA that got the trial's test ROA */
 export function findWorse(
   before: readonly CaAudit[],
   after: readonly CaAudit[],
@@ -93,14 +93,15 @@ export function findWorse(
   for (const { handle, configured, valid, missing, unchecked } of before) {
     const ca = now.get(handle);
     if (ca === undefined) return `CA ${handle} is missing`;
-    // The cluster may have got a change since the copy was made.
+    // Only the loss of more than half counts, because the cluster may have got a change since the copy was made.
     if (ca.configured < configured / 2)
       return `CA ${handle} has ${ca.configured} of its ${configured} ROAs`;
     // Without a network, a third party's repository does not get the new ROA.
     const unpublished = handle === withRoa && krill.mode === 'third-party' ? 1 : 0;
-    // Without the parent, the audit still finds a wrong manifest, and a ROA that is not published.
+    // `unchecked`: the signatures could not be validated. The audit still finds a wrong manifest or an unpublished ROA.
     if (unchecked !== null && missing.length === 0 && ca.missing.length > unpublished)
       return `${ca.missing.length} of the ${ca.configured} ROAs of CA ${handle} are missing`;
+    // What was wrong before is no fault of the new Krill.
     if (unchecked !== null || valid < configured) continue;
     if (ca.valid + unpublished < ca.configured)
       return `rpki-client takes ${ca.valid} of the ${ca.configured} ROAs of CA ${handle}`;

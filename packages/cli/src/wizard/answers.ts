@@ -18,7 +18,7 @@ export interface Answers {
   readonly others: readonly Ip[];
   /** What Krill gets its data from; null for a new Krill. */
   readonly backup: BackupOrigin | null;
-  /** Of the cluster that takes a backup. */
+  /** The new arbiter, if the cluster is formed from a backup. */
   readonly arbiter: Ip | null;
   readonly krill: Krill;
   readonly domains: Partial<Configuration['domains']>;
@@ -85,8 +85,8 @@ export function fileOf(
   // The command line names the nodes, and the cluster keeps them.
   const { nodes: _, ...base } = restored ?? current ?? minimalConfiguration;
   const access = { ...base.access, krill: clients };
-  const isListed = own !== undefined && backup?.text == null;
-  const publishers = isListed ? { ...base.publishers, own } : base.publishers;
+  const usesAnswer = own !== undefined && backup?.text == null;
+  const publishers = usesAnswer ? { ...base.publishers, own } : base.publishers;
   const defaults = { ...base, krill, domains, tls, access, publishers };
   return configurationText(
     parseConfiguration({ file: null, defaults }),

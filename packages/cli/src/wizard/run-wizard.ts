@@ -150,7 +150,7 @@ const describeRestore = ({ file, madeAtMs, others }: BackupOrigin, nowMs: number
     '',
   ].join('\n');
 
-/** The cluster is stopped until then, so that clients never see it without its data. */
+/** The new cluster stays stopped until this restore, so that clients never see it without its data. */
 async function restoreBackup(
   { machine, options, log }: Context,
   { file }: BackupOrigin,

@@ -87,7 +87,7 @@ async function originOrProblem(
   }
 }
 
-/** The answers of the former cluster. Its names are permanent, so this only says where they lead. */
+/** Takes the answers from the backup. Its domains are permanent. Without `text`, the data is a plain Krill's. */
 async function takeOver(
   backup: BackupOrigin,
   answers: Answers,

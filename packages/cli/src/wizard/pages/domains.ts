@@ -9,7 +9,7 @@ type Domain = keyof Configuration['domains'];
 
 const hasRepository = ({ krill }: Answers): boolean => krill.mode !== 'third-party';
 
-/** The names of a restored repository stay. A plain Krill's interface may have had none. */
+/** The domains of a restored repository stay. A plain Krill (no `text`) may have had none for its interface. */
 const isGiven = (key: Domain, { backup }: Answers): boolean =>
   backup !== null && (key !== 'krill' || backup.text !== null);
 
@@ -32,16 +32,16 @@ const domain =
         ...(defaultName ? { default: defaultName } : {}),
         fault: (text) => keyFault(`domains.${key}`, text),
       });
-      const isNew = !Object.values(domains).includes(name);
+      const isNewName = !Object.values(domains).includes(name);
       const addresses = [...server.addresses, ...server.serviceAddresses, ...answers.others];
-      if (isNew) await requireExpected(name, addresses, server);
+      if (isNewName) await requireExpected(name, addresses, server);
       // Without a repository, the other names lead nowhere.
       const all = { krill: name, rrdp: name, rsync: name };
       return { ...answers, domains: hasRepository(answers) ? { ...domains, [key]: name } : all };
     },
   });
 
-/** Says where a name leads. @throws WentBack if that is not what the operator wants */
+/** Says where a name leads. @throws AskAgain if that is not what the operator wants */
 async function requireExpected(name: string, nodes: readonly Ip[], { resolve }: Surroundings) {
   const { isExpected, note } = await describeName(name, nodes, resolve);
   log(fitTerminal(note, 2));
