@@ -8,7 +8,7 @@ import { decodeList, parseJson } from './roa-list.ts';
 import { maxRows, parseAsn, quoted, type RoaFile, tooManyRows } from './roa-rows.ts';
 
 export interface AspaFile extends Pick<RoaFile, 'unit' | 'wrong' | 'commentLines'> {
-  /** Each with its first line. A CA without ASPAs is here, too. */
+  /** The first line of each CA. A row with the customer "none" lists a CA without ASPAs. */
   readonly cas: ReadonlyMap<string, number>;
   readonly aspas: readonly (CaAspa & { readonly line: number })[];
 }
@@ -32,7 +32,7 @@ export const formatAspaCsv = (aspas: readonly CaAspa[]): string =>
 type Cells = Partial<Record<Column, string>>;
 
 interface Table extends Pick<AspaFile, 'unit' | 'commentLines'> {
-  /** A text says what is wrong with the row. */
+  /** If `cells` is a string, it says what is wrong with the row. */
   readonly rows: readonly { readonly line: number; readonly cells: Cells | string }[];
 }
 
@@ -45,7 +45,7 @@ export function parseAspaFile(bytes: Uint8Array, onlyCa?: string): AspaFile {
   const { rows, ...table } = /^\s*[[{]/.test(text) ? readJson(text) : readCsv(text);
   if (rows.length > maxRows) throw tooManyRows('entries');
   const cas = new Map<string, number>();
-  const emptyCas = new Map<string, number>();
+  const noneLines = new Map<string, number>();
   const aspas = new Map<string, CaAspa & { line: number; providers: number[] }>();
   const wrong: AspaFile['wrong'][number][] = [];
   for (const { line, cells } of rows) {
@@ -54,7 +54,7 @@ export function parseAspaFile(bytes: Uint8Array, onlyCa?: string): AspaFile {
     if (typeof row === 'string' || row.ca !== (onlyCa ?? row.ca)) continue;
     const { ca, customer, providers } = row;
     cas.getOrInsert(ca, line);
-    if (customer === null) emptyCas.set(ca, line);
+    if (customer === null) noneLines.set(ca, line);
     else
       aspas
         .getOrInsert(`${ca} ${customer}`, { ca, customer, providers: [], line })
@@ -67,8 +67,8 @@ export function parseAspaFile(bytes: Uint8Array, onlyCa?: string): AspaFile {
     aspa.providers = [...new Set(aspa.providers)].toSorted((a, b) => a - b);
     if (aspa.providers.length > 1 && aspa.providers.includes(0))
       wrong.push({ line, why: `AS0 says that AS${customer} has no provider, but it has others` });
-    if (emptyCas.has(ca))
-      wrong.push({ line, why: `${table.unit} ${emptyCas.get(ca)} says that this CA has no ASPA` });
+    if (noneLines.has(ca))
+      wrong.push({ line, why: `${table.unit} ${noneLines.get(ca)} says that this CA has no ASPA` });
   }
   return { ...table, cas, aspas: [...aspas.values()], wrong };
 }
@@ -78,6 +78,7 @@ function parseRow(cells: Cells, givenCa?: string) {
   const ca = cells.ca === undefined ? givenCa : typedWord(cells.ca).replace(/^'/, '');
   if (!ca) return 'it names no CA: add the column "ca", or give --ca';
   const { customer: customerText = '', provider = '' } = cells;
+  // Splits at spaces and commas, but keeps "AS 64496" together.
   const words = provider.split(/(?<!AS)[\s,]+/i).filter(Boolean);
   if (/^none$/i.test(customerText) && words.length === 0)
     return { ca, customer: null, providers: [] };
@@ -94,7 +95,8 @@ function parseRow(cells: Cells, givenCa?: string) {
 
 function readCsv(text: string): Table {
   if (text.trim() === '') return { unit: 'line', rows: [], commentLines: [] };
-  const delimiter = /^[^#\r\n,;\t|]+([,;\t|])/m.exec(text)?.[1] ?? ',';
+  const firstDelimiterOutsideComments = /^[^#\r\n,;\t|]+([,;\t|])/m;
+  const delimiter = firstDelimiterOutsideComments.exec(text)?.[1] ?? ',';
   // "#N/A" is a spreadsheet's error. To skip its row would remove a provider.
   const isComment = (line: string): boolean => !/^#[A-Z/0]+[!?]?[,;\t|]/.test(line);
   const { records, commentLines } = readRecords(text, delimiter, isComment);

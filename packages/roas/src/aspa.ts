@@ -16,7 +16,7 @@ export const sortAspas = (aspas: readonly CaAspa[]): readonly CaAspa[] =>
 export const asnsText = (asns: readonly number[]): string =>
   asns.map((asn) => `AS${asn}`).join(', ');
 
-/** Null before a new ASPA, and after a removed one. */
+/** The providers before and after a change. Null: the customer has no ASPA at that time. */
 export interface AspaChange {
   readonly customer: number;
   readonly before: readonly number[] | null;

@@ -27,10 +27,10 @@ import { parseRoaText, type Roa, roaText } from './roa.ts';
 import type { RoaFile } from './roa-rows.ts';
 import type { WantedPayloads } from './served-payloads.ts';
 
-/** A file, and how a CA becomes equal to it. */
+/** A file of payloads (ROAs or ASPAs), and the steps that make each of its CAs equal to it. */
 export interface FileChange<Payload, Step extends { readonly ca: string }> {
   readonly noun: WantedPayloads['noun'];
-  /** Those that the file names. */
+  /** The CAs that the file names. */
   readonly cas: ReadonlySet<string>;
   readonly commentLines: readonly number[];
   readonly read: (ca: string) => Promise<readonly Payload[]>;
@@ -39,7 +39,7 @@ export interface FileChange<Payload, Step extends { readonly ca: string }> {
   readonly wanted: (observed: ObservedCas<Payload>) => Omit<WantedPayloads, 'noun' | 'cas'>;
   /** The first line is the step's title. */
   readonly describe: (step: Step) => readonly string[];
-  /** @returns further fields of the plan, their lines, and warnings */
+  /** @param elsewhere the CAs that publish in another repository @returns more fields and lines of the plan */
   readonly review: (
     steps: readonly Step[],
     observed: ObservedCas<Payload>,
@@ -48,7 +48,7 @@ export interface FileChange<Payload, Step extends { readonly ca: string }> {
   readonly update: (step: Step, annotation: Annotation) => Promise<unknown>;
 }
 
-/** Those of the file's CAs that exist. */
+/** Reads the resources and the current payloads of the file's CAs. A CA that Krill lacks is left out. */
 export async function observeCas<Payload>(
   { api, remedies }: ApplyTarget,
   { cas: named, read }: Pick<FileChange<Payload, never>, 'cas' | 'read'>,

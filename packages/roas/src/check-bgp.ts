@@ -6,7 +6,7 @@ import { type Route, routeText } from './routes-record.ts';
 
 export interface BgpCheck {
   readonly invalid: readonly Route[];
-  /** Why; null if Krill has compared. */
+  /** Why the routes were not checked; null if Krill has compared them. */
   readonly notChecked: string | null;
 }
 
@@ -14,7 +14,7 @@ export const notChecked = (why: string): BgpCheck => ({ invalid: [], notChecked:
 
 /** Krill's time grows with the square of the ROAs in the question. */
 const maxRoas = 20_000;
-/** With each ROA, an unpatched Krill copies its whole object, which may have all prefixes of that AS. */
+/** For each ROA in its answer, an unpatched Krill copies the signed object, which may have all prefixes of that AS. */
 export const maxCopiedPrefixes = 1_000_000;
 
 const tooLarge = notChecked("too many ROAs for Krill's comparison");
@@ -70,7 +70,7 @@ async function analyse(
   roas: readonly Roa[],
   api: Api,
 ): Promise<BgpCheck> {
-  // Asked for the bare difference, Krill would overlook less specific ROAs that stay.
+  // All ROAs are replaced: given only the difference, Krill would overlook less specific ROAs that stay.
   const update = { removed: current.map(payloadOf), added: roas.map(payloadOf) };
   try {
     const entries = await api.analyseRoas(ca, update);
@@ -82,11 +82,11 @@ async function analyse(
   }
 }
 
-/** Only these ROAs matter for the routes that the change touches. */
+/** The current ROAs that cover a changed prefix or lie within one. Only they matter for the affected routes. */
 function overlapping(current: readonly Roa[], changed: readonly Roa[]): readonly Roa[] {
-  const [currentAbove, changedAbove] = [coveringPrefixes(current), coveringPrefixes(changed)];
-  const above = new Set(changed.flatMap(({ prefix }) => currentAbove(prefix)));
-  return current.filter(({ prefix }) => above.has(prefix) || changedAbove(prefix).length > 0);
+  const [currentCovers, changedCovers] = [coveringPrefixes(current), coveringPrefixes(changed)];
+  const covering = new Set(changed.flatMap(({ prefix }) => currentCovers(prefix)));
+  return current.filter(({ prefix }) => covering.has(prefix) || changedCovers(prefix).length > 0);
 }
 
 /** "Disallowed" is invalid by a ROA for AS0. */

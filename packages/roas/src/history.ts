@@ -28,7 +28,7 @@ export interface Subject {
   readonly hasAspa: (change: AspaChange) => boolean;
 }
 
-/** @param word a prefix, an address or an ASN; undefined for all @throws UserError (usage) */
+/** The filter for the history. @param word a prefix, an address or an ASN; undefined for all @throws UserError */
 export function parseSubject(word: string | undefined): Subject {
   if (word === undefined) return { hasRoa: () => true, hasAspa: () => true };
   const asn = parseAsn(word);
@@ -82,7 +82,7 @@ export function replayCommands(ca: string, commands: readonly PayloadCommand[], 
   return { changes, roas: [...roas.values()] };
 }
 
-/** Krill removes first, and adds then. */
+/** Updates `roas` as Krill does: it removes first, and adds then. To add an existing ROA changes its comment. */
 function applyToRoas(ca: string, roas: Map<string, Roa>, order: PayloadOrder, subject: Subject) {
   const [added, removed, commented]: [Roa[], Roa[], Roa[]] = [[], [], []];
   if (order.type !== 'roa_definition_updates') return { added, removed, commented };

@@ -35,14 +35,14 @@ export async function findInvalidRoutes(api: KrillApi, data: string): Promise<Ro
   return { invalid, notChecked };
 }
 
-/** @throws Error with the reason if they cannot be checked */
+/** The CA's own invalid routes, without those in a child's prefixes. @throws Error if they cannot be checked */
 export async function invalidRoutesOf(ca: string, caState: ObservedCa, api: KrillApi) {
   const { invalid, notChecked } = await checkCurrentRoutes(ca, caState, api);
   if (notChecked !== null) throw new Error(notChecked);
   if (invalid.length === 0) return invalid;
   const { children, resources: certified } = await api.ca(ca);
   const origins = new Set(caState.current.map(({ asn }) => asn));
-  // After a typo in the CA's only origin, no ROA has the right one. A test bed has all AS numbers.
+  // The certificate counts, because after a typo no ROA may have the right origin. A test bed's has all AS numbers.
   const isCertified = withinResources(certified.asn === 'AS0-AS4294967295' ? '' : certified.asn);
   let routes = invalid.filter(
     ({ asn }) => asn !== 0 && (origins.has(asn) || isCertified(`AS${asn}`)),

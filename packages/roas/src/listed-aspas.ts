@@ -4,7 +4,7 @@ import { asnsText } from './aspa.ts';
 import type { ObservedCas } from './plan-roas.ts';
 import type { ApplyTarget } from './ports.ts';
 
-/** NaN for anything else, so no text of the file reaches a command that we print. */
+/** Parses "AS64496" or 64496. NaN for anything else, so no text of the file reaches a command that we print. */
 const asNumber = (value: unknown): number => Number(/^(?:AS)?(\d{1,10})$/i.exec(`${value}`)?.[1]);
 
 /** Routinator writes `customer` and "AS64496", rpki-client `customer_asid` and 64496. */

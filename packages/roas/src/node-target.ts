@@ -1,4 +1,6 @@
-/** `apply` on a node: it reads Krill's files and this node's repository, and can accept a hold. */
+// `roas apply` and `aspas apply` on a node. They read Krill's files and this node's repository, and can accept a hold:
+// the nodes hold back an update that removes many payloads (ROAs, ASPAs). The "agreed" payloads are those whose removal
+// the operator has confirmed. A held update that removes any other one is an `UnagreedLoss`, and stays held.
 import { join } from 'node:path';
 import { lostObjects, publishedRoa, readSnapshot, roaPayloads } from '@krillmanager/audit';
 import { publishedAspa } from '@krillmanager/audit/payload-text';
@@ -82,10 +84,10 @@ export async function openNodeTarget(
         progress,
         readLost,
       };
-      const otherLoss = await awaitNodes(machine, wait);
+      const unagreedLoss = await awaitNodes(machine, wait);
       // A serial proves nothing if the repository has refused the CA's objects.
       const { differing } = compareServed(wanted, await readServed(wanted.cas), hold);
-      if (differing.length > 0) throw otherLoss ?? stillDiffers(noun, differing, hint);
+      if (differing.length > 0) throw unagreedLoss ?? stillDiffers(noun, differing, hint);
     },
     describeServed: (noun, elsewhere) =>
       elsewhere.length === 0
@@ -94,7 +96,7 @@ export async function openNodeTarget(
   };
 }
 
-class OtherLoss extends UserError {}
+class UnagreedLoss extends UserError {}
 
 interface Wait extends Pick<ClusterSettings, 'nodes'> {
   readonly self: Ip;
@@ -109,7 +111,7 @@ interface Wait extends Pick<ClusterSettings, 'nodes'> {
  * Waits until the nodes serve Krill's changes. It accepts a held update that loses only agreed payloads.
  * @returns the error for an update that stays held
  */
-async function awaitNodes(machine: RoaPorts, wait: Wait): Promise<OtherLoss | null> {
+async function awaitNodes(machine: RoaPorts, wait: Wait): Promise<UnagreedLoss | null> {
   const { nodes, hint, progress } = wait;
   const version = await awaitPublished(machine, progress);
   let verdict: { serial: number; others: readonly string[] } | undefined;
@@ -127,9 +129,9 @@ async function awaitNodes(machine: RoaPorts, wait: Wait): Promise<OtherLoss | nu
       verdict = { serial: held.serial, others: lost.filter((text) => !wait.agreed.has(text)) };
       if (verdict.others.length === 0) await acceptUpdate(machine.files, held);
     }
-    // Before its review, an agent may still find the update harmless.
+    // An agent reviews each held update, and may find it harmless. So the loss is an error only after that review.
     if (verdict.others.length === 0 || !held.review) return;
-    throw new OtherLoss(
+    throw new UnagreedLoss(
       `Krill has the ${wait.noun}s, but the update is held: it removes ${count(verdict.others.length, 'other payload')}, such as ${verdict.others[0]}`,
       {
         hint: 'if that is right, run "krillmanager accept". If not, correct Krill, and run this command again',
@@ -141,7 +143,7 @@ async function awaitNodes(machine: RoaPorts, wait: Wait): Promise<OtherLoss | nu
     await awaitServed(version, machine, { nodes, hint, progress, onPoll });
     return null;
   } catch (error) {
-    if (error instanceof OtherLoss) return error;
+    if (error instanceof UnagreedLoss) return error;
     throw error;
   }
 }
@@ -158,7 +160,7 @@ async function lostPayloads(served: string, offered: string): Promise<readonly s
   );
 }
 
-/** For the audit. The ROAs of all publishers count. */
+/** The audit's notes on served ROAs, of any publisher, that cover the repository's own addresses. */
 export async function noteOwnAddresses(
   machine: Pick<RoaPorts, 'network' | 'roaSources'>,
   settings: ClusterSettings,

@@ -1,4 +1,4 @@
-// A ROA that covers the repository's own address can cut validators off from its own repair.
+// Warns of ROAs that cover the repository's own address. If such a ROA is wrong, validators cannot fetch its repair.
 import { type ClusterSettings, isIp, isLoopback, parseIp, prefixBits } from '@krillmanager/core';
 import type { RoaPayload } from '@krillmanager/krill-api';
 import type { RoaStep } from './plan-roas.ts';
@@ -12,7 +12,6 @@ interface Repository extends Pick<ClusterSettings, 'nodes'> {
 const risk = 'If that route becomes invalid, validators cannot fetch the repair';
 const advice = 'see docs/best-practice.md';
 
-/** For the audit. */
 export async function findOwnAddresses(
   roas: readonly RoaPayload[],
   repository: Repository,
@@ -41,7 +40,7 @@ export async function warnOfOwnAddresses(
   return [...new Set(notes), ...unchecked];
 }
 
-/** The nodes count beside the names, because a CDN or a mirror has to reach them. */
+/** The own addresses are those of the domains, and those of the nodes, which a CDN or a mirror has to reach. */
 async function findCovering(
   roas: readonly RoaPayload[],
   { domains, nodes }: Repository,

@@ -49,7 +49,7 @@ export function planAspas(
           line: row.line,
           why: `CA ${ca} does not hold AS${customer}: ${remedies.unheldResource(ca)}`,
         });
-      // Without an ASPA, a route is "unknown", and no longer invalid.
+      // A removed ASPA makes routes "unknown", not invalid, so it loses no provider. The filter drops AS0.
       const removedProviders = after === null ? [] : missingFrom(after, before).filter(Boolean);
       return { customer, before, after, removedProviders };
     });
@@ -75,7 +75,7 @@ export function describeAspaStep({ ca, changes }: AspaStep): readonly string[] {
   ];
 }
 
-/** Krill's comparison with BGP knows no AS paths. So these say what a change can do, not what it will. */
+/** Krill's comparison with BGP knows no AS paths. So these warnings say what a change can do, not what it will. */
 export const warnOfProviders = ({ changes }: AspaStep): readonly string[] =>
   changes.flatMap(({ customer, before, after, removedProviders }) => {
     if (removedProviders.length > 0)

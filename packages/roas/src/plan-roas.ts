@@ -20,7 +20,7 @@ export interface ObservedCa<Payload = Roa> {
 export const holdsOf = ({ resources }: CaInfo): ObservedCa['holds'] =>
   withinResources(resourcesText(resources));
 
-/** Those of the file's CAs that exist. */
+/** By the CA's name. A CA of the file that Krill lacks is absent. */
 export type ObservedCas<Payload = Roa> = ReadonlyMap<string, ObservedCa<Payload>>;
 
 /** One call of Krill, which applies all of it or nothing. */
@@ -29,7 +29,7 @@ export interface RoaStep {
   readonly ca: string;
   readonly added: readonly Roa[];
   readonly removed: readonly Roa[];
-  /** They stay, and get this comment. */
+  /** Existing ROAs that only get another comment. */
   readonly commented: readonly Roa[];
 }
 
@@ -79,7 +79,7 @@ export function planRoas(
     });
   }
   if (wrong.length > 0) throw wrongRows(file.unit, wrong);
-  // A ROA that moves to another CA should appear there before it vanishes here.
+  // CAs with fewer removals come first: a ROA that moves should appear in its new CA before it leaves the old one.
   return steps.sort((a, b) => a.removed.length - b.removed.length);
 }
 

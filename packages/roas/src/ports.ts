@@ -13,7 +13,7 @@ export interface RoaPorts extends Pick<Ports, 'agents' | 'clock' | 'files' | 'kr
   readonly roaSources: () => {
     readonly api: KrillApi;
     readonly data: () => Promise<string>;
-    /** The same in this node's brick, if that is complete. It may lack the latest changes. */
+    /** Krill's data directory in this node's brick, if that is complete. It may lack the latest changes. */
     readonly copy: () => Promise<string>;
     readonly served: () => Promise<string>;
   };
@@ -51,9 +51,9 @@ export interface ApplyTarget extends Pick<RoaSource, 'roas' | 'aspas'> {
   readonly requireReadable?: (ca: string, roas: readonly Roa[]) => void;
   /** What relying parties get from Krill's own repository. */
   readonly readServed: (cas: ReadonlyMap<string, CaInfo>) => Promise<Served>;
-  /** @param steps those of the CAs that publish there */
+  /** @param steps those of the CAs that publish in Krill's own repository */
   readonly warnOfOwnAddresses: (steps: readonly RoaStep[]) => Promise<readonly string[]>;
-  /** Said before a removal above the hold's limits, if this client cannot accept it. */
+  /** Printed before a removal so large that the nodes will hold it back, if this client cannot accept a hold. */
   readonly holdWarning?: string;
   readonly beforeChange?: () => Promise<void>;
   /**

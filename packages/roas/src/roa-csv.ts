@@ -13,7 +13,11 @@ import {
   tooManyRows,
 } from './roa-rows.ts';
 
-/** A spreadsheet may take these for a formula, a number, a truth value or a date. */
+// Writes and reads ROAs as CSV. The file may have passed through a spreadsheet, and may have comments.
+// A line that begins with "#" is not always a comment: a row may begin with "#17 new link", or the error "#N/A".
+// Invariant: no row is skipped as a comment, because `roas apply` would remove its ROA. A doubtful line is an error.
+
+/** A spreadsheet may take these for a formula, a number, a truth value or a date. A leading "'" marks them as text. */
 const notPlainText =
   /^(\P{L}|(true|false)\s*$|(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*\W*\d)/iu;
 export const markText = (text: string): string => (notPlainText.test(text) ? `'${text}` : text);
@@ -30,11 +34,12 @@ export const formatCsv = (roas: readonly Roa[]): string =>
 interface Header {
   readonly delimiter: string;
   readonly line: number;
+  /** The column at each position; undefined for one that we ignore, such as "Customer". */
   readonly order: readonly (Column | undefined)[];
-  readonly text: string;
+  readonly joinedFields: string;
 }
 
-/** @returns null if it has no header */
+/** @returns null if the file has no header */
 export function readCsvTable(text: string): RoaTable | null {
   // A comment may name the columns, too. So a header that begins with "#" is the second choice.
   const header = findHeader(text, () => true) ?? findHeader(text, () => false);
@@ -45,7 +50,7 @@ export function readCsvTable(text: string): RoaTable | null {
   const parsed = readRecords(content, header.delimiter, (line) => isComment(line, header));
   const rows = parsed.records.flatMap((record) => {
     const { line, fields } = record;
-    if (fields?.join() === header.text) return [];
+    if (fields?.join() === header.joinedFields) return [];
     if (line > header.line) return { line, cells: cellsOf(record, header) };
     // A spreadsheet may have sorted the header among the rows.
     const isRoa = fields?.some(isAddress);
@@ -59,7 +64,7 @@ export function readCsvTable(text: string): RoaTable | null {
   };
 }
 
-/** A spreadsheet may save all of its million rows. */
+/** Cuts off the empty rows at the end, such as ",,,". A spreadsheet may save all of its million rows. */
 function withoutEmptyEnd(text: string, delimiter: string): string {
   const filler = `${delimiter} \r\n`;
   let end = text.length;
@@ -70,13 +75,14 @@ function withoutEmptyEnd(text: string, delimiter: string): string {
 
 const headerWithinChars = 16_384;
 
-function findHeader(text: string, skips: () => boolean): Header | null {
+/** The header is the first record that names two known columns, with any of the usual delimiters. */
+function findHeader(text: string, skipsHash: () => boolean): Header | null {
   for (const delimiter of ',;\t|') {
-    const { records } = readRecords(text.slice(0, headerWithinChars), delimiter, skips);
+    const { records } = readRecords(text.slice(0, headerWithinChars), delimiter, skipsHash);
     for (const { line, fields } of records) {
       const order = fields?.map(columnOf) ?? [];
       if (new Set(order.filter(Boolean)).size < 2) continue;
-      return { delimiter, line, order, text: String(fields?.join()) };
+      return { delimiter, line, order, joinedFields: String(fields?.join()) };
     }
   }
   return null;
@@ -84,26 +90,29 @@ function findHeader(text: string, skips: () => boolean): Header | null {
 
 const isAddress = (field: string): boolean => isIP(field.split('/')[0] ?? '') !== 0;
 
-/** A row may begin with "#" there. */
-const beginsWithText = ({ order: [first] }: Header): boolean =>
+/** Whether the first column has free text, so that a row may begin with "#". */
+const beginsWithFreeText = ({ order: [first] }: Header): boolean =>
   first === undefined || first === 'comment';
 
 /** "#N/A", "#NV", "#¡REF!": in all languages, a spreadsheet's errors have only capitals. */
 const spreadsheetError = /^#[^\p{Ll}\s]+$/u;
+/** "#REF!", "#NAME?", "#N/A". Unlike `spreadsheetError`, it does not match a comment such as "#TODO". */
+const englishError = /^#([A-Z/0]+[!?]|N\/A)/;
+const numberOrError = /^(AS ?)?\d+$|^#/i;
 
-/**
- * To take a row for a comment would remove its ROA. So a line with the values of a row is a comment
- * only if somebody has plainly put "#" before it.
- */
+/** For a line that begins with "#". If it has the values of a row, the "#" must plainly have been put before it. */
 function isComment(line: string, header: Header): boolean {
   const fields = line.split(header.delimiter).map((field) => field.replaceAll('"', '').trim());
   const [first = '', ...others] = fields;
-  const hasValues = others.some((field) => isAddress(field) || /^(AS ?)?\d+$|^#/i.test(field));
-  if (others.length === 0 || !hasValues) return !/^#([A-Z/0]+[!?]|N\/A)/.test(first);
-  if (beginsWithText(header)) return others.length < 2;
+  const hasRowValues = others.some((field) => isAddress(field) || numberOrError.test(field));
+  if (others.length === 0 || !hasRowValues) return !englishError.test(first);
+  // The "#" may belong to the free text. Then the line is a comment only if it is too short for a row.
+  if (beginsWithFreeText(header)) return others.length < 2;
+  // Otherwise a comment begins with "# ", or is a row once its "#" is removed, as "#AS64496,192.0.2.0/24,24" is.
   if (/^#+\s/.test(first)) return true;
   const bare = first.replace(/^#+/, '');
-  if (header.order[0] === 'ca') return /^[\w-]+$/.test(bare) && !spreadsheetError.test(first);
+  const isCaName = /^[\w-]+$/.test(bare) && !spreadsheetError.test(first);
+  if (header.order[0] === 'ca') return isCaName;
   const cells = byColumn([bare, ...others], header);
   return bare !== '' && typeof parseRow(cells, 'any') !== 'string';
 }
@@ -117,8 +126,9 @@ function cellsOf({ fields, hasHash }: CsvRecord, header: Header): Cells | string
   if (fields === null)
     return 'a quote is misplaced: quote the whole field, and double the quotes inside it';
   const [first = ''] = fields;
-  // To read a row that was commented out would bring its ROA back.
-  if (hasHash && beginsWithText(header) && !/^#\d/.test(first) && !spreadsheetError.test(first))
+  const isPlainlyCell = /^#\d/.test(first) || spreadsheetError.test(first);
+  // "#17" and "#N/A" are cells. But "#office" may be a row that was commented out, whose ROA must not come back.
+  if (hasHash && beginsWithFreeText(header) && !isPlainlyCell)
     return 'it may be a row or a comment: put its first field in quotes, or delete the line';
   if (fields.slice(order.length).some(Boolean))
     return 'it has more fields than the header: quote a comment that contains the separator';

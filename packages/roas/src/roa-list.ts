@@ -41,7 +41,7 @@ type Form = readonly [sign: RegExp, name: string, remedy?: string];
 
 const askValidator = 'ask the validator for CSV or JSON';
 
-/** By their first bytes. */
+/** Formats that are refused by name. These patterns match the file's first bytes, in hex. */
 const binaryForms: readonly Form[] = [
   [/^504b0304/, 'a workbook (xlsx, ods), or another ZIP archive'],
   [/^d0cf11e0/, 'a workbook (xls)'],

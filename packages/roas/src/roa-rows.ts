@@ -3,7 +3,7 @@ import { canonicalAddress, prefixBits, printable, typedWord, usageError } from '
 import type { AspaDefinition } from '@krillmanager/krill-api';
 import { type Roa, roaText } from './roa.ts';
 
-/** Ours, and those of validators and RIRs, without case and punctuation. */
+/** The names of each column in our files and in those of validators and RIRs, without case and punctuation. */
 const columnNames = {
   ca: /^ca$/,
   asn: /^(asn?|asnumber|origin(asn?)?)$/,
@@ -21,7 +21,7 @@ export function columnOf(name: string): Column | undefined {
 
 export const formHint = `nothing was changed; save it as CSV that begins with ${columns.join()}`;
 
-/** More would take many seconds and gigabytes. */
+/** More rows would take many seconds and gigabytes to parse. */
 export const maxRows = 150_000;
 
 export const tooManyRows = (units: 'lines' | 'entries') =>
@@ -32,12 +32,12 @@ export const tooManyRows = (units: 'lines' | 'entries') =>
 
 export type Cells = Partial<Record<Column, string>>;
 
-/** What a reader of CSV or JSON finds. */
+/** The cells that a reader of CSV or JSON finds, before their values are checked. */
 export interface RoaTable {
   /** What `line` counts, from 1. */
   readonly unit: 'line' | 'entry';
   readonly columns: readonly Column[];
-  /** A text says what is wrong with the row. */
+  /** If `cells` is a string, it says what is wrong with the row. */
   readonly rows: readonly { readonly line: number; readonly cells: Cells | string }[];
   readonly commentLines: readonly number[];
 }
@@ -45,7 +45,7 @@ export interface RoaTable {
 export interface RoaFile extends Pick<RoaTable, 'unit' | 'commentLines'> {
   readonly rows: readonly (Roa & { readonly line: number })[];
   readonly wrong: readonly { readonly line: number; readonly why: string }[];
-  /** It has the column. */
+  /** The file has the column "comment". Without it, existing comments stay. */
   readonly hasComments: boolean;
   /** Of a validator's JSON. */
   readonly aspas?: readonly AspaDefinition[];
@@ -61,11 +61,11 @@ export function parseRows(table: RoaTable, ca: string | undefined): RoaFile {
   const givenCa = table.columns.includes('ca') ? undefined : ca;
   const rows = new Map<string, RoaFile['rows'][number]>();
   const wrong: RoaFile['wrong'][number][] = [];
-  let hasOthers = false;
+  let hasOtherCas = false;
   for (const { line, cells } of table.rows) {
     const roa = typeof cells === 'string' ? cells : parseRow(cells, givenCa);
     if (typeof roa === 'string') wrong.push({ line, why: roa });
-    else if (ca !== undefined && roa.ca !== ca) hasOthers = true;
+    else if (ca !== undefined && roa.ca !== ca) hasOtherCas = true;
     else {
       const key = `${roa.ca} ${roaText(roa)}`;
       const first = rows.get(key) ?? { ...roa, line };
@@ -73,14 +73,14 @@ export function parseRows(table: RoaTable, ca: string | undefined): RoaFile {
       else wrong.push({ line, why: `${unit} ${first.line} has this ROA with another comment` });
     }
   }
-  if (hasOthers && rows.size + wrong.length === 0) {
+  if (hasOtherCas && rows.size + wrong.length === 0) {
     throw usageError(`the file has no row of CA ${ca}`, 'nothing was changed; correct --ca');
   }
   const hasComments = table.columns.includes('comment');
   return { unit, commentLines, rows: [...rows.values()], wrong, hasComments };
 }
 
-/** As Krill writes it: "2001:db8::/32-48". */
+/** Whether the prefix includes its max_length, as Krill writes it: "2001:db8::/32-48". */
 export const hasMaxLength = ({ prefix = '' }: Cells): boolean => /\/\d+[-–]\d/.test(prefix);
 
 function checkColumns({ columns: fileColumns, rows }: RoaTable, ca: string | undefined): void {
@@ -98,6 +98,7 @@ function checkColumns({ columns: fileColumns, rows }: RoaTable, ca: string | und
 }
 
 export const quoted = (value = ''): string => `"${printable(value).slice(0, 60)}"`;
+/** A cell without the leading "'" that marks text in a spreadsheet. */
 const word = (cell = ''): string => typedWord(cell).replace(/^'/, '');
 
 export function parseAsn(cell: string | undefined): number | null {
@@ -109,7 +110,7 @@ export function parseAsn(cell: string | undefined): number | null {
 export function parseRow(cells: Cells, givenCa?: string): Roa | string {
   const ca = givenCa ?? word(cells.ca);
   if (ca === '') return 'it names no CA';
-  // With --ca, it would be skipped as a row of another CA.
+  // With --ca, such a row would otherwise be skipped silently, as one of another CA.
   if (ca.startsWith('#'))
     return `${quoted(ca)} is not the name of a CA; a comment begins with "# "`;
   const asn = parseAsn(cells.asn);
@@ -118,19 +119,20 @@ export function parseRow(cells: Cells, givenCa?: string): Roa | string {
   const prefixText = word(cells.prefix);
   if (isIP(prefixText))
     return `${quoted(prefixText)} is not a prefix: its length belongs in the same field, as in 192.0.2.0/24`;
-  const [, address = '', digits, upTo] =
+  const [, address = '', digits, suffix] =
     /^([\da-f.:]+)\/(\d+)(?:[-–](\d+))?$/i.exec(prefixText) ?? [];
   const [length, width] = [Number(digits), isIP(address) === 4 ? 32 : 128];
   if (!isIP(address) || length > width)
     return `${quoted(cells.prefix)} is not a prefix, such as 192.0.2.0/24`;
   const prefix = `${canonicalAddress(address)}/${length}`;
-  if (prefixBits(address).includes('1', 1 + length)) return `${prefix} has host bits set`;
+  const firstHostBit = 1 + length; // `prefixBits` begins with one character for the family.
+  if (prefixBits(address).includes('1', firstHostBit)) return `${prefix} has host bits set`;
 
-  const maxLengthText = word(cells.max_length) || (upTo ?? `${length}`);
+  const maxLengthText = word(cells.max_length) || (suffix ?? `${length}`);
   const max_length = Number(/^\/?(\d+)(?:\.0+)?$/.exec(maxLengthText)?.[1]);
   if (!(length <= max_length && max_length <= width))
     return `max_length ${quoted(maxLengthText)} is not a number from ${length} to ${width}`;
-  if (upTo !== undefined && Number(upTo) !== max_length)
+  if (suffix !== undefined && Number(suffix) !== max_length)
     return `max_length ${max_length} differs from that in ${quoted(prefixText)}`;
   return { ca, asn, prefix, max_length, comment: cells.comment ?? '' };
 }

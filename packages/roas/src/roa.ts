@@ -2,14 +2,13 @@ import { configuredRoa } from '@krillmanager/audit/roa-text';
 import { prefixBits, printable } from '@krillmanager/core';
 import type { RoaConfiguration, RoaPayload } from '@krillmanager/krill-api';
 
-/** One row of the file. */
 export interface Roa extends RoaPayload {
   readonly ca: string;
   /** Empty if it has none. */
   readonly comment: string;
 }
 
-/** As krillc and the audit write it. Equal VRPs have equal texts. */
+/** "192.0.2.0/24-28 => 64496", as krillc and the audit write it. Equal VRPs have equal texts. */
 export const roaText = ({ asn, prefix, max_length }: RoaPayload): string =>
   `${prefix}${prefix.endsWith(`/${max_length}`) ? '' : `-${max_length}`} => ${asn}`;
 

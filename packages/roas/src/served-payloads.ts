@@ -1,4 +1,6 @@
-/** Compares a file with what a repository serves, as the hold does. Payloads are compared as texts. */
+// Compares the payloads of a file (ROAs or ASPAs, as texts) with what a repository serves. It also predicts the "hold":
+// from `least` losses on, nodes hold back an update that loses more than `percent` of the payloads, or empties a CA.
+// A served payload is "surplus" if the file removes it, and "lost" if no new payload replaces it either.
 import { dirname } from 'node:path';
 import { exceedsShare } from '@krillmanager/audit';
 import type { ServedPayload } from '@krillmanager/audit/served-payloads';
@@ -44,7 +46,7 @@ export const publicationPoints = ({ resource_classes }: CaInfo) =>
       notification: rpki_notify,
     }));
 
-/** Krill's own list would not do: after an interrupted run it equals the file, and the removal is still held. */
+/** Krill's configuration would not do: after an interrupted run it equals the file, while the removal is still held. */
 export function compareServed(wanted: WantedPayloads, { caAt, payloads }: Served, hold: HoldRule) {
   const { noun, rows } = wanted;
   const localCas = new Set(caAt.values());
@@ -54,13 +56,13 @@ export function compareServed(wanted: WantedPayloads, { caAt, payloads }: Served
       ca: kind === noun ? caAt.get(directory) : undefined,
       text,
     })),
-    // Another repository has no hold, so a truncated file would do even more harm there.
+    // CAs that publish elsewhere count too: there is no hold there, so a truncated file would do even more harm.
     ...elsewhere.flatMap((ca) => wanted.current(ca).map((text) => ({ ca, text }))),
   ];
   const publishedTexts = new Set(published.map(({ text }) => text));
   const keptTexts = new Set([
     ...rows.map(({ text }) => text),
-    ...published.flatMap(({ ca, text }) => (ca ? [] : [text])),
+    ...published.flatMap(({ ca, text }) => (ca ? [] : [text])), // Of another CA or kind.
   ]);
   const surplus = publishedTexts.difference(keptTexts);
   const missing = rows.flatMap(({ text, isHeld }) =>
@@ -69,8 +71,8 @@ export function compareServed(wanted: WantedPayloads, { caAt, payloads }: Served
   const isReplaced = wanted.replacedBy(missing);
   const lostTexts = new Set([...surplus].filter((text) => !isReplaced(text)));
   const lost = lostTexts.size;
-  const isChecked = hold.enabled && hold.holdsEmptied && noun === 'ROA' && lost > 0;
-  const emptiedCas = isChecked ? findEmptiedCas(published, rows, lostTexts, hold.least) : [];
+  const mayEmptyCa = hold.enabled && hold.holdsEmptied && noun === 'ROA' && lost > 0;
+  const emptiedCas = mayEmptyCa ? findEmptiedCas(published, rows, lostTexts, hold.least) : [];
   const aboveLimits =
     hold.enabled &&
     (emptiedCas.length > 0 ||

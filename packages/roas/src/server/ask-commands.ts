@@ -20,13 +20,13 @@ export async function askCommands(api: Api, ca: string): Promise<readonly Payloa
     actor,
     atMs: timestamp,
     version,
-    // The details have every signed object, and cost a request for each command.
+    // The summary is preferred: a command's details have every signed object, and cost one more request.
     order: orderIn(summary) ?? (await api.commandOrder(ca, version)),
   });
-  const relevant = records.filter(
+  const successfulChanges = records.filter(
     ({ summary, effect }) => payloadLabel.test(summary.label) && 'Ok' in effect,
   );
-  return Readable.from(relevant).map(commandOf, { concurrency: 4 }).toArray();
+  return Readable.from(successfulChanges).map(commandOf, { concurrency: 4 }).toArray();
 }
 
 const roaPattern = / ([\da-f.:]+\/\d+)(?:-(\d+))? => (\d+)(?= |$)/g;
@@ -42,12 +42,13 @@ function orderIn({ label, msg, args }: HistoryRecord['summary']): PayloadOrder |
   if (matches.length !== addedCount + Number(args['removed'])) return null;
   const roas = matches.map(({ 0: text, 1: prefix = '', 2: longest, 3: asn, index }, at) => {
     const next = matches[at + 1]?.index;
-    const end = next !== undefined && at === addedCount - 1 ? next - '  REMOVE:'.length : next;
+    const precedesRemovals = next !== undefined && at === addedCount - 1;
+    const commentEnd = precedesRemovals ? next - '  REMOVE:'.length : next;
     return {
       asn: Number(asn),
       prefix,
       max_length: longest === undefined ? null : Number(longest),
-      comment: msg.slice(index + text.length + ' # '.length, end),
+      comment: msg.slice(index + text.length + ' # '.length, commentEnd),
     };
   });
   const updates = { added: roas.slice(0, addedCount), removed: roas.slice(addedCount) };

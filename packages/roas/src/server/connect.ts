@@ -23,7 +23,7 @@ export interface ServerAccess {
 export interface Connection {
   readonly url: string;
   readonly api: KrillApi;
-  /** A file of RRDP. */
+  /** Fetches an RRDP file, without credentials. */
   readonly download: (url: string) => Promise<Buffer>;
 }
 
@@ -74,7 +74,6 @@ export async function withConnection<T>(
 /** A request waits two minutes at most for a Krill that fails over. */
 const loginTimeoutMs = 2.5 * minuteMs;
 
-/** @returns the token for the other requests */
 async function logIn(
   { user, secret }: ServerAccess,
   transport: (authorization: string, limitMs: number) => ReturnType<typeof overHttp>,
@@ -101,7 +100,7 @@ function explainLogin({ url, user }: ServerAccess, cause: unknown): UserError {
           'check the URL, and the firewall',
         );
   }
-  // Krill's own refusals are JSON.
+  // Krill's own refusals are JSON with a "label". So this one is from NGINX's access list.
   if (cause.status === 403 && !cause.message.includes('"label"'))
     return failure(`${url} refuses this machine`, "add its address to the cluster's access.krill");
   if (cause.status !== 401 && cause.status !== 403) {

@@ -51,7 +51,7 @@ export function serverSource(api: KrillApi) {
   } satisfies RoaSource & Pick<ApplyTarget, 'requireReadable'>;
 }
 
-/** The status has each object once. @returns null unless it is complete and up to date */
+/** The ROAs in the repository status, which has each object only once. Null unless it is complete and up to date. */
 async function publishedRoas(api: KrillApi, ca: string) {
   const { last_exchange, published } = await api.repositoryStatus(ca);
   const files = new Map(published.map(({ uri, base64 }) => [uri, Buffer.from(base64, 'base64')]));

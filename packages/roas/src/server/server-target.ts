@@ -22,7 +22,7 @@ import { compareServed, publicationPoints, stillDiffers } from '../served-payloa
 import type { Connection } from './connect.ts';
 import { serverRemedy, serverSource } from './server-source.ts';
 
-/** A client cannot read the cluster's settings. */
+/** The limits above which a cluster holds back a removal. A client cannot read them, so it assumes the defaults. */
 const hold = { ...usualSettings.hold, holdsEmptied: true };
 
 const whoAccepts = 'This client cannot accept a hold. Root on any node can: "krillmanager accept"';
@@ -104,7 +104,7 @@ export function serverTarget(
   };
 }
 
-/** As on a node, only Krill's own repository counts. An RIR's is too large to measure a removal by. */
+/** The CAs' publication points in Krill's own repository. An RIR's repository is too large to measure a removal by. */
 async function findOwnPoints({ url, api }: Connection, cas: ReadonlyMap<string, CaInfo>) {
   // All CAs with one notification have one publication server, so one of them is asked.
   const isOwnByNotification = new Map<string, Promise<boolean>>();

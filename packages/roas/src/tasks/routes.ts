@@ -74,11 +74,11 @@ export function routeTasks({ files, clock, jobs }: TaskPorts): readonly Task[] {
   return [reportTask, checkTask];
 }
 
-/** One check may fail, as during a failover. That must not end the alert for a route that is still invalid. */
+/** Keeps the invalid routes of a CA for one failed check, as during a failover, so that their alert does not end. */
 function carriedOverRoutes(former: RoutesCheck | null, check: RoutesCheck): RoutesCheck['invalid'] {
-  const misses = ({ notChecked }: RoutesCheck, ca: string): boolean =>
+  const hasSkipped = ({ notChecked }: RoutesCheck, ca: string): boolean =>
     notChecked.some((each) => each.ca === null || each.ca === ca);
-  return former?.invalid.filter(({ ca }) => misses(check, ca) && !misses(former, ca)) ?? [];
+  return former?.invalid.filter(({ ca }) => hasSkipped(check, ca) && !hasSkipped(former, ca)) ?? [];
 }
 
 export const invalidRoutesMetric = (count: number | undefined) =>
