@@ -9,7 +9,6 @@ import { certificateTimeProblem } from '@krillmanager/tls/certificates/time-prob
 import { type AddressResult, unknownResult } from './address-result.ts';
 import { type Answer, type Client, fetchFrom } from './fetch-from-address.ts';
 
-/** What a notification says. */
 export interface Notified {
   readonly session: string;
   readonly serial: number;
@@ -133,7 +132,7 @@ export function lastModified(headers: IncomingHttpHeaders): number | null {
   return Number.isNaN(time) ? null : time;
 }
 
-/** A cache says how old its copy is. The copies of all addresses may be equally old. */
+/** Checks a cache's Age header. A comparison would miss stale copies if those of all addresses are equally old. */
 function staleProblem({ age }: IncomingHttpHeaders): string | null {
   const seconds = Number(age ?? 0);
   return seconds > lateSeconds

@@ -9,9 +9,9 @@ import { type ManifestTimes, manifestTimes } from '@krillmanager/rrdp/objects/ma
 import { type AddressResult, unknownResult } from './address-result.ts';
 
 interface RsyncServer {
-  /** Empty for the usual one. */
+  /** Empty for rsync's default port. */
   readonly port: string;
-  /** Without one, only the list of modules is requested. */
+  /** A manifest from RRDP, which is fetched and compared. Without one, only the list of modules is requested. */
   readonly sample: Manifest | null;
 }
 

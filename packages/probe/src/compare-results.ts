@@ -20,7 +20,7 @@ export async function compareResults(
   return Promise.all(compared);
 }
 
-/** Serials can be compared only within a session. */
+/** The highest serial in the session that was published last. Serials can be compared only within a session. */
 export function newestOf(all: readonly RrdpResult[]): ValidResult | null {
   const results = all.filter(isValid);
   const [latest] = results.toSorted((a, b) => (b.publishedMs ?? 0) - (a.publishedMs ?? 0));
@@ -51,8 +51,8 @@ async function difference(
 }
 
 /**
- * When the next serial was published. The newest one may be too young to tell, because a busy
- * repository always has a young one.
+ * Since when a lagging address is outdated: the publication of the delta after its serial, or else of the oldest delta.
+ * The time of the newest serial would hide the lag, because a busy repository always has a young one.
  */
 async function replacedAt(
   { session, serial }: Notified,

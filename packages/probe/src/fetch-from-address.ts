@@ -68,10 +68,7 @@ function redirectOf({ statusCode = 0, headers }: IncomingMessage, from: string):
   return to?.origin === new URL(from).origin ? to.href : null;
 }
 
-/**
- * A certificate that clients refuse is reported and does not end the
- * request, so the content is known in any case.
- */
+/** A certificate that clients refuse is reported and does not end the request, so the content is known in any case. */
 async function fetchOnce<T>(
   address: string,
   { url, method, gzip = false }: Request,

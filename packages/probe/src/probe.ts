@@ -15,7 +15,7 @@ interface Target {
   readonly rsync?: string | undefined;
   /** The cluster's nodes, if this server is one of them. */
   readonly nodes?: readonly Ip[];
-  /** Each leads to one node at a time, so all nodes are asked beside it. */
+  /** Anycast or floating addresses. Each leads to one node at a time, so all nodes are asked beside it. */
   readonly serviceAddresses?: readonly Ip[];
   readonly trust: SecureContext;
 }
@@ -83,7 +83,7 @@ export async function probe(
 
 const noRsync = 'rsync is not checked, because no manifest names its server: give it with --rsync';
 
-/** This machine has no route to it, which is no fault of the address. */
+/** No answer and no problem: this machine has no route to the address, or cannot ask it. */
 const isUnreachable = ({ ms, problems }: AddressResult): boolean =>
   ms === null && problems.length === 0;
 
@@ -119,7 +119,7 @@ function missingFamilies({ name, addresses }: LookedUp): readonly string[] {
   ];
 }
 
-/** If the name leads to no node at all, it leads to a service address, a balancer or a CDN. */
+/** The nodes that DNS omits. A name without any node of a family leads to a service address, a balancer or a CDN. */
 function missingNodes({ name, addresses }: LookedUp, nodes: readonly Ip[]): readonly string[] {
   const found = addresses.filter(isIp).map(parseIp);
   const families = found.filter((ip) => nodes.includes(ip)).map(familyOf);

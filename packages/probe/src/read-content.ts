@@ -17,10 +17,7 @@ interface Content {
 /** The probe may run every few minutes, so it does not load the snapshot of a large repository. */
 const maxSnapshotBytes = 8 * mebibyte;
 
-/**
- * rsync follows RRDP after half a minute, and Krill dates manifests back by five minutes. So older
- * ones have to be there.
- */
+/** rsync must have manifests of this age: it follows RRDP after 30 s, and Krill dates them back by five minutes. */
 const settledSeconds = 600;
 
 /** @throws Error if this address does not serve the snapshot that its notification names. */
