@@ -22,7 +22,7 @@ import type { RestorePorts } from './ports.ts';
 export const secretsFile = '/etc/krillmanager/krill-secrets.toml';
 
 /**
- * Reads the krill.conf of a Krill that moves in. Its token joins the secrets that the data brings.
+ * Reads the krill.conf of a Krill that is migrated, and writes its admin token among the unpacked backup's secrets.
  * @param namedFile the file that the operator has named
  */
 export async function openKrillConf(
@@ -74,7 +74,7 @@ export function describeLeftBehind(
   former: ClusterSettings,
   current: ClusterSettings,
 ): readonly string[] {
-  const guardsOf = ({ access, krill }: ClusterSettings) =>
+  const protectionsOf = ({ access, krill }: ClusterSettings) =>
     new Map([
       ...Object.entries(access).map(
         ([key, list]) => [`access.${key}`, canonicalJson(list)] as const,
@@ -83,8 +83,8 @@ export function describeLeftBehind(
         .filter(([key]) => /^auth_|signers?$/.test(key))
         .map(([key, value]) => [`krill.settings.${key}`, canonicalJson(value)] as const),
     ]);
-  const applied = guardsOf(current);
-  const keys = [...guardsOf(former)]
+  const applied = protectionsOf(current);
+  const keys = [...protectionsOf(former)]
     .filter(([key, value]) => applied.get(key) !== value)
     .map(([key]) => key);
   if (keys.length === 0) return [];
@@ -95,7 +95,7 @@ export function describeLeftBehind(
   ];
 }
 
-/** The cluster has one file of secrets. A signer or a login would lose its own. */
+/** The cluster has only one file of secrets. To replace it would take the secret from a current signer or login. */
 async function refuseOtherSecrets(conf: KrillConf, { krill }: ClusterSettings, files: VolumeFiles) {
   if (conf.secrets === null || krill.secretsFile === undefined) return;
   const copy = await files.read(onVolume.krillSecrets);

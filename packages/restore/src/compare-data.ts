@@ -78,7 +78,7 @@ export function describeChange(change: DataChange): string[] {
   ];
 }
 
-/** More would push the question off the screen. */
+/** A longer list would push the confirmation prompt off the screen. */
 const shownObjects = 8;
 
 function listObjects(sign: '+' | '-', uris: readonly string[]): string[] {

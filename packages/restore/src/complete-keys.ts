@@ -24,7 +24,7 @@ export async function completeKeys(
   const lostKeys = missingKeys.filter(({ id }) => !copies.has(id));
   const mainOwner = (await listCas(data)).length > 0 ? 'ca' : 'repository';
   const mainKeys = lostKeys.filter(({ owner }) => owner === mainOwner);
-  // A cluster that has lost a key has no better backup. A plain Krill may have its keys elsewhere.
+  // Only a plain Krill's data (no `cluster`) is refused: its keys may be elsewhere. A cluster has no better backup.
   if (cluster === null && mainKeys.length > 0)
     throw new UserError(`this data has no intact file for ${describeKeys(mainKeys)}`, {
       hint: 'nothing was changed; take data that has its keys. Keys in an HSM need its signer in krill.settings, or in the krill.conf that you migrate',

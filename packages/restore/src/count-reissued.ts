@@ -14,11 +14,11 @@ export async function readManifests(data: string): Promise<Manifests> {
   return manifests;
 }
 
-/** The trust anchor of a test bed takes one slot. */
+/** The supervisor reissues CAs in batches. The trust anchor of a test bed takes one place in the first batch. */
 const firstBatch = reissuePace.cas - 1;
 
 /**
- * The supervisor records only that it has tried the first CAs. Their manifests show what came of it.
+ * Counts the CAs whose manifests have changed, because the supervisor records only that it has tried the first batch.
  * @returns how many CAs have new manifests, and how many wait for their turn
  * @throws UserError if a CA has had its turn, and has not reissued
  */
@@ -35,10 +35,10 @@ export async function countReissued(
       ([ca, hashes]) => String(hashes) === String(before.get(ca)),
     );
     const reissued = signingCas.length - waitingCas.length;
-    const mayWait = reissued > 0 ? Math.max(0, current.size - firstBatch) : 0;
-    if (waitingCas.length <= mayWait) return { reissued, left: waitingCas.length };
+    const maxWaiting = reissued > 0 ? Math.max(0, current.size - firstBatch) : 0;
+    if (waitingCas.length <= maxWaiting) return { reissued, left: waitingCas.length };
     if (clock.now() >= endMs) {
-      const example = mayWait > 0 ? '' : `, such as ${printable(waitingCas[0]?.[0] ?? '')}`;
+      const example = maxWaiting > 0 ? '' : `, such as ${printable(waitingCas[0]?.[0] ?? '')}`;
       throw new UserError(
         `Krill has not reissued ${waitingCas.length} of ${signingCas.length} CAs${example}`,
         {

@@ -7,7 +7,7 @@ export const originalMustBeOff =
   'the Krill that made this data must be off for good: two Krills with one CA revoke each other\'s keys at the parent. To try a backup, use "restore --dry-run", on any server';
 
 /**
- * What older data means for those outside the cluster.
+ * Warnings on what a restore of older data means for parents, publishers and child CAs. "%" stands for their names.
  * @param gone the publishers and children that only the current data has
  * @param maxGone how many of these are named
  */

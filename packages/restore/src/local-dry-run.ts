@@ -55,7 +55,7 @@ export const tryKrillHere = (ports: Ports) => async (settings: ClusterSettings, 
 /**
  * Converts the unpacked data in place, so that it fits this cluster: that data is what is restored.
  * Then tries a copy of it with a real Krill that has no network.
- * @param work gets a copy for a while
+ * @param work a directory for the temporary copy
  * @throws UserError that names the file, the key or the CA
  */
 export const localDryRun =

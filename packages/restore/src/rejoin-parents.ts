@@ -4,8 +4,8 @@ import { systemClock } from '@krillmanager/host';
 import type { CaInfo, KrillApi } from '@krillmanager/krill-api';
 
 /**
- * After a key roll, a parent has no certificate for the key in an older backup. Krill then asks for
- * none, because it believes that it has one. It forgets that only together with the parent.
+ * Removes a parent and adds it again if it no longer certifies the CA's key, as after a key rollover since the backup.
+ * Krill would request no certificate, because it believes that it has one. Only removing the parent clears that.
  */
 export async function rejoinParents(
   cas: readonly string[],
@@ -27,7 +27,7 @@ export async function rejoinParents(
 /** Krill lists the parent's certificates only in an exchange in which it has nothing to request. */
 const exchanges = 3;
 
-/** Null if the parent does not answer. */
+/** Whether the parent lacks a certificate for an active key. Null if it does not answer, or lists no resources. */
 async function isKeyLost(ca: string, parent: string, api: KrillApi): Promise<boolean | null> {
   let isListed = false;
   for (let exchange = 0; exchange < exchanges; exchange += 1) {
@@ -46,7 +46,7 @@ async function isKeyLost(ca: string, parent: string, api: KrillApi): Promise<boo
 async function issuedBy(parent: string, ca: string, api: KrillApi) {
   const poll = async () => (await api.parentStatuses(ca))[parent];
   const before = (await poll())?.last_exchange?.timestamp ?? 0;
-  // Krill counts whole seconds.
+  // Krill's timestamps have whole seconds, so the new exchange must fall into a later second to be recognised.
   await pause(Math.min(1000, Math.max(0, (before + 1) * 1000 - Date.now())));
   await api.sync(ca, 'parents');
   for (const untilMs = Date.now() + 2 * minuteMs; Date.now() < untilMs; await pause(300)) {

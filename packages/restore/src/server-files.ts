@@ -8,7 +8,6 @@ import { dirname, join } from 'node:path';
 import { type Configuration, onVolume, paths, Secret } from '@krillmanager/core';
 import { missingFiles } from '@krillmanager/trial/missing-files';
 
-/** A path, and the key that names it. */
 export interface NamedPath {
   readonly key: string;
   readonly path: string;
@@ -31,13 +30,13 @@ type ReadArchive = (path: string) => Promise<string | null>;
 
 const ownDirectory = dirname(paths.configuration);
 
-/** Not the former path: certbot, for one, refuses a directory that it has not made itself. */
+/** Restored files go here, not to their former paths: certbot, for one, refuses a directory that it has not made. */
 const restoredDirectory = join(ownDirectory, 'restored');
 
 const fromAcmeAccount = (field: 'authority' | 'eabKey') => async (read: ReadArchive) =>
   (JSON.parse((await read(onVolume.acmeAccount)) ?? '{}')[field] ?? null) as string | null;
 
-/** The files of which the volume has a copy. Those of one group must match, so they come together. */
+/** The archived files as [section, key, file name, reader]. Those of one group must match, so they come together. */
 const archivedFiles = [
   [['krill', 'secretsFile', 'secrets.toml', (read: ReadArchive) => read(onVolume.krillSecrets)]],
   [
@@ -117,7 +116,7 @@ export async function findMissingKrillFiles({
   return needed.filter(({ path }) => absent.includes(path));
 }
 
-/** These keys stay. The service runs without their targets, and `status` reports a failing copy. */
+/** Notes on backup and log targets. Their keys stay: the service runs without them, and `status` reports failures. */
 async function describeTargets({ backup, log }: Configuration): Promise<readonly string[]> {
   const directories = backup.directory === paths.backups ? [] : [backup.directory];
   const remotes = Object.entries({ 'backup.remote': backup.remote, 'log.remote': log.remote });
@@ -132,7 +131,6 @@ async function describeTargets({ backup, log }: Configuration): Promise<readonly
   ];
 }
 
-/** What to supply, for one path. */
 export const describeMissing = ({ key, path }: NamedPath): string =>
   path.startsWith(`${paths.volume}/`)
     ? `${key}: ${path} was on the volume, and is in no backup: form the cluster without the wizard, put it there, and run "krillmanager restore"`
