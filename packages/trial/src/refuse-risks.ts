@@ -17,7 +17,8 @@ interface DesiredSettings {
 }
 
 /**
- * Refuses only what is new. A risk that is applied already must not stop a repair or another change.
+ * A risk is a setting for logins or NGINX that would not work as it is written. Only new risks are refused:
+ * one that is applied already must not stop a repair or another change.
  * @returns the other risks, as warnings
  * @throws NodeErrors (usage)
  */
@@ -39,7 +40,7 @@ export async function refuseNewRisks(
   if (newRisks.length === 0) return risks.map((risk) => printable(describeRisk(risk)));
   throw new NodeErrors(
     'these settings would not work as they are written; nothing was changed',
-    // The wizard shows no hints.
+    // The remedy is part of the message, because the wizard shows no hints.
     newRisks.map(
       (risk) => new UserError(printable(describeRisk(risk)), { exitCode: exitCodes.usage }),
     ),

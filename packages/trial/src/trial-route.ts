@@ -33,7 +33,7 @@ import { runTrial, type TrialPorts } from './run-trial.ts';
 
 export const trialPath = '/krill-trial';
 
-/** GET on the cluster port: tries `onVolume.trialOrder`. The answer is why it fails, or null. */
+/** GET on the cluster port: a throw-away Krill tries the settings in `onVolume.trialOrder`. Answers a fault or null. */
 export const trialRoute =
   (ports: TrialPorts & Pick<Ports, 'files'>, release: Release): Route =>
   async (_query, to) => {

@@ -12,7 +12,7 @@ const programs: Readonly<Record<ServiceName, readonly string[]>> = {
   krillsync: ['rpki-client -V', 'flock --version'],
 };
 
-/** Not executable, not found, SIGILL, SIGBUS, SIGSEGV. */
+/** Exit codes of a damaged image: not executable, not found, SIGILL, SIGBUS, SIGSEGV. */
 const damageCodes = [126, 127, 132, 135, 139];
 /** Docker's words if a layer is gone, with either image store. */
 const lostLayer = /(overlay|snapshot|layer).*(no such file|not exist|not found|invalid argument)/i;
@@ -27,7 +27,7 @@ export async function tryImage(
   service: ServiceName,
   { images }: Pick<Release, 'images'>,
 ): Promise<string | null> {
-  // A shell runs an empty file as a script, with success.
+  // Each program must print something, because a shell runs a truncated, empty file as a script, with success.
   const script = `for program; do
     version=$($program 2>&1) || { code=$?; echo "$program: $version"; exit $code; }
     [ -n "$version" ] || { echo "$program prints nothing"; exit 126; }

@@ -16,8 +16,8 @@ import { withWorkDirectory } from '@krillmanager/host';
 import { runTrial, type TrialPorts } from './run-trial.ts';
 
 /**
- * rsyncd has no option that checks its file, and it only logs most faults. So a client asks one
- * that reads from a pipe for its modules, and the log must have nothing else.
+ * rsyncd has no option that checks its file, and it only logs most faults. So a client starts an rsyncd on a pipe,
+ * and lists its modules. Any log line other than that of this request is a fault.
  */
 const checkRsyncd = `export RSYNC_LOG=/tmp/log
 RSYNC_CONNECT_PROG='rsync --daemon --config=/serving/rsyncd.conf --log-file=/tmp/log' \\
@@ -31,14 +31,14 @@ const checks = {
   rsyncd: { spec: rsyncdSpec, argv: ['sh', '-c', checkRsyncd] },
 } as const;
 
-/** Lets the real program read the desired files. @returns why it refuses them, or null */
+/** Lets NGINX or rsyncd check the desired configuration in a container. @returns why it refuses that, or null */
 export const tryServing = (
   service: keyof typeof checks,
   { serving, release, settings }: DesiredServing,
   ports: TrialPorts & { readonly certificates: Certificates },
 ): Promise<string | null> =>
   withWorkDirectory(paths.state, async (work) => {
-    // A new cluster has no certificate yet.
+    // Stand-ins for the files in tls/, by their extension. A new cluster has no certificate yet.
     const { certificate, key } = await ports.certificates.issueCa('trial', 1);
     const dummyFiles = { pem: certificate, key: key.reveal(), conf: 'set $thumbprint "";' };
     for (const name of ['tls', 'origin']) await mkdir(join(work, name));
@@ -65,13 +65,13 @@ export const tryServing = (
     };
     const refusal = await runTrial(spec, null, ports);
     const lines = serving.files.find(({ path }) => path === 'nginx.conf')?.content.split('\n');
-    // The operator does not have the rendered file, so the number of a line would not help.
-    const quote = (_: string, at: string): string => `, at: ${lines?.[Number(at) - 1]?.trim()}`;
+    // Only NGINX's "[emerg]" message is kept. The line is quoted, because the operator does not have the rendered file.
+    const quoteLine = (_: string, at: string) => `, at: ${lines?.[Number(at) - 1]?.trim()}`;
     return (
       refusal &&
       (/\[emerg\] (?:\d+#\d+: )?(.*?)(?:; nginx: |$)/.exec(refusal)?.[1] ?? refusal).replace(
         / in \/serving\/nginx\.conf:(\d+)/,
-        quote,
+        quoteLine,
       )
     );
   });
