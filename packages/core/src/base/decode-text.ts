@@ -28,7 +28,7 @@ export const wordsOfList = (text: string): readonly string[] =>
     .trim()
     .split(/\s*[,;]\s*|\s+/);
 
-/** Detects UTF-16 without a mark: its first character is ASCII, with a zero byte beside it. */
+/** Detects UTF-16 by its byte-order mark, or by the zero byte beside a first character that is ASCII. */
 export function encodingOf([first, second]: Uint8Array): string {
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf-16le';
   if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) return 'utf-16be';

@@ -75,12 +75,12 @@ export function unmapped(ip: Ip): Ip {
   return bytes.join('.') as Ip;
 }
 
-/** The same for an address or a network. */
+/** Like `unmapped`, also for a network: "::ffff:10.0.0.0/120" becomes "10.0.0.0/24". */
 export function unmappedNetwork(network: string): string {
   const [address = '', length] = network.split('/');
   const [given, plain] = [parseIp(address), unmapped(parseIp(address))];
   if (length === undefined) return plain;
-  // A network with a shorter prefix also contains other addresses.
+  // The mapped range is a /96. A network with a shorter prefix also contains other addresses, and stays IPv6.
   return given === plain || Number(length) < 96 ? network : `${plain}/${Number(length) - 96}`;
 }
 

@@ -9,8 +9,8 @@ export const canonicalAddress = (address: string): string =>
   address.includes(':') ? new URL(`http://[${address}]`).hostname.slice(1, -1) : address;
 
 /**
- * The family and the bits of a prefix or an address: "400001010" for 10.0.0.0/8. These texts sort as
- * prefixes do, and each begins with those that cover it.
+ * The family digit and the network bits of a prefix or an address: "4" + "00001010" for 10.0.0.0/8. The result sorts as
+ * prefixes do, and begins with the result for every covering prefix.
  */
 export function prefixBits(prefix: string): string {
   const [address = '', length = 128] = prefix.split('/');
@@ -27,7 +27,7 @@ function addressBits(address: string): string {
   return `6${head.padEnd(128 - tail.length, '0')}${tail}`;
 }
 
-/** Finds those of the given prefixes that equal or contain another one. */
+/** @returns a lookup that gives, for any prefix, those of `prefixes` that equal or contain it */
 export function coveringPrefixes(prefixes: readonly { readonly prefix: string }[]) {
   const byBits = new Map(prefixes.map(({ prefix }) => [prefixBits(prefix), prefix]));
   const lengths = [...new Set([...byBits.keys()].map(({ length }) => length))];
@@ -49,7 +49,7 @@ export function withinResources(resources: string): (block: string) => boolean {
   };
 }
 
-/** As Krill writes it. */
+/** The AS numbers and addresses of a certificate, each as a list in Krill's notation. */
 export type ResourceSet = Readonly<Record<'asn' | 'ipv4' | 'ipv6', string>>;
 
 export const resourcesText = ({ asn, ipv4, ipv6 }: ResourceSet): string =>
@@ -58,7 +58,7 @@ export const resourcesText = ({ asn, ipv4, ipv6 }: ResourceSet): string =>
 export const containsResources = (outer: ResourceSet, inner: ResourceSet): boolean =>
   blocksOf(resourcesText(inner)).every(withinResources(resourcesText(outer)));
 
-/** The numbers of a prefix, a range of addresses or a range of AS numbers, which have 0 `bits`. */
+/** The first and last number of a prefix or a range. `bits` is the address width: 32, 128, or 0 for AS numbers. */
 export function resourceRange(block: string) {
   const [from = '', to = from] = block.split('-');
   if (from.startsWith('AS'))

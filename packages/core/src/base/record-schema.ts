@@ -2,9 +2,8 @@
  * A record is JSON that is stored, or sent to another node. Its schema is its only declaration, and
  * `RecordOf` gives its type.
  *
- * Invariant: a schema accepts what every release has stored, and what the previous and the next one
- * send. So a stored field that was added later is optional, a `word` takes any text, and unknown
- * fields stay.
+ * Invariant: a schema accepts what every release has stored, and what the previous and the next one send. So a stored
+ * field that was added later is optional, a `word` takes any text, and unknown fields stay.
  *
  * An invalid optional field never reads as healthy, or as a permission:
  * - `orUnknown(x)` drops it. Use it where readers take an absent field for "not known".
@@ -16,7 +15,7 @@ import { z } from 'zod';
 export interface RecordSchema<T> {
   /** Null if the value is no such record. Unknown fields, and the order of all fields, stay. */
   readonly parse: (value: unknown) => T | null;
-  /** For use in another schema. Its own result has only the known fields. */
+  /** For nesting in another schema. Unlike `parse`, zod's own result has only the known fields. */
   readonly zod: () => z.ZodType<T>;
 }
 
@@ -27,7 +26,7 @@ export type FieldsOf<Make extends () => z.ZodRawShape> = Stored<
   z.infer<z.ZodObject<ReturnType<Make>>>
 >;
 
-/** As JSON has it: nothing is `undefined`. Records are cached, so nobody may change one. */
+/** The type after JSON parsing: no value is `undefined`. It is read-only, because records are cached. */
 type Stored<T> = T extends string
   ? T
   : T extends object
@@ -48,6 +47,7 @@ export function schemaOf<T>(make: () => z.ZodType<T>): RecordSchema<Stored<T>> {
   return { parse, zod };
 }
 
+/** zod strips unknown fields. This copies them back from `given` at every depth, and keeps the order of `given`. */
 function withUnknownFields(checked: unknown, given: unknown): unknown {
   if (typeof checked !== 'object' || checked === null) return checked;
   if (Array.isArray(checked))
@@ -65,7 +65,6 @@ export const recordOf = <Shape extends z.ZodRawShape>(fields: () => Shape) =>
 const text = z.string();
 const ip = text.brand<'Ip'>();
 
-/** The usual kinds of field. */
 export const field = {
   text,
   textOrNull: text.nullable(),

@@ -25,8 +25,5 @@ export function durationText(ms: number): string {
   return `${Math.max(Math.floor(ms / unitMs), 0)} ${unit}${unit === 'day' ? 's' : ''}`;
 }
 
-/**
- * Whether this time is less than the limit, both in milliseconds. A negative time means that the
- * clock was set back, so the real time is unknown.
- */
+/** Whether an age is below the limit. A negative age is not fresh: the clock was set back, so the age is unknown. */
 export const isFresh = (agoMs: number, maxAgeMs: number): boolean => agoMs >= 0 && agoMs < maxAgeMs;

@@ -13,9 +13,7 @@ export interface WaitOptions {
   readonly everyMs?: number;
   /** Lets `everyMs` grow up to this value in a long wait. */
   readonly longestPauseMs?: number;
-  /**
-   * If given, errors of the condition go here and count as "not yet". Otherwise they are thrown.
-   */
+  /** If given, errors of the condition go here and count as "not yet". Otherwise they are thrown. */
   readonly failing?: (why: string) => void;
   /** Returns a value that changes with progress. Each change restarts the timeout. */
   readonly progress?: () => unknown;

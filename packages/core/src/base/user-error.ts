@@ -79,7 +79,7 @@ export const rethrowAs =
     throw new UserError(`${what}: ${messageOf(cause)}`, { hint, cause });
   };
 
-/** The same for a failure that the caller reports itself. */
+/** Prefixes the message of a failure with `what`, as a plain Error without a hint. The caller reports it. */
 export const withErrorContext = <T>(what: string, work: Promise<T>): Promise<T> =>
   work.catch((cause: unknown) => {
     throw new Error(`${what}: ${messageOf(cause)}`, { cause });

@@ -5,7 +5,7 @@
 
 /** rpki-client before 9.3 takes 4,000,000 bytes, and counts the white space around the base64. */
 export const objectMaxBytes = 3_999_990;
-/** A manifest or CRL grows slowly, so its publisher can act from here on. */
+/** The size at which to warn. A manifest or CRL grows slowly, so its publisher still has time to act. */
 export const objectWarningBytes = 3_000_000;
 export const objectMinBytes = 100;
 /** A path has 1,023 bytes on OpenBSD, and rpki-client puts about 70 of its own first. */
@@ -31,20 +31,21 @@ export function whyRefused(
   return undefined;
 }
 
-/** With the slash at its end. */
+/** The directory of a URI, with its trailing slash. */
 export const directoryOf = (uri: string): string => uri.slice(0, uri.lastIndexOf('/') + 1);
 
 /** @returns a test for an object that is a file where another object needs a directory */
 export function clashTest(directories: Iterable<string>): (uri: string) => boolean {
   const sorted = [...new Set(directories)].sort();
   return (uri) => {
-    const wanted = `${uri}/`;
+    const asDirectory = `${uri}/`;
+    // Binary search for the first directory that sorts at or after `asDirectory`. Only that one needs to be tested.
     let [low, high] = [0, sorted.length];
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if ((sorted[middle] ?? '') < wanted) low = middle + 1;
+      if ((sorted[middle] ?? '') < asDirectory) low = middle + 1;
       else high = middle;
     }
-    return sorted[low]?.startsWith(wanted) === true;
+    return sorted[low]?.startsWith(asDirectory) === true;
   };
 }

@@ -3,7 +3,7 @@ import { limits } from './limits.ts';
 import type { AccessSettings } from './settings.ts';
 import { everywhere } from './values.ts';
 
-/** Networks that may read a node's status, in addition to the nodes. IPv4 has its own spelling. */
+/** Networks that may read a node's status, in addition to the nodes. IPv4-mapped IPv6 is converted to IPv4. */
 export const knownNetworks = (access: Pick<AccessSettings, 'balancers' | 'monitoring'>) =>
   [...access.balancers, ...access.monitoring].map(unmappedNetwork);
 

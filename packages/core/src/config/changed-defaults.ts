@@ -9,7 +9,7 @@
 import { uriMaxLength } from '../base/validator-limits.ts';
 import type { ClusterSettings } from './settings.ts';
 
-/** Of today's defaults. */
+/** The version of this release's defaults. Each row of `changedDefaults` says since which version it applies. */
 export const defaultsVersion = 7;
 
 interface ChangedDefault {
@@ -131,7 +131,7 @@ const changedDefaults = {
   },
 } as const satisfies Record<string, Migration>;
 
-/** The volume records this one, so it has no version. */
+/** This default has no `since`: the volume's own options show whether TLS is on. */
 const storageTls: ChangedDefault = {
   ...switchedOn,
   keys: ['storage.tls'],

@@ -15,7 +15,7 @@ const patchFor = {
   keepsScratchLocal: 'local-scratch',
 } as const;
 
-/** Those that keep data, or keep it published. The others only save time. */
+/** The patches that protect data or its publication. Our other patches only make Krill faster. */
 export const dataPatches: readonly string[] = Object.values(patchFor);
 
 export type KrillCapabilities = Readonly<Record<keyof typeof patchFor, boolean>>;

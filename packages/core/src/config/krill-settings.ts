@@ -11,7 +11,7 @@ export function ownKrillSettings({ krill }: Pick<ServiceSettings, 'krill'>) {
   return Object.values(own).some((each) => each !== undefined) ? own : null;
 }
 
-/** A number that other parts must follow. Krill itself refuses a value of another type. */
+/** A number from `krill.settings` on which our own code depends, or else `usual`. Krill refuses other types. */
 export function krillNumber({ krill }: OfKrill, key: string, usual: number): number {
   const value = krill.settings?.[key];
   return typeof value === 'number' ? value : usual;
@@ -22,8 +22,8 @@ export const manifestRenewalMs = (settings: OfKrill): number =>
   krillNumber(settings, 'timing_publish_hours_before_next', 8) * hourMs;
 
 /**
- * With these, each manifest has 72 hours or more left when an outage begins. They differ by 16 hours,
- * as Krill's defaults do, so the alert about silent publishers stays right.
+ * Manifest lifetimes that leave 72 hours or more when an outage begins. The two values differ by 16 hours, as Krill's
+ * defaults do, so the alert about silent publishers stays right.
  */
 export const weekendLifetimes = {
   timing_publish_next_hours: 88,

@@ -28,7 +28,7 @@ export interface OwnedPath {
   /** It is created with this mode. */
   readonly mode: number;
   readonly audience: Audience;
-  /** Set if all below it has the same owner. Another row with `contents` takes precedence. */
+  /** The audience of everything below the path, which has the same owner. A deeper row with `contents` overrides it. */
   readonly contents?: Audience;
   /** Files in it that root writes. Those that a service reads need their own rows. */
   readonly except?: readonly string[];
@@ -144,7 +144,9 @@ export interface Permissions {
   readonly mode: number;
 }
 
-/** The smallest change of a mode that satisfies a row. */
+/**
+ * The found mode, with the bits that the audience needs, and without those that expose a secret or let anyone write.
+ */
 export function repairedMode({ uid, mode, audience }: OwnedPath, foundMode: number): number {
   const isRootsSecret = uid === 0 && audience === 'secret';
   const ownerBits = mode & (isRootsSecret ? 0o500 : 0o700);
@@ -153,10 +155,10 @@ export function repairedMode({ uid, mode, audience }: OwnedPath, foundMode: numb
   return (foundMode | requiredBits) & ~forbiddenBits;
 }
 
-/** The row that follows for a file or directory below one with `contents`. */
+/** Derives the row for a file or directory below a `parent` that has `contents`. */
 export function rowBelow(parent: OwnedPath, path: string, isDirectory: boolean): OwnedPath {
   const { uid, contents = 'owner' } = parent;
-  // The files keep a secret by their own modes. Krill makes their directories readable.
+  // Secret files are protected by their own modes, because Krill makes their directories readable.
   const audience = isDirectory && contents === 'secret' ? 'owner' : contents;
   return { path, uid, mode: isDirectory ? 0o755 : 0o644, audience };
 }

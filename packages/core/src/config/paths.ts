@@ -19,17 +19,17 @@ export const paths = {
   storageTls: '/var/lib/krillmanager/storage-tls',
   /** Copies of Krill's private keys outside GlusterFS, in a directory for each cluster. */
   keyStore: '/var/lib/krillmanager/keys',
-  /** Exists from the return of the signer's key until Krill's restart. */
+  /** Marks that the lost key of Krill's signer was restored, and that Krill has not restarted since. */
   restartDue: '/var/lib/krillmanager/local/restart-due',
   /** Exists only on a mirror, which keeps here what a cluster keeps on its volume. */
   mirror: '/var/lib/krillmanager/mirror',
   /** A `recover` that has begun. */
   recovery: '/var/lib/krillmanager/local/recovery.json',
-  /** The bricks that `compare-copies --from` has barred. It exists from the first bar on. */
+  /** The bricks that `compare-copies --from` has barred (keeps offline). The file exists from the first bar on. */
   bars: '/var/lib/krillmanager/local/bars.json',
   /** `init` names here the addresses at which it takes in new servers. The agent ends their bars. */
   newServers: '/var/lib/krillmanager/local/new-servers',
-  /** It has a block with the names of the nodes. */
+  /** The agent keeps a block with the names of the nodes in this file. */
   hosts: '/etc/hosts',
   dockerConfiguration: '/etc/docker/daemon.json',
   /** Debian's public TLS CAs. */
@@ -61,7 +61,7 @@ export const paths = {
   pause: '/run/krillmanager/heartbeats/pause.json',
   /** Where the agent answers the commands of its own server. */
   agentSocket: '/run/krillmanager/agent.sock',
-  /** The same for root alone: events and the pause. */
+  /** The agent's socket for root only, e.g. for events and the pause. */
   controlSocket: '/run/krillmanager/control.sock',
   /** Krill's supervisor reports here to its node's agent, e.g. why it does not start Krill. */
   supervisor: '/run/krillmanager/supervisor',
@@ -108,11 +108,11 @@ export const onVolume = {
   wanted: (node: string): string => `nodes/${node}/wanted.json`,
   /** The hash of the settings with which Krill was tried on the node. */
   tried: (node: string): string => `nodes/${node}/tried`,
-  /** What `init` lets the agents try. It exists only meanwhile. */
+  /** The settings that `init` asks an agent to test in a temporary Krill. It exists only during that trial. */
   trialOrder: 'trial/order.json',
   /** What the Krill of a trial knows of its signers. So an HSM gets one key for all trials. */
   trialSigners: 'trial/signers',
-  /** Krill's files on their way to a new brick. It exists only meanwhile. */
+  /** A bulk copy of Krill's files for a new brick. It exists only while that brick is being filled. */
   seed: 'seed',
   seedOrder: 'seed/order.json',
   seedProgress: (node: string): string => `seed/${node}.json`,
@@ -182,7 +182,7 @@ export const onVolume = {
   krillUsers: 'krill/guard/users.json',
   /** Fingerprints of former admin tokens and passwords, one on each line. */
   revokedLogins: 'config/revoked-logins',
-  /** Exists until Krill has started with other settings. */
+  /** Krill's last working settings, for a rollback. The file exists until Krill has started with the new ones. */
   krillFormer: 'krill/guard/former.json',
   krillCertificate: 'krill/data/ssl/cert.pem',
   krillKey: 'krill/data/ssl/key.pem',
@@ -221,7 +221,7 @@ export const agentReports = {
   clock: 'clock.json',
   /** Exists once Krill has answered on any node. Without it, all nodes may have been down. */
   krillSeen: 'krill-seen',
-  /** Until then, whether the other nodes rule out a revert. */
+  /** Until Krill has answered: whether the other nodes rule out a revert of its data to a VM snapshot. */
   witnesses: 'witnesses.json',
   /** The other nodes for which krillsync waits. */
   barrierPeers: 'barrier-peers',

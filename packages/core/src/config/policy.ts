@@ -92,7 +92,7 @@ export const volumeOptions: Readonly<Record<string, string>> = {
 /** glusterd sets it when it creates a volume with replicas, but not when a volume grows. */
 export const granularHealOption = 'cluster.granular-entry-heal';
 
-/** A heal waits for many round trips for each file. GlusterFS refuses the first for a single brick. */
+/** More threads, because a heal waits for many round trips per file. A single brick refuses `shd-max-threads`. */
 export const healOptions: Readonly<Record<string, string>> = {
   'cluster.shd-max-threads': '4',
   // By default, one thread of a brick serves all heals, and the others spin while a request waits.

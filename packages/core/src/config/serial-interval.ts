@@ -28,7 +28,7 @@ export function outgrownIntervalNotes(
   currentSeconds: number,
 ): readonly string[] {
   const seconds = serialSeconds(settings, snapshotBytes);
-  // Slow growth is not worth an interruption.
+  // Only if the interval should be 1.5 times as long, plus 5 s. Slower growth is not worth a restart of Krill.
   if (seconds < 1.5 * currentSeconds + 5) return [];
   return [
     `the repository has grown, so its snapshots may fill the disks: Krill waits ${currentSeconds} s between serials, and should wait ${seconds} s; run "krillmanager restart krill"`,

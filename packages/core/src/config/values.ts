@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { isNetwork, isNodeAddress, parseIp } from '../base/ip.ts';
 
-// To compile a parser takes longer than to parse the few configurations of a process without it.
+// A process parses only a few configurations, so zod's JIT compiler would cost more time than it saves.
 z.config({ jitless: true });
 
 // Schemas of values. Messages and documentation show `title`, the expected value, and
@@ -20,9 +20,8 @@ export const domainName = z
   .meta({ title: 'a domain name' });
 
 /**
- * Krill refuses the two names. Its command line reads a leading "-" as an option. RFC 8183 allows
- * "/", but Krill does not find such a handle in its own paths. File names contain the handle and
- * more, which limits its length.
+ * Krill refuses "ta" and "version". Its command line reads a leading "-" as an option. RFC 8183 allows "/", but Krill
+ * does not find such a handle in its own paths. File names contain the handle and more, which limits its length.
  */
 export const handle = z
   .string()
@@ -97,15 +96,15 @@ export const origin = z
     description: "URI of the directory that has the origin's notification file",
   });
 
-const mirrored = z
+const mirrorOrigin = z
   .string()
   .max(2000)
   .regex(/^https:\/\/([A-Za-z0-9.-]+|\[[0-9A-Fa-f:]+\])(:[0-9]{1,5})?(\/[A-Za-z0-9_.~-]+)*\/$/)
   .meta({ title: 'an https URI that ends in /' });
 
-/** NGINX asks one after the other, by internal redirects, of which it allows ten. */
+/** A mirror's origins. NGINX tries them in turn by internal redirects, and allows ten of those. So 8 is the limit. */
 export const origins = z
-  .union([mirrored, z.array(mirrored).min(1).max(8).meta({ title: 'a list of up to 8' })])
+  .union([mirrorOrigin, z.array(mirrorOrigin).min(1).max(8).meta({ title: 'a list of up to 8' })])
   .describe("URI of the directory that has the origin's notification file");
 
 export const notificationPath = z

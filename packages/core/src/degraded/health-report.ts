@@ -3,8 +3,13 @@ import { field, type RecordOf, recordOf, schemaOf } from '../base/record-schema.
 import { brickReportFields, type ShutOut, shutOutSchema } from '../status/node-status.ts';
 
 /**
- * About the seconds for which a probe has lately been overdue. It rises by one each second, and
- * falls by a quarter. So a fault that comes and goes adds up, and a single short one does not.
+ * What the agents tell each other about degraded parts: a stalled disk, a hung GlusterFS brick, a lossy link. A
+ * shut-out isolates such a part by firewall, and a readmission ends that. Each `strain` is a `DegradationScore`.
+ */
+
+/**
+ * Roughly the seconds for which a probe has lately been overdue. It rises by 1 per second while the probe is overdue,
+ * and falls by 0.25 per second otherwise. So a recurring fault adds up, and a single short one does not.
  */
 export type DegradationScore = number;
 
@@ -32,7 +37,7 @@ export type Cause = RecordOf<typeof causeSchema>;
 const causeSchema = schemaOf(() =>
   object({
     nodes: ips,
-    /** It is only remembered: the node's agent has stopped reporting. */
+    /** The cause is known only from an earlier report, because the node's agent has stopped reporting. */
     isSilent: flag.optional(),
   }).and(
     object({ kind: literal('disk'), disk: disk() })
@@ -68,7 +73,7 @@ export const healthReportSchema = recordOf(() => ({
     /** Where the other nodes can ping it. */
     port: number.optional(),
   }).nullable(),
-  /** Its links with any strain. A link to a node whose heartbeats reach nobody has none: that node is down. */
+  /** This node's links with a strain above 0. A peer that nobody hears is down, so the link to it gets no strain. */
   links: list({
     to: ip,
     strain: number,
@@ -80,9 +85,9 @@ export const healthReportSchema = recordOf(() => ({
   isManager: flag,
   /** A container of Krill runs or waits here. Only known while a link fails. */
   hasKrill: flag,
-  /** What it would shut out. Nothing happens until the others propose the same. */
+  /** What this agent would shut out. Nothing happens until the other agents propose the same. */
   proposal: record(shutOutSchema).nullable(),
-  /** What it has measured of others. */
+  /** The other nodes that this agent finds degraded. */
   suspicions: list({
     ip,
     /**
@@ -92,9 +97,9 @@ export const healthReportSchema = recordOf(() => ({
      */
     is: word<'late' | 'unresponsive' | 'flapping'>(),
   }),
-  /** For an agent that starts. Its times count from this report. */
+  /** Lets a starting agent take over the history of shut-outs. Its times are relative to this report. */
   memory: memory().optional(),
-  /** For a node that is shut out, and so cannot read the settings. */
+  /** The drained nodes. A node that is shut out cannot read them from the settings on the volume. */
   drained: ips,
 }));
 
@@ -106,7 +111,7 @@ export type Readmission = ShutOutHistory['last'];
 /** The cluster as one agent sees it. */
 export interface HealthPicture {
   readonly nodes: readonly Ip[];
-  /** Only recent ones. A node that is down is missing. */
+  /** The recent report of each node. A node that is down has none. */
   readonly reports: ReadonlyMap<Ip, HealthReport>;
   readonly drained: readonly Ip[];
   /** How many Swarm managers the cluster should have. */
@@ -117,6 +122,6 @@ export interface HealthPicture {
   /** `storage.shutOutDegraded` */
   readonly isOn: boolean;
   readonly isPaused: boolean;
-  /** This agent only acts as in a pause, until it has asked the others. */
+  /** No pause is known, but this agent acts as in one until it has asked the other agents. */
   readonly isPauseAssumed?: boolean;
 }

@@ -4,11 +4,11 @@ import { type ActionName, automaticActions } from './automatic-actions.ts';
 import type { NewEvent } from './event.ts';
 import { isPauseOn, type Pause } from './pause.ts';
 
-/** For code that acts by itself. No call waits for a disk, or throws. */
+/** Lets code ask before an automatic action, and record it. No call waits for a disk, or throws. */
 export interface Actions {
   /**
-   * False during a pause that stops this action, and past its budget. The latter raises a fault,
-   * unless `isDue` is false.
+   * False if the operator has paused this action, or if it is over its budget (its rate limit). An exceeded budget also
+   * raises a fault, unless `isDue: false` says that the caller is only asking.
    */
   readonly permits: (name: ActionName, options?: { readonly isDue?: boolean }) => boolean;
   /** Writes the log line and the event, and spends the budget. @param text what is done, and why */
@@ -20,7 +20,7 @@ export type TakenAction = Pick<NewEvent, 'atMs' | 'code'>;
 export const isPaused = (name: ActionName, pause: Pause | null, nowMs: number): boolean =>
   automaticActions[name].isPausable === true && isPauseOn(pause, nowMs);
 
-/** Actions in the future do not count, or a clock that was ahead would block for as long. */
+/** Actions dated in the future do not count: a clock that was a day ahead would otherwise block for a day. */
 export function isOverBudget(
   name: ActionName,
   taken: readonly TakenAction[],

@@ -9,9 +9,9 @@ import { dayMs, hourMs, minuteMs } from '../base/units.ts';
 export interface AutomaticAction {
   readonly does: string;
   readonly trigger: string;
-  /** What its own code enforces, in words. */
+  /** A limit that the action's own code enforces, in words for the manual. */
   readonly limit?: string;
-  /** How often one node may take it. Past that, it waits. */
+  /** How often one node may take the action. Further attempts wait. */
   readonly budget?: { readonly count: number; readonly perMs: number };
   readonly isPausable?: true;
 }

@@ -1,14 +1,16 @@
 import { field, type RecordOf, recordOf } from '../base/record-schema.ts';
 import { dayMs, minuteMs, timeText } from '../base/units.ts';
 
-/** The last `pause` or `resume`. Each agent keeps it, and takes a newer one from any other. */
+/**
+ * An order of `krillmanager pause` or `resume`, which suspend and resume the cluster's pausable automatic actions. Each
+ * agent keeps the newest order, and takes a newer one from any other agent.
+ */
 export type Pause = RecordOf<typeof pauseSchema>;
 export const pauseSchema = recordOf(() => ({
-  /** Above that of each order that its command knew, so a clock that was ahead blocks no `resume`. */
+  /** Higher than that of every order known to the command. So `resume` wins even over a pause from a fast clock. */
   version: field.number,
   atMs: field.number,
-  /** Null after `resume`. */
-  // The range of a Date.
+  /** When the pause ends; null after `resume`. 8.64e15 is the maximum of a Date. */
   untilMs: field.number.min(0).max(8.64e15).nullable(),
   login: field.text,
 }));

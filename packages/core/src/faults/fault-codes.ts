@@ -1,3 +1,4 @@
+/** One kind of fault that `status` can report. `explains` and `explainsThere` hide consequences behind their cause. */
 interface Row<Code> {
   /** For the table in the reference. */
   readonly means: string;
@@ -5,13 +6,13 @@ interface Row<Code> {
   readonly manual: string;
   /** Its consequences on the same node. They are not shown while it lasts. */
   readonly explains?: readonly Code[];
-  /** Its consequences on the nodes that it is `about`. */
+  /** Its consequences on the nodes in the fault's `about` field, if other nodes report the fault. */
   readonly explainsThere?: readonly Code[];
   /** It is one fault, whichever nodes report it. It explains its consequences on all nodes. */
   readonly ofCluster?: true;
 }
 
-/** A node that lacks the volume also takes its copy for down, and cannot start krillsync. */
+/** A node that lacks the volume also reports its brick as down, and cannot start krillsync. */
 const withoutVolume = [
   'copy-down',
   'nothing-new',
@@ -20,7 +21,7 @@ const withoutVolume = [
   'task-fails',
 ] as const;
 
-/** The audit sees the end of every chain of faults. */
+/** The faults of the ROA audit. Most other faults lead to these in the end. */
 const ofAudit = [
   'roas-invalid',
   'objects-invalid',

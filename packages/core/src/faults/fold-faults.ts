@@ -17,7 +17,7 @@ export interface ClusterFault extends Fault {
   readonly manual: string;
 }
 
-/** Leaves out consequences, and makes one of the same fault on several nodes. The order stays. */
+/** Drops each fault that another one explains, and merges equal faults of several nodes. The order stays. */
 export function foldFaults(found: readonly FaultAt[]): readonly ClusterFault[] {
   const causes = found.filter((effect) => !found.some((cause) => explains(cause, effect)));
   return [...Map.groupBy(causes, keyOf).values()].map((same) => {
@@ -37,7 +37,7 @@ function explains(cause: FaultAt, effect: FaultAt): boolean {
   return effects.includes(effect.code) && (isEverywhere || cause.node === effect.node);
 }
 
-/** Nodes notice one cause at different moments, so times do not count. */
+/** Faults with equal keys are merged. Timestamps are removed, because nodes notice one cause at different moments. */
 const keyOf = ({ code, what, about = [] }: Fault): string =>
   rowOf(code).ofCluster
     ? [code, ...about].join()

@@ -8,7 +8,7 @@ import type { Answers, NodeStatus } from '../status/node-status.ts';
 
 /** The agents of all servers; null if an agent does not connect within 2 s, or is late. */
 export interface Agents extends PlainAgents {
-  /** These two are authenticated. So only this server and the members of its cluster answer. */
+  /** `facts` and `status` use mutual TLS. So only this server and the members of its cluster answer. */
   facts(ip: Ip, timeoutMs?: number): Promise<NodeFacts | null>;
   status(ip: Ip, timeoutMs?: number): Promise<NodeStatus | null>;
 }
@@ -24,7 +24,7 @@ export interface PlainAgents {
 /** What only agents ask each other. */
 export interface PeerQueries {
   serving(ip: Ip): Promise<ServingReport | null>;
-  /** As another node reads it on the volume; null if it cannot. Only over mutual TLS. */
+  /** NGINX's certificate and key, as that node reads them from the volume; null if it cannot. Only over mutual TLS. */
   serverPair(ip: Ip): Promise<ServerPair | null>;
   /** Unverified if only port 9655 answers. */
   report(ip: Ip): Promise<PeerReport | Unverified<PeerReport> | null>;
@@ -32,13 +32,12 @@ export interface PeerQueries {
   membership(ip: Ip): Promise<Membership | Unverified<Membership> | null>;
 }
 
-/** Asks the agents of these nodes. */
 export const statusOfAll = (
   nodes: readonly Ip[],
   agents: Pick<Agents, 'status'>,
 ): Promise<Answers> => answersOf(nodes, (ip) => agents.status(ip));
 
-/** For people only. It works without root, and also if certificates are the fault. */
+/** The unauthenticated status of all nodes, for display only. It needs neither root nor working certificates. */
 export const plainStatusOfAll = async (
   own: NodeStatus,
   agents: Pick<Agents, 'plainStatus'>,

@@ -1,19 +1,19 @@
 import type { Ip } from '../base/ip.ts';
 
-/** By path: GlusterFS's id of the file and the hash of its content. */
+/** The files of one GlusterFS brick (replica). Each path maps to its version: the GFID and the hash of the content. */
 export type Listing = ReadonlyMap<string, string>;
 
 export interface Difference {
   readonly path: string;
   /** The node whose file differs from that of all others; null if there is no such node. */
   readonly odd: Ip | null;
-  /** What the others have. */
+  /** The version that all other bricks have; null if `odd` is null. */
   readonly right: string | null;
 }
 
 /**
- * The files in which the bricks differ. A file that changes is on its way to all bricks, so only files
- * that are the same in two listings count. A file that only one brick has is left to GlusterFS.
+ * The files in which the bricks differ, from two successive listings of each brick. A file that changes between them is
+ * still being written, and is skipped. A file that only one brick has is left to GlusterFS.
  */
 export function findDifferences(
   first: ReadonlyMap<Ip, Listing>,
@@ -26,10 +26,11 @@ export function findDifferences(
     const isSteady = nodes.every((ip, at) => first.get(ip)?.get(path) === versions[at]);
     if (!isSteady || new Set(versions).size === 1) return [];
     if (versions.filter((each) => each !== undefined).length < 2) return [];
+    // The right version is the one that occurs more than once.
     const right = versions.find((each, at) => versions.indexOf(each) !== at);
     // Of five bricks, two may have the same wrong file. GlusterFS might then heal one from the other.
-    const isClear = versions.filter((each) => each !== right).length === 1;
-    if (right === undefined || !isClear) return [{ path, odd: null, right: null }];
+    const hasOneOutlier = versions.filter((each) => each !== right).length === 1;
+    if (right === undefined || !hasOneOutlier) return [{ path, odd: null, right: null }];
     return [{ path, odd: nodes[versions.findIndex((each) => each !== right)] ?? null, right }];
   });
 }

@@ -21,6 +21,7 @@ export interface KrillData {
   /**
    * Copies data to `onVolume.krillRestored`, while Krill runs. It gets another session and higher
    * manifest numbers, so that relying parties take it. A failure leaves nothing on the volume.
+   * `issuedBeforeMs` is a duration: Krill renews a manifest this long before it expires.
    */
   stage(
     from: UnpackedData,
@@ -41,7 +42,7 @@ export interface KrillData {
   putTrustAnchor(from: UnpackedData): Promise<void>;
 }
 
-/** While they are held, no Krill starts. */
+/** The two locks on the volume that a running Krill needs. While a command holds them, no Krill starts. */
 export interface KrillLocks {
   /** @throws if the locks may be lost */
   requireHeld(): void;
@@ -52,7 +53,7 @@ export interface KrillLocks {
 export interface SharedFiles {
   /** The current files that are equal on all bricks. @throws unless all bricks are complete, and answer */
   readonly list: () => Promise<Listing>;
-  /** Their directories have to exist. @returns those that the restored data has now */
+  /** Links files into the restored data, where their directories must exist. @returns the paths that are linked */
   readonly link: (files: Listing) => Promise<ReadonlySet<string>>;
   /** Removes the files of the restored data, also after `link` has failed. */
   readonly unlink: () => Promise<void>;

@@ -15,9 +15,9 @@ import type { Swarm } from './swarm.ts';
 /** Proves that the sender knows the secret: HMAC-SHA-256 (RFC 2104) in hex. */
 export type SealText = (secret: Secret, text: string) => string;
 
-/** Paths on that node. */
+/** The paths of the backups on one node. */
 export interface NodeBackups {
-  /** This cluster's, under their usual names on the node's own disk. */
+  /** This cluster's backups that have their usual names and are on the node's own disk. */
   readonly automatic: readonly string[];
   readonly others: readonly string[];
 }
@@ -29,6 +29,7 @@ export interface DesiredServing {
   readonly settings: ClusterSettings;
 }
 
+/** The interfaces through which plans reach Docker, GlusterFS, the shared volume (`files`) and this disk (`local`). */
 export interface Ports {
   readonly swarm: Swarm;
   readonly pool: StoragePool;
@@ -58,7 +59,7 @@ export interface Ports {
   readonly tryKrill: (node: Ip, self: Ip) => Promise<string | null>;
   /** Whether the ACME certificate is missing, or due for its renewal. */
   readonly isAcmeDue: () => Promise<boolean>;
-  /** The agents go on trying, so a failure is no error. @returns why there is none, or null */
+  /** Orders the certificate. It does not throw, because the agents retry. @returns why it has failed, or null */
   readonly orderAcme: (log: (line: string) => void) => Promise<string | null>;
   readonly bricks: {
     /** The node keeps a copy of its former file. */
@@ -68,7 +69,7 @@ export interface Ports {
     /** Lets a node with a data brick take over the key store of one without. @throws Error if it stays */
     readonly handOver: (node: Ip) => Promise<void>;
   };
-  /** Those of a node that is being removed. Both throw an Error with the reason. */
+  /** The backups of a node that is being removed. Both calls throw an Error with the reason if they fail. */
   readonly backups: {
     readonly listOn: (node: Ip) => Promise<NodeBackups>;
     /** Makes a new backup here, and deletes those of these files that the cluster then can spare. */

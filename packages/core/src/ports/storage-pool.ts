@@ -37,6 +37,7 @@ export interface PoolPeer {
 export const isPooled = (peers: readonly PoolPeer[], ip: Ip): boolean =>
   peers.some((peer) => isPeer(peer, ip) && peer.state === 'member');
 
+/** Like `isPooled`, and the peer is connected now. */
 export const isMember = (peers: readonly PoolPeer[], ip: Ip): boolean =>
   peers.some((peer) => isPeer(peer, ip) && peer.state === 'member' && peer.connected);
 
@@ -78,8 +79,7 @@ export interface StoragePool {
   /** Starts the stopped bricks of a started volume, with the data in their directories. */
   restartBricks(name: string): Promise<void>;
   /**
-   * Starts a stopped brick on an empty directory, which is created if it is missing. The other
-   * bricks fill it.
+   * Starts a stopped brick on an empty directory, which is created if it is missing. The other bricks fill it.
    * @throws UserError if the brick runs, or does not belong to the volume
    */
   resetBrick(name: string, brick: Brick): Promise<void>;
@@ -135,7 +135,7 @@ export interface Glusterd {
   restart(): Promise<void>;
   /** One of its records of the peers is empty. It does not start then. */
   hasDamagedPeers(): Promise<boolean>;
-  /** Replaces these records. Call it only while glusterd does not run. */
+  /** Replaces glusterd's records of its peers. Call it only while glusterd does not run. */
   writePeers(peers: PoolRecord['members']): Promise<void>;
   /** Leaves the pool without informing the peers, which still list this server. Its brick processes exit. */
   forgetPool(): Promise<void>;
@@ -146,7 +146,7 @@ export interface StorageTls {
   /** Makes the key, unless there is one. @returns its certificate */
   prepare(): Promise<string>;
   trust(): Promise<StorageTrust | null>;
-  /** It holds for each new connection at once. */
+  /** Stores the list of trusted certificates. It applies to each new connection at once. */
   adopt(trust: StorageTrust): Promise<void>;
   /** Restarts glusterd, and with it this server's brick, if that is a change. */
   turn(isOn: boolean): Promise<void>;

@@ -24,8 +24,9 @@ export async function readReplaced(files: Files): Promise<readonly ServiceSettin
 const maxReplaced = 50;
 
 /**
- * The list once these settings are applied; null if it stays.
- * @param before what `edit` has replaced; null after `init`, which applies what a file says
+ * The history of replaced settings after `now` is applied; null if it does not change. `init` uses that history to
+ * recognise an outdated configuration file.
+ * @param before the settings that `edit` has replaced; null after `init`, which applies what a file says
  */
 export function nextReplaced(
   known: readonly ServiceSettings[],

@@ -67,7 +67,7 @@ export const readRecord = async <T>(
     onVolumeHint,
   );
 
-/** The same on this server's own disk. */
+/** The record in a JSON file on this server's own disk; null if there is no such file. */
 export const loadRecord = async <T>(
   files: Pick<HostFiles, 'read'>,
   path: string,
@@ -83,7 +83,6 @@ export async function readSettings(files: RecordFiles): Promise<ClusterSettings 
 const onVolumeHint = 'correct this file, or restore it from a backup';
 const localHint = 'move it away: the agent writes it again';
 
-/** Searches the error and its chain of causes. */
 export function findDamagedRecord(error: unknown): DamagedRecordError | null {
   if (error instanceof DamagedRecordError) return error;
   return error instanceof Error ? findDamagedRecord(error.cause) : null;

@@ -3,6 +3,12 @@ import { onVolume } from '../config/paths.ts';
 import type { RecordFiles } from './read-record.ts';
 import { readRecord } from './read-record.ts';
 
+/**
+ * The records by which Krill's supervisor decides whether all CAs must reissue their manifests. That is needed if the
+ * clock was ahead, or if Krill's data may have been reverted, e.g. to a VM snapshot. A witness is another node that has
+ * stayed up since Krill last answered, and so can rule out a revert. An order comes from `krillmanager reissue`.
+ */
+
 /** `awaited`: not synchronised yet, shortly after a boot. `unmanaged`: no time service runs. */
 export type ClockState = 'synchronised' | 'awaited' | 'unsynchronised' | 'unmanaged';
 
@@ -46,7 +52,7 @@ export const reissueSchema = recordOf(() => ({
   order: field.textOrNull,
   /** Krill's data may have been reverted, and no RRDP session has begun since. */
   needsSession: field.flag.optional().catch(true),
-  /** What events give as the reason for `boot`. */
+  /** With `because: "boot"`: why the data may have been reverted. Events quote this text. */
   doubt: field.orUnknown(field.text),
 }));
 
@@ -54,5 +60,5 @@ export const reissueSchema = recordOf(() => ({
 export const readReissued = async (files: RecordFiles): Promise<string | null> =>
   (await readRecord(files, onVolume.reissue, reissueSchema).catch(() => null))?.order ?? null;
 
-/** Krill's own round of manifests has this interval. With many more CAs, it would not answer for minutes. */
+/** A reissue covers 100 CAs per 5 min, Krill's own interval for manifests. Many more would block Krill for minutes. */
 export const reissuePace = { cas: 100, everyMs: 300_000 } as const;

@@ -1,6 +1,9 @@
 import { field, type RecordOf, recordOf } from '../base/record-schema.ts';
 
-/** `init` lets one agent pack Krill's files from its brick, and another unpack them (docs/adr/0038). */
+/**
+ * A seed fills a new GlusterFS brick faster than a heal (docs/adr/0038). By this order of `init`, the agent on `from`
+ * packs Krill's files from its brick, and the agent on `to` unpacks them.
+ */
 export type SeedOrder = RecordOf<typeof seedOrderSchema>;
 export const seedOrderSchema = recordOf(() => ({
   id: field.text,

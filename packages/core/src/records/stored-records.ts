@@ -8,13 +8,15 @@ import {
 import type { ClusterSettings } from '../config/settings.ts';
 import { servingSpecSchema } from '../services/serving-spec.ts';
 
+/** The schemas of the JSON files that commands and agents exchange over the shared volume. */
+
 const services = () => ({
   domains: field.object({ krill: field.text, rrdp: field.text, rsync: field.text }),
   krill: field.object({ mode: field.text }),
   tls: field.object({ mode: field.text }),
 });
 
-/** As any release stores them. `openSettings` gives each other key its default. */
+/** The cluster's settings, with only the keys that every release stores. `openSettings` adds the other defaults. */
 export const settingsSchema: RecordSchema<object> = recordOf(() => ({
   ...services(),
   release: field.text,
@@ -36,12 +38,12 @@ export const formerSecretsSchema = schemaOf(() => field.map(field.textOrNull));
 export type MemberRecord = RecordOf<typeof memberSchema>;
 export const memberSchema = recordOf(() => ({ ip: field.ip, swarmNodeId: field.text }));
 
-/** A serving stack with the hash that its author computed. */
+/** The NGINX, rsyncd and krillsync containers that a command has assigned to a node, and the hash of that `spec`. */
 export type WantedServing = RecordOf<typeof servingSchema>;
 export const servingSchema = recordOf(() => ({
   hash: field.text,
   spec: field.record(servingSpecSchema),
-  /** The author's release, whose programs the containers run. Since 1.5.0. */
+  /** The release of that command, whose programs the containers run. Since 1.5.0. */
   release: field.text.optional(),
 }));
 
@@ -70,7 +72,7 @@ export const formerKrillSchema = recordOf(() => ({
   secrets: field.textOrNull,
 }));
 
-/** What an agent starts a second Krill with, on empty data. A secret. */
+/** The settings that an agent tests in a temporary Krill with empty data. A secret. */
 export type KrillTrial = RecordOf<typeof trialSchema> & { readonly settings: ClusterSettings };
 export const trialSchema = recordOf(() => ({
   settings: field.record(settingsSchema),

@@ -37,6 +37,7 @@ const roundsWhileHealthy = 12;
  * Each check by Docker starts `runc`, and syncs the container's state to the disk. So after a success,
  * one check asks Krill every 5 s for a minute, and ends at the first failure. Docker before 25 has no
  * separate interval for the start, so from the second check on, the pause is inside the check.
+ * /tmp/checked marks that a check has run before, and /tmp/healthy that the last one has succeeded.
  */
 export const krillHealthCheck = `ask() { test -e ${krillWaiting} || timeout ${checkTimeoutSeconds} krillc health; }
 test -e /tmp/checked && sleep ${checkPauseSeconds}; : >/tmp/checked
@@ -52,7 +53,7 @@ ask && : >/tmp/healthy || exit 1`;
  */
 export const localScratch = { KRILL_SKIP_RSYNC: '1', KRILL_LOCK_DIR: '/tmp/locks' } as const;
 
-/** In place of that, for a Krill that ignores those variables. */
+/** An unpatched Krill ignores `localScratch`. So these two directories are covered by a tmpfs. */
 export const krillMemoryMounts = {
   rsyncTree: '/var/krill/data/repo/rsync',
   locks: '/var/krill/data/.locks',
@@ -71,7 +72,7 @@ export function settingsForKrill(settings: ClusterSettings) {
     deltaSeconds: defaultOf('deltaSeconds', settings),
     maxUriLength: defaultOf('maxUriLength', settings),
     prunesCopies: defaultOf('pruneCopies', settings),
-    // Without these, the specification stays as older releases made it, and Krill is not restarted.
+    // These keys are omitted when unused. So the hash stays as older releases made it, and Krill is not restarted.
     ...(log.remote !== undefined && { messages: krillMessages }),
     ...(comparesWithBgp(settings) && { bgp: true }),
     ...(removesRefusedObjects(settings) && { removesRefusedObjects: true }),

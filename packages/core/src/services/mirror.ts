@@ -12,7 +12,7 @@ export interface Origin {
   readonly host: string;
   readonly port: number;
   readonly path: string;
-  /** The name that it is asked for. */
+  /** The host name that the mirror sends in its requests. */
   readonly name: string;
 }
 
@@ -36,6 +36,7 @@ export const originsForNginx = (
   origins
     .map(({ addresses, port }, at) => {
       const servers = addresses.map((ip) => `server ${bracketed(ip)}:${port} fail_timeout=5s;`);
+      // An upstream needs a server, so an origin without addresses gets a placeholder that is marked down.
       return `upstream origin${at} { ${servers.join(' ') || 'server 127.0.0.1:9 down;'} }\n`;
     })
     .join('');
@@ -81,11 +82,11 @@ export function missingModules(
   const served = [uris.rsyncModule.split('/')[0], ...extra.map(([, name]) => name?.trim())];
   const missing = modules.filter((name) => !served.includes(name));
   if (missing.length === 0) return null;
-  const isOne = modules.length === 1;
+  const hasOneModule = modules.length === 1;
   return fault(
     'rsync-module-missing',
-    `the origin has objects in the rsync ${isOne ? 'module' : 'modules'} ${modules.join(', ')}, and this mirror does not serve ${missing.join(', ')}`,
-    isOne
+    `the origin has objects in the rsync ${hasOneModule ? 'module' : 'modules'} ${modules.join(', ')}, and this mirror does not serve ${missing.join(', ')}`,
+    hasOneModule
       ? `set uris.rsyncModule to ${missing[0]}, and run "krillmanager init"`
       : `add each missing module to rsync.extra, with the lines "[${missing[0]}]" and "path = /publish/rsync/current/", and run "krillmanager init". All modules then show the same files`,
   );

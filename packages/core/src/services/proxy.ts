@@ -16,8 +16,9 @@ export function proxyEnvironment({ url, except }: ProxySettings): Readonly<Recor
   return { ...variables, ...Object.fromEntries(capitals) };
 }
 
-/** Krill and rclone understand the first spelling. Node needs the second. */
+/** Krill and rclone understand a prefix or "example.net". Node needs a range of addresses or ".example.net". */
 function spellingsOf(exception: string): readonly string[] {
+  // An IPv4 address, and anything in IPv6, has one spelling.
   if (/^[\d.]+$|:/.test(exception)) return [exception];
   if (exception.includes('/')) {
     const { first, last } = resourceRange(exception);

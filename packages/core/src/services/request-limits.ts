@@ -17,13 +17,13 @@ type Settings = Pick<ClusterSettings, 'krill' | 'limits' | 'nodes'>;
 
 /** Enough for the manifest of a CA with about a thousand objects. */
 const bufferBytes = 128 * 1024;
-/** In Krill, with the headers and the TLS connection. */
+/** The memory that such a request takes in Krill, with its headers and its TLS connection. */
 const requestBytes = 1.5 * bufferBytes;
 /** The share of Krill's memory for such requests, from all nodes. */
 const requestShare = 1 / 8;
 const minRequestsPerNode = 192;
 
-/** For each worker of each node's NGINX. */
+/** How many simultaneous requests to Krill each NGINX worker admits, in total and from one address. */
 export function requestLimits({ limits: { krillMiB, nginxMiB }, nodes }: Settings) {
   const byKrill = (krillMiB * mebibyte * requestShare) / requestBytes / nodes.length;
   // NGINX has 32 connections for each MiB up to this size, and a request that waits for Krill takes nine.
@@ -46,7 +46,7 @@ export function waitInPauses(waitSeconds: number) {
   return { waitSeconds, pauseMs, pauses: Math.ceil(waitMs / pauseMs) };
 }
 
-/** One largest message, and some smaller ones beside it. */
+/** A spool holds one message of the largest size, counted as 4 MiB or more, and a sixteenth extra for smaller ones. */
 const spoolFor = (largestBytes: number): number =>
   Math.ceil((Math.max(largestBytes / mebibyte, 4) * 17) / 16) * mebibyte;
 
@@ -74,7 +74,7 @@ export function nginxMemoryBytes(settings: Settings): number {
 export const memoryPerByte = ({ verifiesFirst }: Pick<KrillCapabilities, 'verifiesFirst'>) =>
   verifiesFirst ? { publication: 2.5, provisioning: 2.5 } : { publication: 10, provisioning: 20 };
 
-/** What strangers can take of Krill's memory. It reads no call of its API without a login. */
+/** The most memory that unauthenticated clients can take in Krill. Its API reads no body without a login. */
 export function floodBytes(settings: Settings, can: KrillCapabilities): number {
   const [spools, factors] = [spoolBytes(settings), memoryPerByte(can)];
   const bytesPerNode =

@@ -17,6 +17,12 @@ import { type ContainerSpec, readable, tmpfs, writable } from './container-spec.
 import { mirrorOptions, originAuthority } from './mirror.ts';
 import { nginxMemoryBytes, spoolBytes } from './request-limits.ts';
 
+/**
+ * The containers that serve the repository on each node: krillsync, NGINX and rsyncd. `settings.publication` is set
+ * only on a mirror, which copies another server. A hold delays an update that removes many ROAs. At the barrier, the
+ * nodes' krillsyncs wait for each other, so that all show a new serial together.
+ */
+
 type MakeSpec = (release: Release, settings: ClusterSettings) => ContainerSpec;
 
 const commonFields = { env: {}, pids: limits.pids, nofile: limits.nofile } as const;
@@ -79,7 +85,7 @@ const barrierOptions = [
 export const krillsyncSpec: MakeSpec = (release, settings) => ({
   ...commonFields,
   name: 'krillsync',
-  // It reads the TLS CAs only at its start.
+  // krillsync reads the TLS CAs only at its start. This hash replaces the container when they change.
   env: settings.originAuthorities
     ? { KRILLMANAGER_AUTHORITIES: contentHash(settings.originAuthorities) }
     : {},
@@ -120,7 +126,7 @@ export const krillsyncSpec: MakeSpec = (release, settings) => ({
   ...restartsOf('krillsync', settings),
 });
 
-/** krillsync without anything of the volume: Docker refuses to mount one that does not answer. */
+/** A krillsync that copies from the other nodes while the volume is down. Docker cannot mount a hung volume. */
 export function followerSpec(release: Release, settings: ClusterSettings): ContainerSpec {
   const baseSpec = krillsyncSpec(release, settings);
   const volumeOption = /^--(source-uri-base|barrier-|max-removal|hold-|poll-|ca-file)/;
@@ -137,7 +143,7 @@ export function followerSpec(release: Release, settings: ClusterSettings): Conta
   };
 }
 
-/** The parents of what is replaced by rename, never the symlink or the file itself. */
+/** Files here are replaced by rename, which a bind mount of the file would miss. So their parents are mounted. */
 const servingMounts = [
   readable(paths.serving, '/serving'),
   readable(paths.publish, '/publish'),

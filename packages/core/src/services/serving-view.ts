@@ -14,7 +14,7 @@ import { requestLimits, waitInPauses } from './request-limits.ts';
 const krillsFile =
   '[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/[0-9]{1,15}/[0-9A-Za-z]{1,64}/(snapshot|delta)\\.xml';
 
-/** Those of any publication server. krillsync's unfinished files begin with a dot. */
+/** File names of any publication server, for a mirror. Names with a leading dot are krillsync's unfinished files. */
 const anyName = "(?![.])[\\w.~!$&'()*+,;=:@-]+";
 const anyFile = `${anyName}(/${anyName})*`;
 
@@ -36,7 +36,7 @@ function rrdpLocations(path: string, notification: string, isMirror: boolean) {
   };
 }
 
-/** The operator's lines. A block with its own headers, limits or error pages has to repeat them. */
+/** The operator's own lines. An NGINX block with its own headers, limits or error pages inherits none of them. */
 const ownLines = ({ nginx: { http = '', server = '' }, rsync }: ClusterSettings) => ({
   http: http.trimEnd(),
   httpHeaders: directivesNamed('add_header', http),

@@ -11,7 +11,7 @@ export interface DryRun {
   readonly refusal: string | null;
   /** CAs that do not publish. That can be fixed in a running Krill, and there may be no other backup. */
   readonly warnings: readonly string[];
-  /** After an exercise: the CA that has got a ROA. */
+  /** If the dry run has also tested changes: the CA to which it added a ROA; null if no CA can sign one. */
   readonly withRoa?: string | null;
 }
 

@@ -11,18 +11,18 @@ export const peerReportSchema = recordOf(() => ({
   hostname: field.orUnknown(field.text),
   /** The floating addresses that it holds. */
   floating: field.texts.optional(),
-  /** The name of its marker, while its krillsync is at the barrier. */
+  /** Its krillsync's marker at the barrier, where the nodes wait for each other before they show a new serial. */
   barrierName: field.text.optional(),
   pause: field.record(pauseSchema).nullish(),
   /** Krill has answered since this node's boot. */
   hasSeenKrill: field.flag.optional().catch(false),
-  /** It has stayed up, but has lost the volume for so long that it counts as booted. */
+  /** The node has lacked the volume for so long that it counts as rebooted: it cannot rule out a revert of the data. */
   hasLostKrill: field.flag.optional().catch(true),
-  /** It has found a reverted brick, and has not seen Krill since. */
+  /** The node has found a brick that was reverted to a snapshot, and has not seen Krill since. */
   hasFoundRevert: field.flag.optional().catch(true),
   /**
-   * The time at which this agent saw Krill, plus the monotonic time since. After a revert with memory
-   * it stays behind, even if the clock is corrected.
+   * The time at which this agent saw Krill, plus the monotonic time since. If the VM is reverted to a
+   * snapshot with its memory, this value stays behind, even after the clock is corrected.
    */
   witnessClockMs: field.orUnknown(field.number),
 }));
@@ -42,7 +42,7 @@ export const serverPairSchema = recordOf(() => ({ certificate: field.text, key: 
 /** What a node's own NGINX and rsyncd have just answered to its agent. */
 export type ServingReport = RecordOf<typeof servingReportSchema>;
 export const servingReportSchema = recordOf(() => ({
-  /** It can take the clients of a node that steps aside. */
+  /** This node can take the clients of an outdated node, which then refuses them ("steps aside"). */
   isSubstitute: field.flag,
   version: field.record(versionSchema).nullable(),
 }));

@@ -10,7 +10,9 @@ import {
   lostDirectory,
 } from './ca-audit.ts';
 
-/** What an alert tells apart. */
+/** Turns the audit, which compares each CA's configured payloads with what rpki-client validates, into faults. */
+
+/** One CA and one reason why its payloads are wrong. Each becomes a metric, so that alerts can tell them apart. */
 export type AuditProblem = RecordOf<typeof auditProblemSchema>;
 export const auditProblemSchema = recordOf(() => ({
   ca: field.text,
@@ -19,7 +21,7 @@ export const auditProblemSchema = recordOf(() => ({
   payloads: field.number,
 }));
 
-/** Each is a time series on each node, and one broken parent may have a thousand children. */
+/** Each problem is a time series on each node, and one broken parent may have a thousand children. */
 const maxPerReason = 50;
 
 /** The gravest first. */
@@ -48,8 +50,9 @@ export function auditFaults(cas: readonly CaAudit[]): readonly Fault[] {
     const what = `${nameCas(all.map(({ ca }) => ca))}: ${describeDifference(worst)}`;
     return { reason: worst.reason, fault: fault(code, what, remedyFor(worst)) };
   });
-  const mute = cas.filter(({ cannotSign }) => cannotSign !== null);
-  for (const [isLost, all] of Map.groupBy(mute, ({ cannotSign }) => cannotSign === lostDirectory)) {
+  const unableToSign = cas.filter(({ cannotSign }) => cannotSign !== null);
+  const byIsLost = Map.groupBy(unableToSign, ({ cannotSign }) => cannotSign === lostDirectory);
+  for (const [isLost, all] of byIsLost) {
     const { handle, cannotSign } = all[0] as CaAudit;
     const what = `${nameCas(all)} publishes no new manifests: ${cannotSign}`;
     faults.push({
@@ -68,7 +71,7 @@ function nameCas(cas: readonly CaAudit[]): string {
 }
 
 function describeDifference({ noun, reason, missing, extra, why }: AuditDifference): string {
-  // Relying parties may well have it, and that does the harm.
+  // Unlike the cases below, relying parties may have accepted this ASPA, and that does the harm.
   if (reason === 'as0') return `the ASPA ${missing[0]} is not valid: ${why}`;
   if (missing.length > 0) {
     return `relying parties lack ${count(missing.length, noun)}, such as ${missing[0]}: ${why}`;

@@ -6,6 +6,12 @@ import { auditFaults, auditProblemSchema, auditProblems } from './audit-faults.t
 import type { CaAudit, Comparison } from './ca-audit.ts';
 import { versionSchema } from './repository-version.ts';
 
+/**
+ * The stored result of the audit, which compares the ROAs, ASPAs and router keys that Krill's CAs have configured with
+ * those that rpki-client validates. `missing` ones are configured but not valid, `extra` ones are valid but not
+ * configured, and `pending` ones have just changed. A CA is unchecked if rpki-client could not judge all of them.
+ */
+
 const totalFields = () => ({
   configured: field.number,
   valid: field.number,
@@ -49,13 +55,13 @@ export const auditSchema = recordOf(() => ({
   unchecked: field.textOrNull,
   /** Set while the audit itself fails. The other fields then are of the last one that did not. */
   failure: field.object({ sinceMs: field.number, why: field.text }).nullable(),
-  /** Of the last attempt: when it began, what it has cost, and the release and serial that it saw. */
+  /** The last attempt: when it began, its CPU time, and (in `state`) the release and serial that it saw. */
   triedAtMs: field.number,
   cpuMs: field.number,
   state: field.text,
   /** When an audit last bypassed its node's cache. What any node has fetched before is outdated. */
   fetchedAtMs: field.orUnknown(field.number),
-  /** A hash of the ids of all keys, and when it was first seen; 0 if it never was another one. */
+  /** A hash of the ids of all keys. `keysSinceMs` is when that hash last changed; 0 if it never has. */
   keys: field.text,
   keysSinceMs: field.number,
 }));
@@ -119,9 +125,9 @@ export const auditEveryMs = 10 * minuteMs;
 const maxUncheckedMs = 6 * hourMs;
 
 /**
- * So audits take a hundredth of a core. A problem or a pending change is checked sooner, so that it
- * ends soon. But a problem may last for months, so that gains two minutes at most. The pause alone
- * never causes the fault of a missing check.
+ * The pause before the next audit: 100 times its CPU time, so that audits take 1 % of a core. After a problem or a
+ * pending change, the pause is shorter, so that its end shows soon. But a problem may last for months, so the pause
+ * shrinks by two minutes at most. The cap keeps the pause alone from causing the fault `roas-unchecked`.
  */
 export function auditRestMs(record: AuditRecord): number {
   const { cpuMs, faults, summary } = record;
@@ -202,11 +208,11 @@ export function describeAudit(summary: AuditSummary | null, nowMs: number | null
 function describeTotals(totals: Totals, noun: string, { uncheckedSince }: AuditSummary): string[] {
   const { configured, valid, missing, extra, pending } = totals;
   const unknown = uncheckedSince === null ? 0 : Math.max(0, configured - valid - missing - pending);
-  const isBlind = unknown > 0 && unknown === configured;
+  const noneKnown = unknown > 0 && unknown === configured;
   return [
-    isBlind ? `${count(unknown, noun)} not checked` : `${valid} of ${configured} ${noun}s valid`,
+    noneKnown ? `${count(unknown, noun)} not checked` : `${valid} of ${configured} ${noun}s valid`,
     ...(extra > 0 ? [`${extra} extra`] : []),
     ...(pending > 0 ? [`${count(pending, 'change')} on the way`] : []),
-    ...(unknown > 0 && !isBlind ? [`${unknown} not checked`] : []),
+    ...(unknown > 0 && !noneKnown ? [`${unknown} not checked`] : []),
   ];
 }

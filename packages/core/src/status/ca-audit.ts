@@ -49,7 +49,7 @@ export interface Comparison {
 /** What `krillmanager audit` has found of one CA. The fields at the top are about its ROAs. */
 export interface CaAudit extends Omit<Comparison, 'reasons'> {
   readonly handle: string;
-  /** A reason without ROAs is one for the CA's children. */
+  /** Why ROAs are missing or extra. An entry without ROAs concerns the CA's children. */
   readonly reasons: readonly (Reasoned & {
     readonly why: string;
     readonly roas: readonly string[];
@@ -65,7 +65,7 @@ export interface CaAudit extends Omit<Comparison, 'reasons'> {
   readonly unchecked: string | null;
 }
 
-/** The reason if Krill has signed other ROAs than it lists (ADR 31). No publication mends that. */
+/** The reason if Krill has signed other ROAs than it lists (ADR 31). Publishing again does not fix that. */
 export const interruptedChange = 'Krill was stopped in the middle of this change';
 
 /** The `cannotSign` of a CA of which only the objects are left. */

@@ -12,7 +12,10 @@ import {
   type NodeStatus,
 } from './node-status.ts';
 
-/** The faults that show only in the answers of all nodes together. */
+/**
+ * The faults that show only in the answers of all nodes together. `own` is the status of the node that asks, `answers`
+ * has that of each node that answers, and `silent` lists the nodes that do not.
+ */
 export const clusterFaults = (
   own: NodeStatus,
   answers: Answers,
@@ -34,20 +37,22 @@ const volumeLost: readonly FaultCode[] = [
 ];
 
 /**
- * One node cannot tell a lost quorum from a fault of its own connection. The number of copies that
- * are up does not tell either, because a copy that is still being filled has no vote on a file.
+ * Whether the GlusterFS volume has lost its quorum. One node cannot tell that from a fault of its own connection. Nor
+ * does the number of running bricks tell, because a brick that is still being filled has no vote on a file.
  */
 function lostQuorum(own: NodeStatus, answers: Answers, silent: readonly Ip[]): Fault | null {
   const all = [...answers.values()].filter(({ cluster }) => cluster !== null);
   const newServers = own.nodes.filter((ip) => answers.get(ip)?.cluster === null);
   const missing = silent.length + newServers.length;
-  const sound = all.filter((status) => !hasFault(status, ...volumeLost)).length;
-  const isRefused = all.some((status) => hasFault(status, 'volume-copies-missing'));
+  const withVolume = all.filter((status) => !hasFault(status, ...volumeLost)).length;
+  const lacksBricks = all.some((status) => hasFault(status, 'volume-copies-missing'));
   const runsKrill = all.some((status) => hasComponent(status, 'krill'));
+  // If no node has the volume, a report of too few bricks or a missing majority proves the loss. Otherwise it takes
+  // such a report, no running Krill, and at most half of the nodes with the volume.
   const isLost =
-    sound === 0
-      ? isRefused || (all.length > 0 && missing * 2 > own.nodes.length)
-      : isRefused && !runsKrill && sound * 2 <= own.nodes.length;
+    withVolume === 0
+      ? lacksBricks || (all.length > 0 && missing * 2 > own.nodes.length)
+      : lacksBricks && !runsKrill && withVolume * 2 <= own.nodes.length;
   if (!isLost) return null;
   const names = silent.join(', ');
   const away =
@@ -71,10 +76,10 @@ function quorumAdvice(
   newServers: readonly Ip[],
 ): string {
   if (silent.length > 0)
-    return `start ${silent.join(', ')} again: Krill then starts by itself. Only if that is impossible, ${wayOut(own, answers)}`;
+    return `start ${silent.join(', ')} again: Krill then starts by itself. Only if that is impossible, ${recoveryAdvice(own, answers)}`;
   // With fewer new servers, the other bricks still have a quorum once they run.
   if (newServers.length * 2 >= (own.copyCount ?? 3))
-    return `${wayOut(own, answers)}. Then add the new servers with "krillmanager init"`;
+    return `${recoveryAdvice(own, answers)}. Then add the new servers with "krillmanager init"`;
   return 'see with "gluster volume status" which bricks are down, and whether the nodes reach each other';
 }
 
@@ -84,14 +89,16 @@ export const noSwarmLeader = fault(
   'an election takes up to a minute. If it stays so, check that a majority of the managers are up and reach each other',
 );
 
-/** Docker itself says so only after it has waited for a leader. */
+/** Every node answers, and none leads the Swarm. Docker itself reports that only after it has waited for a leader. */
 function lostLeader({ nodes }: NodeStatus, answers: Answers): Fault | null {
   const all = nodes.map((ip) => answers.get(ip));
   const hasSwarm = all.some((each) => each?.swarm === 'manager');
   return hasSwarm && all.every((each) => each?.leadsSwarm === false) ? noSwarmLeader : null;
 }
 
-/** A node that serves has been in the Swarm. If no manager is left, `missingKrill` says so. */
+/**
+ * Finds nodes that serve, and so were in the Swarm, but are out of it. `missingKrill` reports if no manager is left.
+ */
 function outsideSwarm(answers: Answers): Fault | null {
   const all = [...exceptShutOut(answers)];
   const about = all
@@ -103,7 +110,7 @@ function outsideSwarm(answers: Answers): Fault | null {
   return { ...fault('swarm-fails', what, remedy), about };
 }
 
-function wayOut({ arbiter }: NodeStatus, answers: Answers): string {
+function recoveryAdvice({ arbiter }: NodeStatus, answers: Answers): string {
   const complete = [...answers.keys()].filter(
     (ip) => ip !== arbiter && answers.get(ip)?.brick?.complete && !hasBarredBrick(ip, answers),
   );
@@ -124,7 +131,10 @@ function stillServed(all: readonly NodeStatus[]): string {
   return `Clients still get serial ${serial} from ${count(ready.length, 'node')}, ${until}`;
 }
 
-/** What an interrupted command leaves. Without its managers, the loss of one server may end the Swarm. */
+/**
+ * Detects an interrupted command by nodes with different serving containers, or by too few Swarm managers. With too
+ * few, the loss of one server may cost the Swarm its quorum.
+ */
 function unfinishedChange(
   { nodes, managersWanted = 0 }: NodeStatus,
   answers: Answers,

@@ -48,13 +48,13 @@ export function summarise(own: NodeStatus, given: Answers, agent: Ip | null = nu
     ),
   ]).toSorted(formerDefaultsLast);
   // A node without a brick has nothing to heal.
-  const isWhole = nodes.every(
+  const areBricksGood = nodes.every(
     ({ storage, copy }) => storage === 'client' || (storage === 'ok' && copy === 'good'),
   );
   return {
     ok: faults.length === 0,
     /** All copies of the volume are online and complete, so another server may be taken down. */
-    copiesWhole: nodes.length > 0 && isWhole,
+    copiesWhole: nodes.length > 0 && areBricksGood,
     stopped,
     ...(pause && { pausedUntil: pause.until }),
     cluster: { id: own.cluster?.id ?? null, epoch: own.cluster?.epoch ?? null },
@@ -107,7 +107,7 @@ function pauseIn(answers: Answers) {
   };
 }
 
-/** This fault may stay for days, and `status` advises the runbook of the first one. */
+/** Sorts `former-defaults` last: it may stay for days, and `status` recommends the runbook of the first fault. */
 const formerDefaultsLast = (a: Fault, b: Fault): number =>
   Number(a.code === 'former-defaults') - Number(b.code === 'former-defaults');
 
@@ -125,7 +125,7 @@ const clusterStopped = fault('stopped', 'the cluster is stopped', '"krillmanager
 export const isInHeadline = ({ code }: Fault): boolean =>
   code === noCluster.code || code === clusterStopped.code;
 
-/** A node reports a refusal for some seconds longer. If Krill answers anywhere, it is outdated. */
+/** Drops "Krill is not started" faults if Krill runs anywhere. A node keeps reporting them for some seconds. */
 function withoutOldRefusals(own: NodeStatus, found: Answers): Answers {
   const isRunning = [...answersOfCluster(own, found).values()].some((status) =>
     hasComponent(status, 'krill'),
@@ -141,7 +141,7 @@ function withoutOldRefusals(own: NodeStatus, found: Answers): Answers {
   );
 }
 
-/** Here, and not in the agent, it also covers the texts of 1.6.0. */
+/** Rewords errno and OpenSSL errors. This is done here, not in the agent, so that it also covers nodes with 1.6.0. */
 const inPlainWords = (answers: Answers): Answers =>
   new Map(
     [...answers].map(([ip, status]) => [
@@ -155,7 +155,7 @@ const inPlainWords = (answers: Answers): Answers =>
     ]),
   );
 
-/** A node that ran Krill a moment ago may still have its report. */
+/** Asks only the node that runs Krill, because a node that ran it a moment ago may still have an old report. */
 export function setupProgressIn(answers: Answers): SetupProgress {
   const { ca = null, publishers } =
     [...answers.values()].find(

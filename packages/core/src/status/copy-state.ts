@@ -2,6 +2,8 @@ import type { Ip } from '../base/ip.ts';
 import type { NodeStatus, StorageHealth } from './node-status.ts';
 
 /**
+ * The state of a node's GlusterFS brick, its copy of the volume. Each brick reports in `aheadOf` the nodes whose
+ * bricks lack changes that it has.
  * - `good`: it has every change that the volume has accepted.
  * - `behind`: it was complete, and lacks later changes.
  * - `incomplete`: it was never filled to the end, or it is barred. Nothing may be read from it.
@@ -9,7 +11,7 @@ import type { NodeStatus, StorageHealth } from './node-status.ts';
  */
 export type ReplicaState = 'good' | 'behind' | 'incomplete' | 'unknown';
 
-/** The barred node itself may not know it. */
+/** Whether the cluster keeps this node's brick offline. Any node's report counts, as the barred one may not know. */
 export const hasBarredBrick = (node: Ip, answers: ReadonlyMap<Ip, NodeStatus>): boolean =>
   [...answers.values()].some(({ faults }) =>
     faults.some(({ code, about }) => code === 'brick-barred' && about?.includes(node)),
@@ -19,6 +21,7 @@ export const hasBarredBrick = (node: Ip, answers: ReadonlyMap<Ip, NodeStatus>): 
 export function replicaState(node: Ip, answers: ReadonlyMap<Ip, NodeStatus>): ReplicaState | null {
   if (hasBarredBrick(node, answers)) return 'incomplete';
   const { brick, storage, copyCount = 3 } = answers.get(node) ?? {};
+  // Undefined: the node or its disk does not answer. Null: it has no brick, which is normal for a mere `client`.
   if (brick === undefined) return storage === 'client' ? null : 'unknown';
   if (brick === null) return storage === 'client' || storage === 'absent' ? null : 'incomplete';
   if (!brick.complete) return 'incomplete';

@@ -2,12 +2,12 @@ import { count } from '../base/count.ts';
 import { durationText, minuteMs } from '../base/units.ts';
 import { healingNote } from './copy-state.ts';
 
-/** The pace is that of this time. */
+/** The speed of a GlusterFS heal is measured over this window. */
 const windowMs = 5 * minuteMs;
-/** Krill's own writes change the count by a few files. */
+/** No estimate is given before this many files are healed, because Krill's own writes change the count by a few. */
 const minHealed = 20;
 
-/** @returns gets the files that a brick is known to lack, and says how long that will take */
+/** @returns a function that takes the number of files left to heal, and describes it with the estimated time */
 export function healProgress(monotonicMs: () => number): (files: number) => string {
   let samples: readonly { readonly files: number; readonly atMs: number }[] = [];
   return (files) => {

@@ -5,9 +5,14 @@ import type { ClusterSettings } from '../config/settings.ts';
 import { type Fault, fault } from '../faults/fault.ts';
 import { listNames } from './publishers.ts';
 
+/**
+ * A hold: krillsync keeps serving the old version, because an update would remove many objects. It ends by
+ * `krillmanager accept`, at a deadline, or if an agent's review finds that routers would lose few valid payloads.
+ */
+
 const amount = () => field.number.int().nonnegative();
 
-/** `what` is in words: "ROA payloads". */
+/** Each entry says that `lost` out of `of` would vanish. `what` names them in words, e.g. "ROA payloads". */
 const losses = () => field.list({ what: field.text, lost: amount(), of: amount() });
 export type HeldLoss = HoldReview['losses'][number];
 
@@ -44,7 +49,7 @@ export const holdReviewSchema = recordOf(() => ({
   isHarmless: field.flag,
   losses: losses(),
   points: field.texts,
-  /** Those that lose payloads, the largest loss first. At most 100. */
+  /** The publishers that lose payloads, the largest loss first. At most 100. */
   publishers: field.orUnknown(field.texts),
   /** One of the lost ROAs, as krillc takes it. */
   example: field.textOrNull,

@@ -26,12 +26,12 @@ export const factsSchema = recordOf(() => ({
     liveRestore: flag,
     rootless: flag,
     usernsRemap: flag,
-    /** It has the nftables back end, and is in no Swarm, which would prove that the two work together. */
+    /** Docker uses nftables and is in no Swarm. Being in one would prove that the two work together. */
     nftablesWithoutSwarm: flag.optional(),
     /** The directory of Docker's data. */
     rootDir: text,
   }).nullable(),
-  /** Docker's configuration file turns it on. */
+  /** Docker's configuration file turns live-restore on, whether or not dockerd runs. */
   configuresLiveRestore: flag.optional(),
   /** Docker runs or will start with its nftables back end, and no setting lets Swarm work with that. */
   nftablesExcludesSwarm: flag.optional(),
@@ -50,13 +50,13 @@ export const factsSchema = recordOf(() => ({
   }).nullable(),
   /** The operator has given GlusterFS certificates of their own. */
   hasOwnGlusterTls: flag.optional(),
-  /** Absent then. */
+  /** Absent if `hasOwnGlusterTls` is set. */
   storageTls: object({
     /** glusterd speaks only TLS. */
     isOn: flag,
     /** Null before the agent has made the key. */
     certificate: textOrNull,
-    /** Of the list of trusted certificates that the node has; null if it has none. */
+    /** The serial of the node's list of trusted certificates; null if it has no list. */
     serial: numberOrNull,
   }).optional(),
   /** The program `gluster` is missing, so glusterd cannot be asked. */
@@ -76,11 +76,11 @@ export const factsSchema = recordOf(() => ({
   cluster: record(clusterSchema).nullable(),
   /** The node was removed from its cluster, and waits until the storage pool removes it. */
   leaving: flag.optional(),
-  /** It has only heard of its removal from other nodes. It returns if they list it. */
+  /** The node has only heard from other nodes that it was removed. It resumes if they list it again. */
   outlived: flag.optional(),
   /** `broken`: the directory cannot be read, e.g. because the disk fails. */
   brick: word<'absent' | 'empty' | 'used' | 'foreign' | 'broken'>(),
-  /** The brick counts as empty, but has a seed that has not joined the volume. */
+  /** The brick counts as empty, but has a seed: a bulk copy of Krill's files that has not joined the volume. */
   hasSeed: flag.optional(),
   /** The file systems that the product writes to, each once. */
   disks: list({

@@ -1,5 +1,3 @@
-/** The rows of `status`: one for each node, with the faults that show only beside the other nodes. */
-
 import type { Ip } from '../base/ip.ts';
 import { describeFault, type Fault, fault } from '../faults/fault.ts';
 import { isSyncing, replicaState } from './copy-state.ts';
@@ -7,6 +5,7 @@ import type { Answers, NodeStatus } from './node-status.ts';
 import { releaseFaults } from './release-differs.ts';
 
 /**
+ * The rows of `status`: one for each node, with the faults that show only beside the other nodes.
  * @param all with the answers of servers that belong to another cluster
  * @param agent the node whose agent asks. It runs, even if its answer is missing
  */
@@ -27,6 +26,7 @@ export function nodeRows(own: NodeStatus, all: Answers, agent: Ip | null) {
   }));
 }
 
+/** Whether a node is drained and does not answer. The operator may have switched it off, so that is no fault. */
 export const isSpared = (ip: Ip, own: NodeStatus, all: Answers): boolean =>
   !all.has(ip) && own.drainedNodes?.includes(ip) === true;
 
@@ -60,7 +60,7 @@ const silentRow = (faults: readonly Fault[], notes: readonly string[] = []) =>
     faults,
   }) as const;
 
-/** A drained node that does not answer. If the others cannot do without it, they have problems. */
+/** The row of a drained node that is off. If the cluster cannot do without it, the other nodes report faults. */
 const spared = silentRow([], ['drained: it may be off']);
 
 function nodeRow(status: NodeStatus, own: NodeStatus, answers: Answers) {

@@ -26,7 +26,7 @@ export const brickReportFields = () => ({
   complete: flag,
   /** The nodes whose bricks lack changes that this one has. Null if that cannot be read. */
   aheadOf: ips.nullable(),
-  /** They lack only a few files, for seconds so far. For display: no decision may read it. */
+  /** The bricks in `aheadOf` lack only a few files, and only for seconds. For display: no decision may read it. */
   isLeadBrief: orUnknown(flag),
 });
 
@@ -190,7 +190,6 @@ export type ServedCertificate = NonNullable<NodeStatus['certificate']>;
 export type CertificateSource = NonNullable<NodeStatus['certificateSource']>;
 export type ComponentStatus = NodeStatus['parts'][number];
 
-/** Whether a node has answered, and reports one of these faults. */
 export const hasFault = (status: NodeStatus | undefined, ...codes: readonly FaultCode[]): boolean =>
   status?.faults.some((found) => codes.some((code) => code === found.code)) ?? false;
 

@@ -62,7 +62,7 @@ export type PublisherState = (typeof publisherStates)[number];
 
 type Settings = Pick<ClusterSettings, 'krill' | 'publishers' | 'defaultsVersion'>;
 
-/** It is known to be neither a CA of this Krill nor in `publishers.own`. */
+/** Whether a publisher is known to be neither a CA of this Krill nor in `publishers.own`. */
 export const isForeignPublisher = ({ name, origin }: Publisher, settings: Settings): boolean =>
   origin === 'remote' && !settings.publishers?.own?.includes(name);
 
@@ -106,7 +106,7 @@ function stateOf(
   const { issuedAtMs, expiresAtMs } = manifests;
   if (issuedAtMs > nowMs + minuteMs) return 'premature';
   if (expiresAtMs <= nowMs) return 'expired';
-  // Another CA's timing is unknown. Krill's default is to renew with a third of the lifetime left.
+  // Another CA's timing is unknown. Krill's default renews with a third of the lifetime left, so warn at a sixth.
   const warningMs =
     origin === 'local'
       ? manifestWarningMs(settings)

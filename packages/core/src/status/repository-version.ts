@@ -1,5 +1,4 @@
 import { field, type RecordOf, recordOf } from '../base/record-schema.ts';
 
-/** A version of the repository. */
 export type RepositoryVersion = RecordOf<typeof versionSchema>;
 export const versionSchema = recordOf(() => ({ session: field.text, serial: field.number }));

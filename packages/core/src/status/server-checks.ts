@@ -75,12 +75,12 @@ const checkStaleHosts: Check<Advice> = ({ name, facts: { staleHosts = [] } }) =>
     todo: `if it needs that, run "krillmanager restart ${service}"`,
   }));
 
-const isDockers = (device: string): boolean => /^(docker|br-[0-9a-f]{12}$)/.test(device);
+const isDockerBridge = (device: string): boolean => /^(docker|br-[0-9a-f]{12}$)/.test(device);
 
 const checkRoutes: Check<Advice> = ({ name, facts: { routes = [] }, peers }) =>
   peers.flatMap((peer) => {
     const route = smallestWith(routes, peer);
-    if (route === undefined || !isDockers(route.device)) return [];
+    if (route === undefined || !isDockerBridge(route.device)) return [];
     return {
       what: `${name} cannot reach ${peer}: Docker's network ${route.network} (${route.device}) has the same addresses`,
       todo: `give Docker on ${name} other addresses: "bip" and "default-address-pools" in ${paths.dockerConfiguration}, then restart it`,
@@ -126,7 +126,7 @@ const checkUsablePaths: Check<Fault> = (server) =>
     'execute',
   )(server).map(({ what, todo: remedy }) => fault('path-unusable', what, remedy));
 
-/** A file that cannot be written does no harm while it has the names of all nodes. A mirror needs none. */
+/** Checks that /etc/hosts is writable. That matters only while the nodes' names are `missing`. A mirror needs none. */
 const checkHostsFile =
   (names: 'missing' | 'complete'): Check<Advice> =>
   (server) => {
@@ -220,7 +220,7 @@ type Row = { readonly init: 'refuses' | 'warns' } & (
   | { readonly status: 'note'; readonly check: Check<Advice> }
 );
 
-/** What may do no harm yet is a note, which leaves the cluster healthy. */
+/** Each check, with how `init` and `status` treat its findings. A note, unlike a fault, leaves the cluster healthy. */
 const serverChecks: readonly Row[] = [
   { check: checkRoutes, init: 'refuses', status: 'note' },
   { check: checkDockerSetup, init: 'refuses', status: 'fault' },

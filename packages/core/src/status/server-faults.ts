@@ -18,7 +18,7 @@ export function dockerFaults(
   const [major = 0, minor = 0] = docker?.version.split('.').map(Number) ?? [Infinity];
   const isOld = major < 20 || (major === 20 && minor < 10);
   const runs = `Docker on ${server} runs with`;
-  // In a Swarm, dockerd does not even start with it. So only its file can tell.
+  // In a Swarm, dockerd does not even start with live-restore. Then only its configuration file shows the setting.
   const hasLiveRestore = role === 'member' && (docker?.liveRestore || configuresLiveRestore);
   const liveRestore = docker?.liveRestore
     ? `${runs} live-restore`

@@ -4,7 +4,7 @@ import { field, type RecordOf, recordOf } from '../base/record-schema.ts';
 /** Self-signed certificates (PEM) of each node. A node has two while it changes its key. */
 export type NodeCertificateList = Readonly<Record<Ip, readonly string[]>>;
 
-/** Whom a node's GlusterFS talks to. There is no authority: the list is all (docs/adr/0011). */
+/** The certificates that a node's GlusterFS accepts. No TLS CA is involved: only this list counts (docs/adr/0011). */
 export type StorageTrust = RecordOf<typeof trustSchema>;
 export const trustSchema = recordOf(() => ({
   /** Of two lists, the one with the higher serial counts. */
@@ -12,7 +12,7 @@ export const trustSchema = recordOf(() => ({
   /** False for a server that joins a cluster without TLS. */
   tls: field.flag,
   certificates: field.map(field.texts),
-  /** Set while each node is to offer another key. */
+  /** The id of a key rollover. While it is set, each node creates a new key, and answers with a `KeyOffer`. */
   renewal: field.text.optional(),
 }));
 

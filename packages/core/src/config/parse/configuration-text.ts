@@ -37,11 +37,11 @@ const parse = (text: string): Configuration =>
 
 type Values = ReadonlyMap<string, unknown>;
 
-/** Every key with its value, e.g. "log.level". `domains` is one value, because one name may do. */
+/** Every key with its value, e.g. "log.level". `domains` counts as one key, because it may be a single name. */
 function valuesOf({ domains, ...sections }: Configuration): Values {
   const { krill, rrdp, rsync } = domains;
-  const isOne = krill === rrdp && krill === rsync;
-  const values = new Map<string, unknown>([['domains', isOne ? krill : domains]]);
+  const hasOneDomain = krill === rrdp && krill === rsync;
+  const values = new Map<string, unknown>([['domains', hasOneDomain ? krill : domains]]);
   for (const [name, section] of Object.entries(sections)) {
     if (!isObject(section)) values.set(name, section);
     else for (const [key, value] of Object.entries(section)) values.set(`${name}.${key}`, value);
@@ -59,15 +59,17 @@ const usualValue = (key: string): unknown =>
   minimalValues.get(key) ??
   nodesAt(key.split('.')).find((node) => node.default !== undefined)?.default;
 
+/** Sets a value in the YAML document. Existing nodes are changed in place, so that their comments stay. */
 function put(document: Document, path: readonly string[], value: unknown): void {
   const parent = path.slice(0, -1);
   const isSection = isObject(value);
-  // A new section, or one that was a single name.
+  // Create the parent map if it is missing, or if it was a single value, as `domains` may be.
   if (parent.length > 0 && !isMap(document.getIn(parent, true))) put(document, parent, {});
   const current = document.getIn(path, true);
   if (isScalar(current) && !isSection && !Array.isArray(value)) current.value = value;
   else if (!isSection || !isMap(current)) add(document, path, isSection ? {} : value);
   if (!isSection) return;
+  // In a nested map, delete the keys that the value lacks. `configurationText` does that for the sections.
   const keys = isMap(current) && path.length > 1 ? current.items.map(({ key }) => String(key)) : [];
   for (const key of keys.filter((each) => !(each in value))) document.deleteIn([...path, key]);
   for (const [key, each] of Object.entries(value)) put(document, [...path, key], each);
@@ -78,16 +80,16 @@ function add(document: Document, path: readonly string[], value: unknown): void 
   const map = path.length === 1 ? document.contents : document.getIn(path.slice(0, -1), true);
   if (!(map instanceof YAMLMap)) return;
   const before = map.get(path.at(-1), true);
-  const isNew = before === undefined;
+  const isNewKey = before === undefined;
   const flow = isCollection(before) && before.flow === true;
   map.set(path.at(-1), document.createNode(value, { flow }));
-  const pair = map.items.find(({ key }) => String(key) === path.at(-1));
-  if (!isNew || map.flow || pair === undefined) return;
+  const mapEntry = map.items.find(({ key }) => String(key) === path.at(-1));
+  if (!isNewKey || map.flow || mapEntry === undefined) return;
   const key = document.createNode(path.at(-1));
   const purpose = nodesAt(path).find(({ description }) => description)?.description;
   if (purpose !== undefined && !isObject(value)) key.commentBefore = commentOf(purpose);
   key.spaceBefore = path.length === 1;
-  pair.key = key;
+  mapEntry.key = key;
 }
 
 const commentWidth = 74;

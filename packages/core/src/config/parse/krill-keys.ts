@@ -1,6 +1,7 @@
 import { isObject } from '../../base/canonical-json.ts';
 import type { KeyPath, SettingError } from './schema-tree.ts';
 
+/** The keys of Krill's own krill.conf that the cluster sets itself, each with the reason that the operator is told. */
 const reasons: readonly (readonly [keys: string, reason: string])[] = [
   [
     'ip port https_mode tls_keys_dir',
@@ -30,25 +31,25 @@ export function isKrillSecret(path: KeyPath): boolean {
 }
 
 /**
- * What the cluster cannot take of these keys of krill.conf. Krill itself judges the others. No
- * fault names a value.
+ * Finds the keys of krill.conf that the cluster refuses. Krill itself validates the others. No fault quotes a value.
+ * @param maySecrets whether secrets are allowed, as they are in `krill.secretsFile`
  */
 export function krillKeyFaults(keys: object, { maySecrets = false } = {}): readonly SettingError[] {
-  const below = (value: unknown, path: KeyPath): readonly SettingError[] => {
+  const faultsIn = (value: unknown, path: KeyPath): readonly SettingError[] => {
     const what = faultAt(path, value) ?? (!maySecrets && isKrillSecret(path) ? secret : null);
     if (what !== null) return [{ path, atKey: true, what }];
-    if (Array.isArray(value)) return value.flatMap((each, at) => below(each, [...path, at]));
+    if (Array.isArray(value)) return value.flatMap((each, at) => faultsIn(each, [...path, at]));
     if (!isObject(value)) return [];
-    return Object.entries(value).flatMap(([key, each]) => below(each, [...path, key]));
+    return Object.entries(value).flatMap(([key, each]) => faultsIn(each, [...path, key]));
   };
-  return below(keys, []);
+  return faultsIn(keys, []);
 }
 
 const secret = 'is a secret: put it into the file that krill.secretsFile names';
 
 function faultAt(path: KeyPath, value: unknown): string | null {
-  const owned = path.length === 1 ? whyClusterOwns(String(path[0])) : null;
-  if (owned !== null) return `belongs to the cluster: ${owned}`;
+  const ownerReason = path.length === 1 ? whyClusterOwns(String(path[0])) : null;
+  if (ownerReason !== null) return `belongs to the cluster: ${ownerReason}`;
   if (path[0] === 'signers' && path[2] === 'keys_storage_uri') {
     return 'belongs to the cluster: keys in another place would not move with Krill';
   }

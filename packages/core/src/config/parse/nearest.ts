@@ -15,7 +15,8 @@ const letters = (word: string): string => word.toLowerCase().replaceAll(/[-_.]/g
 
 /** Insertions, deletions, replacements and swapped neighbours (Damerau-Levenshtein). */
 function distance(a: string, b: string): number {
-  let before: number[] = [];
+  // `row[j]` is the distance between the letters of `a` so far and the first j of `b`. Swaps need `rowBefore`.
+  let rowBefore: number[] = [];
   let row = Array.from({ length: b.length + 1 }, (_, at) => at);
   for (let i = 1; i <= a.length; i += 1) {
     const next = [i];
@@ -27,11 +28,11 @@ function distance(a: string, b: string): number {
           replaced,
           (row[j] ?? 0) + 1,
           (next[j - 1] ?? 0) + 1,
-          swapped && i > 1 && j > 1 ? (before[j - 2] ?? 0) + 1 : replaced,
+          swapped && i > 1 && j > 1 ? (rowBefore[j - 2] ?? 0) + 1 : replaced,
         ),
       );
     }
-    before = row;
+    rowBefore = row;
     row = next;
   }
   return row.at(-1) ?? 0;

@@ -4,6 +4,8 @@ import type { LocatedError } from './located-errors.ts';
 import { nearest } from './nearest.ts';
 import { allKeys, type KeyPath, keysWith, nodesAt } from './schema-tree.ts';
 
+/** Lays environment variables and flags over the configuration file. `nodesAt(path)` gives a key's JSON schemas. */
+
 const variablePrefix = 'KRILLMANAGER_';
 
 /** e.g. krill.adminTokenFile: KRILLMANAGER_KRILL_ADMIN_TOKEN_FILE. */
@@ -74,11 +76,12 @@ function readAs(text: string, path: KeyPath): unknown {
   if (numbers && /\d/.test(text) && !Number.isNaN(Number(text))) return Number(text);
   if (types.includes('boolean') && /^(true|yes|on)$/i.test(text)) return true;
   if (types.includes('boolean') && /^(false|no|off)$/i.test(text)) return false;
-  const isOne = types.includes('string') && listOf(text).length <= 1;
-  if (types.includes('array') && !isOne) return listOf(text);
+  const isSingleString = types.includes('string') && listOf(text).length <= 1;
+  if (types.includes('array') && !isSingleString) return listOf(text);
   return text;
 }
 
+/** Applies `readAs` to every text in a value, and drops sections that have no keys. */
 export function readAllAs(value: unknown, path: KeyPath): unknown {
   if (typeof value === 'string') return readAs(value, path);
   if (Array.isArray(value)) return value.map((each, at) => readAllAs(each, [...path, at]));
@@ -104,11 +107,11 @@ const listOf = (text: string): readonly string[] => (text.trim() === '' ? [] : w
 
 type Keys = Record<string, unknown>;
 
-/** Puts settings from elsewhere over the document. Anything but a map stays, for its message. */
+/** Applies the settings to the document. A document that is no map stays as it is, so that the schema reports it. */
 export function overlay(document: unknown, settings: readonly Setting[]): unknown {
   if (settings.length === 0 || (document !== null && !isObject(document))) return document;
   return settings.reduce<Keys>(
-    (keys, { path, value }) => put(withoutForeign(keys, path, value), path, value),
+    (keys, { path, value }) => put(forNewMode(keys, path, value), path, value),
     document ?? {},
   );
 }
@@ -119,7 +122,7 @@ function put(keys: Keys, [key = '', ...rest]: readonly string[], value: unknown)
 }
 
 /** If the mode changes, the document's keys that the new mode does not know are removed. */
-function withoutForeign(keys: Keys, [map = '', key]: readonly string[], mode: unknown): Keys {
+function forNewMode(keys: Keys, [map = '', key]: readonly string[], mode: unknown): Keys {
   const below = keys[map];
   if (key !== 'mode' || !isObject(below) || below['mode'] === mode) return keys;
   const known = keysWith(mode, nodesAt([map]));

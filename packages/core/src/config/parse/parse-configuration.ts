@@ -57,7 +57,7 @@ export function parseConfiguration(sources: ConfigurationSources): Configuration
   return result.data;
 }
 
-/** The parser compares each key with all others, and each fault is looked up in the file. */
+/** Limits for a file, counted in YAML tokens. Parsing and locating faults take quadratic time. */
 const sizeLimits = [
   { what: 'keys', tokens: [':', '?'], max: 1000 },
   { what: 'list items', tokens: ['-', ','], max: 20_000 },
@@ -129,7 +129,7 @@ function withMode(values: unknown): unknown {
   return { ...values, krill: { mode: 'own', ...values['krill'] } };
 }
 
-/** A mirror has no Krill. So it may have a cluster's file, whose keys about Krill it leaves out. */
+/** A mirror has no Krill. It may reuse a cluster's file, so the keys for Krill and its backups are ignored. */
 function asMirror(values: unknown): unknown {
   if (!isObject(values) || Object(values['publication']).mode !== 'mirror') return values;
   const { krill: _, backup: __, domains, ...others } = values;
@@ -154,7 +154,7 @@ function plainValue(document: Document.Parsed, file: NamedText | null): unknown 
 
 /** All keys with their effective values, as a file that can be read again. */
 export function configurationYaml(configuration: Configuration): string {
-  // A mirror has no use for these.
+  // The output for a mirror omits the sections that only a cluster uses.
   const { storage: _s, managers: _m, krill: _k, hold: _h, backup: _b, ...others } = configuration;
   const { serving: { limitUnsentData } = {}, publishers: _p, ...shared } = others;
   const mirrorKeys = {

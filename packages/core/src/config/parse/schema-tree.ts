@@ -26,7 +26,6 @@ export function configurationJsonSchema(): SchemaNode {
   return schema;
 }
 
-/** A union's alternatives, or the node itself. */
 const alternatives = (node: SchemaNode): readonly SchemaNode[] =>
   (node.anyOf ?? node.oneOf ?? [node]).flatMap((each) =>
     each === node ? [node] : alternatives(each),

@@ -7,11 +7,13 @@ import { nearest } from './nearest.ts';
 import type { SettingError } from './schema-tree.ts';
 import { allKeys, expected, type KeyPath, keysBelow, keysWith, nodesAt } from './schema-tree.ts';
 
+/** Turns zod's issues with a configuration into messages for the operator, and checks the rules between keys. */
+
 type Issue = z.core.$ZodIssue;
 
 /** The faults of a value, each once. Each names the expected value. */
 export function faultsOf(issues: readonly Issue[], values: unknown): readonly SettingError[] {
-  const found = issues.flatMap(flat).flatMap((issue) => faults(issue, values));
+  const found = issues.flatMap(unwrapUnion).flatMap((issue) => faults(issue, values));
   const known = new Set<string>();
   return found.filter(({ path, what }) => {
     const key = `${path.join('.')} ${what}`;
@@ -20,15 +22,16 @@ export function faultsOf(issues: readonly Issue[], values: unknown): readonly Se
 }
 
 /** If no alternative of a union fits, the one with the right shape gives the faults. */
-function flat(issue: Issue): readonly Issue[] {
+function unwrapUnion(issue: Issue): readonly Issue[] {
   if (issue.code !== 'invalid_union') return [issue];
   const below = issue.errors.map((each) =>
     each.map((error) => ({ ...error, path: [...issue.path, ...error.path] })),
   );
-  const fits = ({ code, path }: Issue): boolean =>
+  // An issue inside the value, rather than with its type, shows that this alternative was meant.
+  const hasRightShape = ({ code, path }: Issue): boolean =>
     path.length > issue.path.length || code === 'unrecognized_keys';
-  const intended = below.find((each) => each.every(fits));
-  return intended === undefined ? [issue] : intended.flatMap(flat);
+  const intended = below.find((each) => each.every(hasRightShape));
+  return intended === undefined ? [issue] : intended.flatMap(unwrapUnion);
 }
 
 function faults(issue: Issue, values: unknown): readonly SettingError[] {
@@ -42,11 +45,11 @@ function faults(issue: Issue, values: unknown): readonly SettingError[] {
   }
   const value = valueAt(values, path);
   // The schema lists no keys below `krill.environment`.
-  const wanted = expected(nodesAt(path)) || 'a text';
+  const expectedText = expected(nodesAt(path)) || 'a text';
   const what =
     value === undefined && path.length > 0
-      ? `is missing: expected ${wanted}`
-      : `expected ${wanted}, found ${found(issue, value)}`;
+      ? `is missing: expected ${expectedText}`
+      : `expected ${expectedText}, found ${found(issue, value)}`;
   return [{ path, atKey: false, what }, ...besideMode(issue, values)];
 }
 
@@ -72,11 +75,11 @@ function unknownKey(path: KeyPath, values: unknown): string {
   if (siblings.includes(key)) {
     return `is not known with ${[...map, 'mode'].join('.')}: ${JSON.stringify(mode)}`;
   }
-  const withMode = keysWith(mode, nodesAt(map));
-  const here = nearest(key, withMode.length > 0 ? withMode : siblings);
+  const keysOfMode = keysWith(mode, nodesAt(map));
+  const similarSibling = nearest(key, keysOfMode.length > 0 ? keysOfMode : siblings);
   const all = allKeys();
   const elsewhere = all.find((known) => known.split('.').at(-1) === key) ?? nearest(key, all);
-  const intended = here === null ? elsewhere : [...map, here].join('.');
+  const intended = similarSibling === null ? elsewhere : [...map, similarSibling].join('.');
   return intended === null
     ? `is not known here; known are ${siblings.join(', ')}`
     : `is not known here; did you mean ${intended}?`;
@@ -90,10 +93,10 @@ function valueAt(values: unknown, path: KeyPath): unknown {
   );
 }
 
-/** An operator may write the secret instead of its file's name. No file name is that long. */
+/** Values that no message may quote. An operator may write a secret, such as a PEM key, in place of a file name. */
 const isSecret = (path: KeyPath, value: unknown): boolean =>
   ['adminTokenFile', 'eabKeyFile', 'secretsFile'].includes(String(path.at(-1))) ||
-  // It may be a whole krill.conf.
+  // The value may be a whole krill.conf, with passwords.
   (path[0] === 'krill' && path[1] === 'settings') ||
   (path[0] === 'proxy' && String(value).includes('@')) ||
   (path[0] === 'tls' && String(value).length > maxShownLength);
@@ -104,10 +107,10 @@ function found(issue: Issue, value: unknown): string {
   if (code === 'too_big' && Array.isArray(value))
     return `${value.length}, and the limit is ${issue.maximum}`;
   if (code === 'too_small' && Array.isArray(value)) return String(value.length);
-  const [foreign] = /[^ -~]/u.exec(typeof value === 'string' ? value : '') ?? [];
-  return foreign === undefined
+  const [nonAscii] = /[^ -~]/u.exec(typeof value === 'string' ? value : '') ?? [];
+  return nonAscii === undefined
     ? valueText(value)
-    : `${valueText(value)} with ${characterName(foreign)}`;
+    : `${valueText(value)} with ${characterName(nonAscii)}`;
 }
 
 /** The character may look like one on the keyboard, such as the dash of a text processor. */
@@ -135,7 +138,7 @@ export function crossFaults(
 ): readonly SettingError[] {
   const { storage, nodes, managers, publication, tls, limits } = parts;
   const arbiter = storage?.arbiter;
-  const isUnlisted = arbiter !== undefined && nodes?.includes(arbiter) === false;
+  const isArbiterUnlisted = arbiter !== undefined && nodes?.includes(arbiter) === false;
   const isTooMany = managers !== undefined && nodes !== undefined && managers > nodes.length;
   // Without a cluster there is no TLS CA that could sign a certificate.
   const isUnsigned = publication?.mode === 'caching' && tls !== undefined && tls.mode !== 'own';
@@ -145,7 +148,7 @@ export function crossFaults(
   const isTreeTooLarge = limits !== undefined && limits.krillRsyncTreeMiB > limits.krillMiB - 256;
   const tooBig = `must be at least 256 MiB less than limits.krillMiB, ${limits?.krillMiB}`;
   const rules = [
-    [isUnlisted, 'storage.arbiter', `${arbiter} is not one of the nodes`],
+    [isArbiterUnlisted, 'storage.arbiter', `${arbiter} is not one of the nodes`],
     [arbiter && storage?.replicas !== 3, 'storage.arbiter', 'needs storage.replicas: 3'],
     [isTooMany, 'managers', `${managers} is more than the ${nodes?.length} nodes`],
     [isUnsigned, 'tls.mode', needsOwnTls],
@@ -166,6 +169,7 @@ export function crossFaults(
 const needsOwnTls = 'expected "own": a caching server shows a certificate that you give it';
 
 function portFaults(ports: Readonly<Record<string, number>>): readonly SettingError[] {
+  // Of two keys with one port, the map keeps the last. So the earlier key gets the fault.
   const taken = new Map(Object.entries(ports).map(([key, port]) => [port, `ports.${key}`]));
   return Object.entries(ports).flatMap(([key, port]): readonly SettingError[] => {
     const user = taken.get(port) === `ports.${key}` ? clusterUseOf(port) : taken.get(port);
@@ -215,7 +219,7 @@ function ownSettingFaults({
 const isVariable = (name: string): boolean => /^(?!KRILL_\w*TOKEN$)[A-Za-z_]\w*$/.test(name);
 const noName = "expected a name of letters, digits and _, and not that of Krill's token";
 
-/** Checks the valid addresses among others. Two spellings of one address are equal. */
+/** Finds nodes that are listed twice, also in different spellings. Invalid addresses are left to the schema. */
 function nodeFaults(listed: unknown): readonly SettingError[] {
   const texts = (Array.isArray(listed) ? listed : []).map(String);
   const ips = texts.map((text) => (isIp(text) ? parseIp(text) : null));

@@ -3,16 +3,18 @@ import { servicesOf } from '../service-settings.ts';
 import type { ClusterSettings } from '../settings.ts';
 import { nodesAt, type SchemaNode } from './schema-tree.ts';
 
+/** Compares the settings with the JSON Schema of another release, before an upgrade or a rollback to it. */
+
 type Path = readonly string[];
 
 interface Mismatch {
   readonly path: Path;
   readonly value: unknown;
-  /** The release knows the key, but not this choice. */
+  /** The release knows the key, but does not allow this value. */
   readonly isChoice: boolean;
 }
 
-/** What a JSON Schema does not have. The settings of a map count by its mode. */
+/** The keys and values that the schemas in `nodes` do not allow. A map with a `mode` has only that mode's keys. */
 function unknownIn(value: unknown, path: Path, nodes: readonly SchemaNode[]): readonly Mismatch[] {
   if (nodes.length === 0) return [{ path, value, isChoice: false }];
   const maps = nodes.filter(({ properties }) => properties !== undefined);
@@ -46,8 +48,7 @@ function keysInUse(value: unknown, path: Path): readonly string[] {
 }
 
 /**
- * The settings that another release would ignore, and that differ from their defaults. A new key
- * needs no entry here.
+ * The settings that another release would ignore, and that differ from their defaults. A new key needs no entry here.
  * @param schema what its `config schema` prints
  */
 export function ignoredSettings(settings: ClusterSettings, schema: SchemaNode): readonly string[] {

@@ -1,6 +1,8 @@
 import { isObject } from '../../base/canonical-json.ts';
 import type { Risk } from './risk.ts';
 
+/** Finds logins in Krill's krill.conf (`keys`) that no longer work as they did in older Krills, and converts some. */
+
 type Table = Readonly<Record<string, unknown>>;
 
 export const tableOf = (value: unknown): Table => (isObject(value) ? value : {});
@@ -19,8 +21,8 @@ const rolesOf = (keys: Table) =>
   new Map(Object.entries(tableOf(keys['auth_roles'] ?? builtInRoles)));
 
 /**
- * Krill up to 0.14 limited a user by `inc_cas`. Later ones ignore that, and give the user all CAs.
- * @returns the keys of krill.conf with roles instead, and who got which. `userRisks` finds the rest
+ * Replaces each user's `inc_cas` by a role for those CAs. Krill after 0.14 ignores that key, and allows all CAs.
+ * @returns the new keys, and the new role of each converted user. `userRisks` reports the users that are left
  */
 export function translateUsers(keys: Table) {
   const roles = rolesOf(keys);
@@ -29,8 +31,8 @@ export function translateUsers(keys: Table) {
     const { attributes, ...others } = tableOf(user);
     const { role, inc_cas: included, exc_cas: excluded } = tableOf(attributes);
     const base = roles.get(String(role));
-    const isPlain = isObject(base) && base['cas'] === undefined && excluded === undefined;
-    if (!isPlain || typeof included !== 'string') return [id, user];
+    const isUnrestricted = isObject(base) && base['cas'] === undefined && excluded === undefined;
+    if (!isUnrestricted || typeof included !== 'string') return [id, user];
     // Krill did not trim the names, so "a, b" gave no right to b.
     const cas = included.split(',').filter((ca) => /^\S+$/.test(ca));
     const name = `${role}:${cas.join()}`;

@@ -6,8 +6,8 @@ import type { Risk } from './risk.ts';
 type Settings = Pick<ServiceSettings, 'nginx' | 'uris' | 'krill' | 'publication'>;
 
 /**
- * The operator's lines that may keep relying parties or other CAs out, while the agent gets its answers.
- * Also those that delay the notification, or have no effect.
+ * Finds the operator's own NGINX lines that may keep relying parties or other CAs out, although the agent's health
+ * checks still pass. Also finds lines that delay the RRDP notification, or have no effect.
  */
 export function nginxRisks(settings: Settings): readonly Risk[] {
   return (['http', 'server'] as const).flatMap((key) =>
@@ -28,6 +28,7 @@ const accessRules = [
   'limit_conn',
 ];
 
+/** Whether NGINX runs the directive before it chooses a location, and so for every request. */
 const answersFirst = ({ words: [name], block }: Directive): boolean =>
   name === 'return' || name === 'rewrite' || (name === 'if' && block.some(answersFirst));
 
@@ -42,8 +43,9 @@ function riskOf(directive: Directive, settings: Settings): Risk | null {
 }
 
 const narrow = 'let it match only your own paths';
-const serial = '346b0160-76c7-4a45-ab60-d52b4d0b8547/2/7feb45cc22557636';
-const files = ['notification.xml', `${serial}/snapshot.xml`, `${serial}/delta.xml`];
+/** Typical RRDP paths of Krill (session/serial/random), against which a `location` pattern is tested. */
+const sampleDir = '346b0160-76c7-4a45-ab60-d52b4d0b8547/2/7feb45cc22557636';
+const sampleFiles = ['notification.xml', `${sampleDir}/snapshot.xml`, `${sampleDir}/delta.xml`];
 const missesFiles: Risk = {
   what: 'has no effect on the RRDP files',
   remedy: 'an add_header outside of any location reaches them',
@@ -52,30 +54,31 @@ const missesFiles: Risk = {
 
 function riskOfLocation({ words, block }: Directive, settings: Settings): Risk | null {
   const given = words.slice(1).map(unquoted);
+  // `kind` is the modifier of the location: "=" exact, "^~" prefix before patterns, "~" or "~*" pattern, "" prefix.
   const [, kind = '', pattern = ''] = /^(=|\^~|~\*?|)(.*)$/s.exec(given.join('')) ?? [];
   const has = (name: string): boolean => block.some((each) => each.words[0] === name);
   const { rrdpPath } = settings.uris;
   const hasFiles = settings.krill.mode !== 'third-party';
   if (!kind.startsWith('~')) {
-    // Our pattern wins over a plain prefix, but not over the patterns within one.
-    const wins = kind === '=' ? pattern.endsWith('.xml') : kind === '^~' || has('location');
+    // Our pattern for the RRDP files wins over a plain prefix, but not over patterns nested in that prefix.
+    const beatsOurs = kind === '=' ? pattern.endsWith('.xml') : kind === '^~' || has('location');
     if (!hasFiles || !isPrefixOfFiles(pattern, settings)) return null;
-    if (wins) return { what: 'hides snapshots and deltas', remedy: narrow };
+    if (beatsOurs) return { what: 'hides snapshots and deltas', remedy: narrow };
     const isForFiles = kind === '' && pattern.startsWith(rrdpPath) && block.length > 0;
     return isForFiles ? missesFiles : null;
   }
   const matches = (path: string): boolean => isMatch(pattern, kind === '~*', path);
-  const protocol = ['/rfc8181/ca/', '/rfc6492/ca'].some(matches) && !settings.publication;
-  if (protocol && !has('proxy_pass'))
+  const matchesKrill = ['/rfc8181/ca/', '/rfc6492/ca'].some(matches) && !settings.publication;
+  if (matchesKrill && !has('proxy_pass'))
     return { what: 'keeps publishers or child CAs from Krill', remedy: narrow };
-  return hasFiles && files.some((file) => matches(rrdpPath + file)) ? missesFiles : null;
+  return hasFiles && sampleFiles.some((file) => matches(rrdpPath + file)) ? missesFiles : null;
 }
 
 function isPrefixOfFiles(prefix: string, { uris: { rrdpPath }, publication }: Settings): boolean {
   // NGINX takes the longest prefix, and a cluster has `location /rrdp/`.
   if (rrdpPath.startsWith(prefix)) return rrdpPath !== '/rrdp/' || publication !== undefined;
   if (!prefix.startsWith(rrdpPath)) return false;
-  // A mirror's files may have any name. Those of Krill begin with the session.
+  // A mirror (`publication` is set) has files of any name. Krill's paths begin with the session's UUID.
   if (publication !== undefined && rrdpPath !== '/') return true;
   return /^([0-9a-f]{1,8}$|[0-9a-f]{8}-)/.test(prefix.slice(rrdpPath.length));
 }

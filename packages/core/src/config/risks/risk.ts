@@ -1,6 +1,6 @@
 /** A setting that Krill or NGINX accepts, but that does not do what its author expects. */
 export interface Risk {
-  /** It also tells a new risk from one that is applied already. */
+  /** What goes wrong. This text also identifies the risk, to tell a new one from one in the applied settings. */
   readonly what: string;
   readonly remedy: string;
   /** The operator may mean it, so it is never refused. */
