@@ -16,9 +16,9 @@ export function checkMemberAliases(observed: Observed, desired: Desired): readon
   const leavingMembers = leavingNodes(observed, desired);
   // An address is no alias if a member joined with it, or if its server belongs to no cluster. Such a
   // server may have taken over a dead node's address on purpose, so that clients still reach one.
-  const isNew = (ip: Ip): boolean => observed.facts.get(ip)?.cluster === null;
+  const isInNoCluster = (ip: Ip): boolean => observed.facts.get(ip)?.cluster === null;
   const possibleAliases = desired.nodes.filter(
-    (ip) => !isMemberAddress(observed, ip) && !isNew(ip),
+    (ip) => !isMemberAddress(observed, ip) && !isInNoCluster(ip),
   );
   return possibleAliases.flatMap((ip) => {
     const member = leavingMembers.find((other) => isSameServer(observed, ip, other));

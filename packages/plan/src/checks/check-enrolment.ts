@@ -3,7 +3,7 @@
 import { finding, type Ip, UserError } from '@krillmanager/core';
 import type { CheckNode } from './check-membership.ts';
 
-/** A command on a terminal answers this finding by asking for the secret. */
+/** A new server has not proved a join secret. On a terminal, the command then asks the operator for that secret. */
 export class UnprovenSecret extends UserError {
   readonly node: Ip;
 

@@ -2,10 +2,9 @@
  * Preflight checks of what each server belongs to: a cluster, a Docker Swarm and a GlusterFS
  * storage pool. Each check returns its errors, or an empty list.
  *
- * `self` is the server that runs the command. `facts` has the report of each agent that answers;
- * `docker` or `gluster` is null there if that daemon is down. `contents` has the cluster's records
- * on the shared volume, and is null if they cannot be read. `volume` is that volume's definition
- * in the local glusterd.
+ * `self` is the server that runs the command. `facts` has the report of each agent that answers; `docker` or `gluster`
+ * is null there if that daemon is down. `contents` has the cluster's records on the shared volume, and is null if they
+ * cannot be read. `volume` is that volume's definition in the local glusterd.
  *
  * Invariant: `init` never takes over a server that belongs elsewhere, and never starts a second
  * Swarm beside that of its cluster. If a local daemon is down, no server is called foreign for that

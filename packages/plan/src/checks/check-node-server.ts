@@ -23,7 +23,6 @@ import type { Desired } from '../state/desired.ts';
 import { isVolumeUnreadable, type Observed } from '../state/observed.ts';
 import { type CheckNode, isInOtherCluster, isPoolKnown } from './check-membership.ts';
 
-/** Checks whether the server's daemons, routes, disks, ports, memory and clock suit the plan. */
 export const checkServer: CheckNode = (ip, facts, observed, desired) =>
   refusalsOf(toCheckedServer(ip, facts, observed, desired));
 

@@ -32,9 +32,8 @@ export function checkPermanent(
 }
 
 /**
- * Every RPKI certificate contains the names for RRDP and rsync. Krill's own CAs use `domains.krill`
- * to recognise that their publication server is in the same process. With another name, they could
- * not reach it.
+ * Every RPKI certificate contains the names for RRDP and rsync. Krill's own CAs use `domains.krill` to recognise that
+ * their publication server is in the same process. With another name, they could not reach it.
  */
 function checkDomains(current: Domains, wanted: Domains): readonly UserError[] {
   return (['krill', 'rrdp', 'rsync'] as const)

@@ -19,7 +19,6 @@ import type { Desired } from '../state/desired.ts';
 import { includesBrick, isSameBrick } from '../state/layout.ts';
 import { isVolumeUnreadable, leavingNodes, type Observed } from '../state/observed.ts';
 
-/** Returns the reasons to refuse the change, or an empty list. */
 export function checkRemoval(observed: Observed, desired: Desired): readonly UserError[] {
   const quorumErrors = checkQuorum(observed, desired);
   const managerErrors = checkManagers(observed, desired);

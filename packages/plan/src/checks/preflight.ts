@@ -80,9 +80,7 @@ const checkNodes: Check = (observed, desired) =>
       : checkNode(ip, facts, observed, desired);
   });
 
-/**
- * The checks that run before `init` waits for the other servers, because waiting would not help.
- */
+/** The checks that run before `init` waits for the other servers, because waiting would not help. */
 export const preflightHere: Check = (observed, desired) => {
   const soleErrors = [checkReinstalledSelf, checkVolumeRecords, checkMemberAliases].flatMap(
     (check: Check) => check(observed, desired),
@@ -120,7 +118,7 @@ const checkIncompleteBricks: Check = (observed) => {
   );
 };
 
-/** The firewalls keep GlusterFS away from such a brick, so no step could repair or remove it. */
+/** Refuses a barred brick: one that the firewalls keep out of the volume for good. No step can repair or remove it. */
 export const checkBarredBricks = ({ facts, status }: Observed): readonly UserError[] =>
   [...status].flatMap(([ip, { brick }]) =>
     (brick || facts.get(ip)?.brick === 'used') && hasBarredBrick(ip, status)
@@ -130,15 +128,16 @@ export const checkBarredBricks = ({ facts, status }: Observed): readonly UserErr
       : [],
   );
 
-/**
- * Some settings are fixed by Krill's initialisation, unless it has failed and will be started over.
- */
+/** Some settings are fixed by Krill's initialisation, unless it has failed and will be started over. */
 const checkSettings: Check = (observed, { settings }) =>
   observed.contents === null || hasKrillInitFailed(observed)
     ? []
     : checkPermanent(observed.contents, settings);
 
-/** A server without its own copy of the settings takes its cluster for a new one, until the mount. */
+/**
+ * Refuses to raise the cluster's defaults by accident. Until the volume is mounted, a server without a local copy of
+ * the settings takes its cluster for a new one, and so plans today's defaults.
+ */
 const checkDefaultsKept: Check = ({ contents }, { settings }) =>
   contents?.settings && (contents.settings.defaultsVersion ?? 1) < (settings.defaultsVersion ?? 1)
     ? finding('the volume has a cluster with former defaults, which this server did not know', {

@@ -74,9 +74,8 @@ function checkHeal(node: Ip, pendingFiles: number | null, view: DrainView): read
 }
 
 /**
- * For a node that is shut out. GlusterFS's heal count includes the files that this node itself
- * lacks, so the other bricks are judged one by one: `incomplete` was never filled, and `behind`
- * lacks recent changes.
+ * For a node that is shut out. GlusterFS's heal count includes the files that this node itself lacks, so the other
+ * bricks are judged one by one: `incomplete` was never filled, and `behind` lacks recent changes.
  */
 const findHealProblemsOfOthers = (node: Ip, { nodes, status }: DrainView): readonly string[] =>
   nodes

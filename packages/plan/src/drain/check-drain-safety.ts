@@ -83,8 +83,7 @@ export function findDrainBlocker(node: Ip, view: DrainView): string | null {
   const needsFailover = otherNodes.length > 0 && !nodeStatus.stopped;
   const hasHealthyKrill = (ip: Ip): boolean => hasComponent(status.get(ip), 'krill');
   if (needsFailover) {
-    // Do not wait for Krill to exit on a node that is shut out: a stalled disk may block it
-    // forever.
+    // Do not wait for Krill to exit on a node that is shut out: a stalled disk may block it forever.
     if (hasHealthyKrill(node) && !isShutOut(node, status)) return `Krill still runs on ${node}`;
     if (!otherNodes.some(hasHealthyKrill)) return 'Krill is starting elsewhere';
   }

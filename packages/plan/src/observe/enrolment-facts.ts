@@ -19,8 +19,7 @@ import {
 
 /**
  * Accepts a plain answer if it says that the server is in no cluster, or in a foreign one.
- * @param isForeign tells whether a cluster id is not ours. Without it, only a server that is in no
- *   cluster is accepted
+ * @param isForeign tells whether a cluster id is not ours. Without it, only a server that is in no cluster is accepted
  * @returns null if there is no acceptable answer
  */
 export function acceptFromOutsider<Answer extends Pick<NodeFacts, 'cluster'>>(

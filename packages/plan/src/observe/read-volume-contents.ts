@@ -1,5 +1,3 @@
-/** Reads the cluster's records from the shared volume (`files`). A missing file reads as null. */
-
 import {
   acmeAccountSchema,
   answersOf,
@@ -23,7 +21,7 @@ import {
 } from '@krillmanager/core';
 import type { VolumeContents } from '../state/observed.ts';
 
-/** Gathers the records for the planner. Each map by node leaves out nodes without that record. */
+/** Reads the cluster's records on the volume (`files`). A missing file is null, or has no entry in a map by node. */
 export async function readVolumeContents(
   ports: Ports,
   nodes: readonly Ip[],
@@ -91,10 +89,7 @@ export async function readVolumeContents(
   };
 }
 
-/**
- * Whether this cluster's TLS CA has signed Krill's certificate. Restored data may have a foreign
- * one.
- */
+/** Whether this cluster's TLS CA has signed Krill's certificate. Restored data may have a foreign one. */
 export async function isKrillCertified({ files, certificates }: Ports) {
   const certificate = await files.read(onVolume.krillCertificate);
   const tlsCa = await files.read(onVolume.tlsCa);

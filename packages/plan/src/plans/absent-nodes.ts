@@ -6,7 +6,7 @@
  * - Left out: it has missed an upgrade or a rollback. The programs of the cluster's release may be
  *   missing there, so it can run neither that release's containers nor its Krill.
  *
- * Invariant: a node that is left out and away keeps its assignment on the volume.
+ * Invariant: an unavailable node that is left out keeps its assignment: the containers that the volume lists for it.
  */
 
 import type { Ip } from '@krillmanager/core';

@@ -1,6 +1,5 @@
 /**
- * Decides which servers hold the bricks of the GlusterFS volume, and repairs bricks that have
- * stopped.
+ * Decides which servers hold the bricks of the GlusterFS volume, and repairs bricks that have stopped.
  *
  * Terms:
  * - Brick: the directory with one server's replica of the volume.

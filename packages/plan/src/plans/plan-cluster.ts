@@ -1,5 +1,3 @@
-/** Compares the cluster's records on the shared volume (`contents`) with the desired ones. */
-
 import {
   certificateDays,
   covers,
@@ -12,7 +10,7 @@ import type { Observed, VolumeContents } from '../state/observed.ts';
 import type { Step } from '../steps/step.ts';
 import { clusterOf } from './plan-krill.ts';
 
-/** Plans the cluster's records on the volume: its id, its TLS certificate and its settings. */
+/** Plans the cluster's records on the shared volume (`contents`): its id, its TLS certificate and its settings. */
 export function planCluster(observed: Observed, desired: Desired): readonly Step[] {
   const { contents } = observed;
   const { settings } = desired;
@@ -30,9 +28,7 @@ export function planCluster(observed: Observed, desired: Desired): readonly Step
   return steps;
 }
 
-/**
- * The certificate is the operator's (`own`), from ACME, or from the cluster's TLS CA (`private`).
- */
+/** The certificate is the operator's (`own`), from ACME, or from the cluster's TLS CA (`private`). */
 function planCertificate({ contents, nowMs }: Observed, desired: Desired): readonly Step[] {
   const { settings, certificate: operatorCertificate } = desired;
   const certificate = contents?.certificate ?? null;

@@ -2,9 +2,8 @@
  * Plans the steps for custom settings: lines that the operator adds to the configuration of NGINX,
  * rsyncd or Krill, and Krill's secrets file.
  *
- * Only those programs can validate them. So a trial runs the program with the new settings in a
- * throw-away container, before the running service gets them. `contents` has what is stored on the
- * shared volume now.
+ * Only those programs can validate them. So a trial runs the program with the new settings in a throw-away container,
+ * before the running service gets them. `contents` has what is stored on the shared volume now.
  */
 
 import {
@@ -47,10 +46,8 @@ export const planKrillSecrets = ({ contents }: Observed, desired: Desired): read
   haveSecretsChanged(contents, desired) ? [{ kind: 'krill.secrets' }] : [];
 
 /**
- * Plans the trials of Krill's custom settings. A member that is down gets its trial in a later
- * `init`.
- * @returns `onMembers`, to run before the settings are stored, and `onNewNodes`, to run after these
- * have joined
+ * Plans the trials of Krill's custom settings. A member that is down gets its trial in a later `init`.
+ * @returns `onMembers`, to run before the settings are stored, and `onNewNodes`, to run after these have joined
  */
 export function planKrillTrials({ contents, status }: Observed, desired: Desired) {
   const { settings, nodes, self } = desired;
@@ -82,9 +79,8 @@ export function planKrillTrials({ contents, status }: Observed, desired: Desired
 }
 
 /**
- * Saves the settings of a running Krill before they change, as a fallback if it does not start with
- * the new ones. An existing fallback is not overwritten, because it has the last settings that
- * worked.
+ * Saves the settings of a running Krill before they change, as a fallback if it does not start with the new ones. An
+ * existing fallback is not overwritten, because it has the last settings that worked.
  */
 export function planKrillFallback(
   { contents, services }: Observed,

@@ -1,7 +1,6 @@
 /**
- * The plan of `init`: the steps that turn the observed cluster into the desired one. The same plan
- * forms, changes and repairs a cluster. Other files plan the parts, and this one puts them in
- * order:
+ * The plan of `init`: the steps that turn the observed cluster into the desired one. The same plan forms, changes and
+ * repairs a cluster. Other files plan the parts, and this one puts them in order:
  * - the infrastructure: agent, GlusterFS volume and Docker Swarm;
  * - the cluster's records on the shared volume (`contents`), from which all agents read;
  * - the nodes that join;

@@ -3,8 +3,7 @@
  * shared volume, whose records are in `observed.contents`.
  *
  * Terms:
- * - Supervisor: our program that starts Krill in its container. It reports a refusal if it will
- *   not.
+ * - Supervisor: our program that starts Krill in its container. It reports a refusal if it will not.
  * - Initialisation: Krill's first start, which creates its keys and CAs.
  * - Permit: a file that allows the supervisor one initialisation.
  * - Prepared: Krill's directories, admin token and TLS certificate exist on the volume.

@@ -1,4 +1,8 @@
-/** Plans the changes to Krill's users. `core/src/records/krill-logins.ts` has the terms. */
+/**
+ * Plans the changes to Krill's logins. Stored users are those of `users add` and `users remove`, kept on the volume.
+ * `passwords` maps fingerprints to the users in the operator's files: `applied` now, and `wanted` after this command. A
+ * revoked fingerprint keeps an older file from bringing a password back.
+ */
 
 import type { Desired } from '../state/desired.ts';
 import type { Observed } from '../state/observed.ts';
@@ -17,7 +21,7 @@ export const planStoredUsers = ({ contents }: Observed, { users }: Desired): rea
 export function planRevocations({ contents }: Observed, { passwords }: Desired): readonly Step[] {
   if (contents === null || passwords === undefined) return [];
   const names = [...passwords.applied]
-    .filter(([each]) => !passwords.wanted.has(each) && !contents.revokedLogins.includes(each))
+    .filter(([hash]) => !passwords.wanted.has(hash) && !contents.revokedLogins.includes(hash))
     .map(([, name]) => name);
   return names.length === 0 ? [] : [{ kind: 'krill.revokePasswords', names }];
 }

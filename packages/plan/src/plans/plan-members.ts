@@ -43,9 +43,8 @@ export function planMembers(observed: Observed, desired: Desired): readonly Step
 }
 
 /**
- * Waits until each new node, including this one, has written its member record. The Swarm's join
- * token is on the volume only while other nodes join. One that an interrupted run has left is
- * removed.
+ * Waits until each new node, including this one, has written its member record. The Swarm's join token is on the volume
+ * only while other nodes join. One that an interrupted run has left is removed.
  */
 function planJoining(observed: Observed, desired: Desired): readonly Step[] {
   const { self, nodes, slaveTimeoutSeconds: deadlineSeconds } = desired;
@@ -89,10 +88,7 @@ function krillNodes(observed: Observed, desired: Desired): readonly Ip[] {
   return nodesInService.length > 0 ? nodesInService : capableNodes;
 }
 
-/**
- * Krill avoids the Swarm's leader, so that one failure does not need both an election and a
- * failover.
- */
+/** Krill avoids the Swarm's leader, so that one failure does not need both an election and a failover. */
 const shouldKrillAvoidSelf = ({ swarm }: Observed, { nodes }: Desired): boolean =>
   // The node that creates the Swarm leads it.
   (swarm.state === 'inactive' || swarm.leader) && nodes.length > 2;
@@ -176,9 +172,7 @@ export function planHandover(
   ];
 }
 
-/**
- * Takes the Krill label from leaving and drained nodes, so that Krill fails over to another one.
- */
+/** Takes the Krill label from leaving and drained nodes, so that Krill fails over to another one. */
 export function planKrillEvacuation(observed: Observed, desired: Desired): readonly Step[] {
   const allowedNodes = krillNodes(observed, desired);
   const drainedNodes = desired.nodes.filter(
@@ -199,9 +193,8 @@ function runsKrill(observed: Observed, node: Ip): boolean {
 }
 
 /**
- * Leaving nodes that an earlier run has evicted, and that have no brick any more. They must leave
- * the pool first: they no longer learn the host names of new servers, and GlusterFS refuses a new
- * brick whose host a peer cannot reach.
+ * Leaving nodes that an earlier run has evicted, and that have no brick any more. They must leave the pool first: they
+ * no longer learn the host names of new servers, and GlusterFS refuses a new brick whose host a peer cannot reach.
  */
 export const evictedNodes = (observed: Observed, desired: Desired): readonly Ip[] =>
   leavingNodes(observed, desired).filter(

@@ -1,4 +1,7 @@
-/** The first steps of `init`, which GlusterFS and Docker Swarm build on. */
+/**
+ * The first steps of `init`, which GlusterFS and Docker Swarm build on. `facts` has the report of each agent that
+ * answers. `cluster` is null there for a new server. To name a node is to list it in /etc/hosts.
+ */
 
 import { familyOf, type Ip, type Ipv4Network, overlaps } from '@krillmanager/core';
 import type { Desired } from '../state/desired.ts';
@@ -24,7 +27,6 @@ export function planNode(observed: Observed, desired: Desired): readonly Step[] 
   return [...steps, ...planAddressFamily(observed, nodes)];
 }
 
-/** Creates the Swarm with this server as manager. */
 export const planSwarm = (observed: Observed, { self }: Desired): readonly Step[] =>
   // While the volume is unreadable, it is unknown whether the cluster has a Swarm already.
   observed.swarm.state === 'active' || isVolumeUnreadable(observed)

@@ -3,9 +3,8 @@
  * The step `trust.set` distributes a new list, and waits until the `awaited` nodes have it.
  * `facts` has the reports of the reachable servers. Newcomers are servers in no cluster yet.
  *
- * Invariant: a node is on the trust list before it joins, and stays there until it has left or is
- * down and being removed. While TLS is on, a certificate that another member reports never replaces
- * its listed one.
+ * Invariant: a node is on the trust list before it joins, and stays there until it has left or is down and being
+ * removed. While TLS is on, a certificate that another member reports never replaces its listed one.
  */
 
 import {
@@ -30,9 +29,8 @@ function belongsNowhere({ facts, peers }: Observed, ip: Ip): boolean {
 }
 
 /**
- * Facts may come over plain HTTP, so another server's report does not replace a listed certificate.
- * The exception is a server that belongs nowhere: it has taken the address of a lost node, which
- * the operator confirms in another step.
+ * Facts may come over plain HTTP, so another server's report does not replace a listed certificate. The exception is a
+ * server that belongs nowhere: it has taken the address of a lost node, which the operator confirms in another step.
  */
 function certificatesToTrust(observed: Observed, ip: Ip): readonly string[] {
   const listedCertificates = currentTrustList(observed)?.certificates[ip] ?? [];
@@ -47,9 +45,7 @@ function certificatesToTrust(observed: Observed, ip: Ip): readonly string[] {
 const buildTrustList = (observed: Observed, nodes: readonly Ip[]): NodeCertificateList =>
   Object.fromEntries(nodes.map((ip) => [ip, certificatesToTrust(observed, ip)]));
 
-/**
- * Nodes that are being removed but are still up. Their bricks may be in use until they have left.
- */
+/** Nodes that are being removed but are still up. Their bricks may be in use until they have left. */
 const liveLeavingNodes = (observed: Observed, desired: Desired): readonly Ip[] =>
   leavingNodes(observed, desired).filter(
     (ip) => observed.facts.has(ip) || isConnectedPeer(observed.peers, ip),

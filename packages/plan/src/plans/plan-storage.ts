@@ -146,9 +146,7 @@ function planOptions(observed: Observed, desired: Desired): readonly Step[] {
   return planOptionChanges(observed, name, extendedOptions);
 }
 
-/**
- * Includes peers without one of our host names: glusterd knows the peer that probed it only by IP.
- */
+/** Includes peers without one of our host names: glusterd knows the peer that probed it only by IP. */
 const unconfiguredPeers = ({ peers }: Observed, { nodes }: Desired): readonly Ip[] =>
   peers
     .map(({ hosts }) => ipOfHost(hosts[0] ?? ''))
@@ -156,7 +154,6 @@ const unconfiguredPeers = ({ peers }: Observed, { nodes }: Desired): readonly Ip
     .filter((ip) => !nodes.includes(ip))
     .toSorted();
 
-/** One step, or none if the volume has all these options. */
 function planOptionChanges(
   { volume }: Observed,
   name: string,

@@ -34,10 +34,7 @@ function flatten(value: unknown, path: readonly string[]): readonly (readonly [s
 
 const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null;
 
-/**
- * The schema keeps known secrets out. But these keys are free-form, and an HSM's library may want its
- * PIN there.
- */
+/** The schema keeps known secrets out. But these keys are free-form, and an HSM's library may want its PIN there. */
 const mayBeSecret =
   /^krill\.environment\.|^krill\.settings\..*(?:secret|token|password|salt|pin)[^.]*$/i;
 

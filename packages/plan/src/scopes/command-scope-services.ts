@@ -59,8 +59,7 @@ function checkInitialisation(observed: Observed): readonly UserError[] {
 }
 
 /**
- * The steps of `start`, `stop` and `restart`. They change the services of the existing cluster and
- * nothing else.
+ * The steps of `start`, `stop` and `restart`. They change the services of the existing cluster and nothing else.
  * @throws UserError if the volume cannot be read, because an empty plan would look like success
  */
 export const planServices = (

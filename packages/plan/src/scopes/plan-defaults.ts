@@ -91,7 +91,7 @@ function checkServicesUpgraded({ contents }: Observed, { release }: Desired): re
   });
 }
 
-/** Today's rules may end a hold at once, and so publish the removal before anybody has decided. */
+/** A hold delays an update that removes many ROAs. Today's defaults may end it before the operator has decided. */
 function checkHold({ contents, status }: Observed, { settings }: Desired): readonly UserError[] {
   const isMigrated = contents?.settings?.defaultsVersion === settings.defaultsVersion;
   if (isMigrated || ![...status.values()].some(({ held }) => held)) return [];

@@ -6,8 +6,7 @@ import type { Step } from '../steps/step.ts';
 import type { CommandScope } from './command-scope.ts';
 
 /**
- * Appends the last steps of `init` to a command's plan. They run when the services work, and each
- * only if it is needed:
+ * Appends the last steps of `init` to a command's plan. They run when the services work, and each only if it is needed:
  * - `recovery.end` removes the marker of an interrupted `recover`.
  * - `configuration.keep` stores the applied configuration file on the shared volume, for `edit`.
  * - `acme.order` orders the TLS certificate.

@@ -1,20 +1,16 @@
 /**
- * The plan and the checks of `recover`, which continues a cluster that has lost its quorum for
- * good.
+ * The plan and the checks of `recover`, which continues a cluster that has lost its quorum for good.
  *
  * Terms:
  * - Lost servers are gone permanently. The survivors are `desired.nodes`.
- * - Brick: one server's replica of the GlusterFS volume. It is incomplete if it was never fully
- *   filled.
+ * - Brick: one server's replica of the GlusterFS volume. It is incomplete if it was never fully filled.
  * - Epoch: a counter in the cluster's record on the volume. An agent that reads a higher epoch
  *   leaves its old Docker Swarm.
- * - `facts` and `status` are the reports of the agents that answer. `contents` has the records on
- *   the volume.
+ * - `facts` and `status` are the reports of the agents that answer. `contents` has the records on the volume.
  *
- * The caller plans again after each run, so a recovery has two phases. First, the lost bricks are
- * removed, which gives the surviving ones the quorum. Then the epoch is raised, and the plan of
- * `init` builds a new Swarm. If a single server's glusterd has lost its records, the first phase
- * creates the volume again on the old brick.
+ * The caller plans again after each run, so a recovery has two phases. First, the lost bricks are removed, which gives
+ * the surviving ones the quorum. Then the epoch is raised, and the plan of `init` builds a new Swarm. If a single
+ * server's glusterd has lost its records, the first phase creates the volume again on the old brick.
  *
  * Invariant: a recovery starts only if no lost server answers, and only on a server with a complete
  * brick. The operator may accept an incomplete brick if there is no complete one. A waiting slave
@@ -110,8 +106,7 @@ function planVolumeRecovery(observed: Observed, desired: Desired): readonly Step
   const { kept } = diffBricks(volume, observed, desired);
   const lostBricks = bricks.filter((brick) => !kept.includes(brick));
   return [
-    // In reverse order, because GlusterFS requires that an arbiter, the last brick, is removed
-    // first.
+    // In reverse order, because GlusterFS requires that an arbiter, the last brick, is removed first.
     ...planBrickRemoval(name, lostBricks.toReversed(), bricks.length, desired),
     ...planBrickRepair(observed, desired),
     { kind: 'volume.mount', volume: name },

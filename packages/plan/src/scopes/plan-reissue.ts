@@ -13,8 +13,7 @@ export const reissueOnly = (id: string, cas: readonly string[]): CommandScope =>
   plan: ({ contents }, { settings }) => {
     if (contents?.reissued === id) return { version: 1, steps: [] };
     const rejoinSteps: readonly Step[] = [
-      // A rejoin removes the parent first. If it then fails, only the backup has the parent's
-      // contact.
+      // A rejoin removes the parent first. If it then fails, only the backup has the parent's contact.
       { kind: 'backup.make', directory: settings.backup.directory },
       { kind: 'parents.rejoin', cas, destructive: true },
     ];

@@ -2,10 +2,9 @@
  * The plan and the preflight check for installing another release of Krill Manager on all servers.
  * This is the first half of `upgrade`; the services are updated afterwards.
  *
- * The archive is staged (copied to the shared volume), and each server's agent gets an order to
- * install release `to`. While that change is "under way", the server tests the release, and returns
- * to release `from` if it fails. An order without `sha256` is a rollback to the release that each
- * server has kept.
+ * The archive is staged (copied to the shared volume), and each server's agent gets an order to install release `to`.
+ * While that change is "under way", the server tests the release, and returns to release `from` if it fails. An order
+ * without `sha256` is a rollback to the release that each server has kept.
  *
  * Invariant: all servers that lack the release are checked before the first one changes, and they
  * change one at a time. The only exceptions are those that the operator leaves out by name.
@@ -40,9 +39,7 @@ import type { CommandScope } from './command-scope.ts';
 export interface WantedRelease extends Omit<ReleaseOrder, 'from'> {
   /** The path of its archive on this server. A rollback needs none. */
   readonly file?: string;
-  /**
-   * The configuration keys that it knows; absent if it has run with the current settings before.
-   */
+  /** The configuration keys that it knows; absent if it has run with the current settings before. */
   readonly schema?: SchemaNode;
   /** The nodes that keep their release, because they are down or shut out. */
   readonly without: readonly Ip[];
@@ -141,6 +138,7 @@ function checkSettings({ settings }: Desired, { to, schema }: WantedRelease): re
 }
 
 function checkServers(observed: Observed, { nodes, settings }: Desired, target: WantedRelease) {
+  // A catch-up brings the cluster's own release to nodes that have missed an upgrade.
   const isCatchUp = settings.release === target.to;
   return nodes.flatMap((ip) => {
     const status = observed.status.get(ip);
@@ -153,7 +151,10 @@ function checkServers(observed: Observed, { nodes, settings }: Desired, target: 
   });
 }
 
-/** A node outside the shut-out would wait for its end. A rollback and `--without` do not wait for that. */
+/**
+ * Refuses an upgrade while the cluster has shut out (isolated) a degraded part: it can then spare no other node. A
+ * rollback and `--without` are exempt, because their steps do not wait until a node can be spared.
+ */
 function checkShutOut(observed: Observed, desired: Desired, target: WantedRelease) {
   if (target.sha256 === null || target.without.length > 0) return [];
   return desired.nodes

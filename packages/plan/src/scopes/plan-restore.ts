@@ -34,10 +34,7 @@ export interface WantedRestore {
   readonly bytes: number;
   /** The restored CAs whose parent is outside this Krill. */
   readonly cas: readonly string[];
-  /**
-   * Whether the data comes with settings from a krill.conf. They are applied while Krill is
-   * stopped.
-   */
+  /** Whether the data comes with settings from a krill.conf. They are applied while Krill is stopped. */
   readonly hasSettings: boolean;
 }
 
@@ -119,9 +116,7 @@ export const formerDataOnly = (id: string, hadSettings: boolean): CommandScope =
   asks: ['docker'],
 });
 
-/**
- * Predicts the state after the swap: Krill is stopped, and its directory must be prepared again.
- */
+/** Predicts the state after the swap: Krill is stopped, and its directory must be prepared again. */
 const stateAfterDataSwap = ({ services, contents, ...rest }: Observed): Observed => ({
   ...rest,
   services: services.filter(({ name }) => name !== 'krill'),

@@ -1,6 +1,4 @@
-/**
- * How many GlusterFS replicas (bricks) and Swarm managers a cluster has, and where its bricks are.
- */
+/** How many GlusterFS replicas (bricks) and Swarm managers a cluster has, and where its bricks are. */
 
 import {
   type Brick,

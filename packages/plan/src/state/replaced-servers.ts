@@ -1,9 +1,8 @@
 /**
  * Recognises a freshly installed server that has the IP address of a lost node.
  *
- * The cluster still lists the lost node in its records on the shared volume (`contents`), in Docker
- * Swarm and in the GlusterFS pool (`peers`). But the agent at that address reports in its `facts`
- * that it belongs to none of these.
+ * The cluster still lists the lost node in its records on the shared volume (`contents`), in Docker Swarm and in the
+ * GlusterFS pool (`peers`). But the agent at that address reports in its `facts` that it belongs to none of these.
  */
 
 import { type Ip, ipOfHost, isMember, isPeer, type PoolRecord } from '@krillmanager/core';
@@ -53,9 +52,7 @@ export const isReinstalledPeer = ({ self, volume, peers, facts }: Observed, ip: 
   peers.some((peer) => isPeer(peer, ip)) &&
   !isMember(peers, ip);
 
-/**
- * The UUIDs of all pool members. A reinstalled server needs them to take the lost peer's identity.
- */
+/** The UUIDs of all pool members. A reinstalled server needs them to take the lost peer's identity. */
 export function poolRecord({ self, peers, facts }: Observed): PoolRecord {
   const { uuid, opVersion = null } = facts.get(self)?.gluster ?? {};
   const ownEntry = uuid === undefined ? [] : [{ ip: self, uuid }];

@@ -36,7 +36,6 @@ import type { Handlers } from './handler.ts';
 import { prepareVolume } from './prepare-volume.ts';
 
 export type ClusterStep = Readonly<
-  /** Founds a new cluster. */
   | { kind: 'cluster.found'; cluster: ClusterRecord }
   /** A mirror serves a copy of a repository, and has neither GlusterFS nor Swarm. */
   | { kind: 'mirror.prepare' }
@@ -117,8 +116,7 @@ export const clusterHandlers: Handlers<ClusterStep> = {
   'certificate.copy': {
     describe: ({ names }) => `install your TLS certificate for ${names.join(', ')}`,
     apply: async (_step, { ports, desired: { certificate } }) => {
-      // The TLS CA is needed even with the operator's certificate, because NGINX verifies Krill by
-      // it.
+      // The TLS CA is needed even with the operator's certificate, because NGINX verifies Krill by it.
       await ensureTlsCa(ports);
       if (certificate !== undefined) await publishCertificate(certificate, ports);
     },
@@ -195,7 +193,6 @@ export async function publishCertificate(
   await files.write(onVolume.certificate, certificate, readableToAll);
 }
 
-/** The cluster's TLS CA, created when it is first needed. */
 export async function ensureTlsCa(ports: CertificatePorts): Promise<KeyPair> {
   const certificate = await ports.files.read(onVolume.tlsCa);
   const key = await ports.files.read(onVolume.tlsCaKey);
@@ -212,9 +209,7 @@ async function createTlsCa({ files, certificates }: CertificatePorts): Promise<K
   return pair;
 }
 
-/**
- * Renews the TLS CA's certificate with the same key and name, so clients can still use the old one.
- */
+/** Renews the TLS CA's certificate with the same key and name, so clients can still use the old one. */
 export async function renewTlsCa({ files, certificates }: CertificatePorts): Promise<void> {
   const key = await files.read(onVolume.tlsCaKey);
   if (key === null) return;

@@ -87,9 +87,7 @@ export const customSettingsHandlers: Handlers<CustomSettingsStep> = {
   },
 };
 
-/**
- * Null if no secrets file is configured. If this command has not read it, the stored secrets stay.
- */
+/** Null if no secrets file is configured. If this command has not read it, the stored secrets stay. */
 const wantedSecrets = async ({ settings, krillSecrets }: Desired, files: VolumeFiles) =>
   settings.krill.secretsFile === undefined
     ? null

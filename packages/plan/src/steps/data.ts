@@ -1,10 +1,9 @@
 /**
  * The steps that back up, restore and reissue Krill's data. `files` is the shared volume.
  *
- * A restore stages the data (copies it beside Krill's directory) while Krill runs, and then swaps
- * the directories. `data.return` is its rollback. The steps save their progress in the restore
- * record, under the `id` of the run: `done` is the last completed step, and `before` is the path of
- * the former data.
+ * A restore stages the data (copies it beside Krill's directory) while Krill runs, and then swaps the directories.
+ * `data.return` is its rollback. The steps save their progress in the restore record, under the `id` of the run: `done`
+ * is the last completed step, and `before` is the path of the former data.
  *
  * Invariant: the directories are swapped only while this command holds Krill's locks, so no Krill
  * can run on any node. Replaced data is moved aside, and never deleted.
@@ -146,9 +145,7 @@ function stagingReporter(startedAtMs: number, { ports: { clock }, progress }: St
   };
 }
 
-/**
- * This is a single step, because it holds Krill's locks throughout. Later steps start Krill again.
- */
+/** This is a single step, because it holds Krill's locks throughout. Later steps start Krill again. */
 async function replaceData(
   id: string,
   from: UnpackedData,
@@ -211,9 +208,8 @@ async function rollBackData(id: string, { ports, desired, progress }: StepContex
 }
 
 /**
- * Waits until all nodes serve the restored repository. Nodes hold back an update that removes many
- * objects. This accepts such an update of the new session, because the operator has confirmed the
- * restore.
+ * Waits until all nodes serve the restored repository. Nodes hold back an update that removes many objects. This
+ * accepts such an update of the new session, because the operator has confirmed the restore.
  */
 async function awaitSession({ ports, desired, progress }: StepContext): Promise<void> {
   const version = await awaitPublished(ports, progress);

@@ -154,7 +154,10 @@ export const joinHandlers: Handlers<JoinStep> = {
   },
 };
 
-/** A new server cannot prove that the barred brick at its address is gone. The operator has confirmed it. */
+/**
+ * Asks this server's agent to unblock an address whose former brick is barred (kept offline by firewall). The new
+ * server there cannot prove that the old brick is gone, but the operator has confirmed it.
+ */
 async function endBar(node: Ip, local: Ports['local']): Promise<void> {
   if ((await local.read(paths.bars)) !== null)
     await local.write(`${paths.newServers}/${node}`, '', rootOnly);

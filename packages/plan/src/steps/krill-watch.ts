@@ -1,7 +1,6 @@
 /**
- * Polls the agents of all nodes while a command waits for Krill to start. It ends that wait early
- * if Krill is in a crash loop, or if its supervisor (our program that launches Krill) keeps
- * refusing to start it.
+ * Polls the agents of all nodes while a command waits for Krill to start. It ends that wait early if Krill is in a
+ * crash loop, or if its supervisor (our program that launches Krill) keeps refusing to start it.
  */
 
 import {

@@ -215,7 +215,6 @@ async function makeDirectories({ files }: Ports): Promise<void> {
     await files.directory(path, accessOf(path));
 }
 
-/** The token from the operator's file, or a new random one. */
 const writeToken = ({ files, randomToken }: Ports, { adminToken }: Desired): Promise<void> =>
   files.write(onVolume.krillToken, (adminToken ?? randomToken()).reveal(), krillOnly);
 

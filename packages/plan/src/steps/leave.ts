@@ -3,8 +3,7 @@
  * evict it (order its agent to leave), remove it from Docker Swarm and from the GlusterFS pool, and
  * delete its records from the shared volume (`files`).
  *
- * Invariant: the records are deleted last, so the next run finds and completes an interrupted
- * removal.
+ * Invariant: the records are deleted last, so the next run finds and completes an interrupted removal.
  */
 
 import {
@@ -41,9 +40,7 @@ export type LeaveStep = Readonly<
 interface PoolMember {
   readonly node: Ip;
   readonly host: string;
-  /**
-   * Set if the node's agent does not answer. It is "up" if glusterd or Swarm still sees the server.
-   */
+  /** Set if the node's agent does not answer. It is "up" if glusterd or Swarm still sees the server. */
   readonly silent?: 'down' | 'up';
   readonly destructive: true;
 }

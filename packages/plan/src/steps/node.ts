@@ -1,7 +1,13 @@
 /**
- * The steps that set up a node's agent and host names, and take the node out of service or back in.
- * The agent is our daemon on each server. Most of these steps ask it for something, and then poll
- * its reports (`facts`, `status`).
+ * The steps that set up a node's agent, firewall and host names, and take the node out of service or back in.
+ *
+ * Terms:
+ * - Agent: our daemon on each server. It reports `facts` about the server, and the `status` of the node.
+ * - Enrolment: a request to a new server's agent, authenticated by its join secret, to prepare for the cluster.
+ * - Named node: one that has an entry in a server's /etc/hosts. GlusterFS finds its peers by those names.
+ * - Shut-out: the nodes isolate a degraded node, brick or link by firewall. To readmit is to end that.
+ *
+ * `until` polls a condition. With `failing`, an error means "not yet", and is shown to the operator.
  */
 
 import {
@@ -23,20 +29,16 @@ import { nodesToAdmit, sendEnrolment } from './send-enrolment.ts';
 
 export type NodeStep = Readonly<
   | { kind: 'agent.enable'; node: Ip }
-  /** For the founder of a cluster, before any of its services listens. */
+  /** Opens the internal ports to the nodes only. For the server that founds a cluster, before its services listen. */
   | { kind: 'firewall.open'; node: Ip }
   | { kind: 'node.enrol'; node: Ip }
   | { kind: 'names.assign'; nodes: readonly Ip[] }
+  /** Waits until glusterd uses this IP version. The enrolment sets it on a new server, and the agent on a member. */
   | { kind: 'glusterd.speak'; node: Ip; family: IpFamily }
   | { kind: 'peers.await'; node: Ip; nodes: readonly Ip[] }
-  /**
-   * These two only wait. The agent acts by itself on the settings that an earlier step has stored.
-   */
+  /** Drain and undrain only wait: an earlier step has stored the setting, and the node's agent applies it. */
   | { kind: 'node.drain'; node: Ip }
   | { kind: 'node.undrain'; node: Ip }
-  /**
-   * Ends a shut-out, by which the other nodes have isolated a node with a degraded disk or link.
-   */
   | { kind: 'node.readmit'; node: Ip }
 >;
 
@@ -56,6 +58,7 @@ export const nodeHandlers: Handlers<NodeStep> = {
     concurrentWith: ['node.enrol'],
     apply: ({ node }, context) => {
       const isEnrolled = async (): Promise<boolean> => {
+        // A server writes /etc/hosts after its firewall and glusterd are prepared, so the names prove that it is ready.
         const namedNodes = (await sendEnrolment(node, context))?.named ?? [];
         return context.desired.nodes.every((ip) => namedNodes.includes(ip));
       };
@@ -68,12 +71,11 @@ export const nodeHandlers: Handlers<NodeStep> = {
       });
     },
   },
-  // The other nodes learn the names from their enrolment, their pool or the volume.
+  // Writes this server's /etc/hosts only. Other agents take the nodes from their enrolment, pool or volume.
   'names.assign': {
     describe: ({ nodes }) => `list ${count(nodes.length, 'node')} in /etc/hosts`,
     apply: ({ nodes }, { ports: { names } }) => names.assign(nodes),
   },
-  // It only waits: the enrolment sets this on a new server, and the agent on a member.
   'glusterd.speak': {
     describe: ({ node, family }) =>
       `set GlusterFS on ${node} to ${family === 'ipv6' ? 'IPv6' : 'IPv4'}`,
@@ -115,12 +117,12 @@ export const nodeHandlers: Handlers<NodeStep> = {
     describe: ({ node }) => `end the shut-out of ${node}`,
     apply: ({ node }, { ports: { agents, askControl, clock }, desired: { nodes } }) => {
       const isReadmitted = async (): Promise<boolean> => {
-        // The node itself may be down. The status shows whether the others have followed.
+        // Ask every agent to end the shut-out. Errors are ignored, because the isolated node may be down.
         await Promise.allSettled(nodes.map((ip) => askControl(ip, `/readmit?node=${node}`)));
         const answers = await answersOf(nodes, agents.status);
-        // One of the others is enough, because a shut-out needs all of their votes.
-        const hasVoter = [...answers.keys()].some((ip) => ip !== node);
-        return hasVoter && !shutOutIn(answers)?.nodes.includes(node);
+        // A shut-out needs the votes of all other nodes. So it has ended if one of them answers, and none reports it.
+        const hasOtherAnswer = [...answers.keys()].some((ip) => ip !== node);
+        return hasOtherAnswer && !shutOutIn(answers)?.nodes.includes(node);
       };
       return until(isReadmitted, {
         clock,
@@ -133,11 +135,11 @@ export const nodeHandlers: Handlers<NodeStep> = {
 };
 
 function awaitDrained({ agents, clock }: Ports, node: Ip, isDrained: boolean): Promise<void> {
-  const hasFollowed = async (): Promise<boolean> => {
+  const hasAppliedSetting = async (): Promise<boolean> => {
     const status = await agents.status(node);
     return status !== null && (status.drained ?? false) === isDrained;
   };
-  return until(hasFollowed, {
+  return until(hasAppliedSetting, {
     clock,
     timeoutMs: timeoutsMs.drained,
     what: `the agent on ${node} to follow`,
@@ -163,7 +165,7 @@ export async function startAgent(
   });
 }
 
-/** The node can resolve every node's name, and its glusterd is connected to every other. */
+/** Whether `node`, by its `facts`, has a name for each of `nodes`, and its glusterd is connected to the others. */
 export function isConnected(facts: NodeFacts, node: Ip, nodes: readonly Ip[]): boolean {
   const connectedPeers = facts.gluster?.connected ?? [];
   return nodes.every(

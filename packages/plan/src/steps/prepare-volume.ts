@@ -8,7 +8,7 @@
 import { onVolume, openDirectory, waitAWhile } from '@krillmanager/core';
 import type { StepContext } from './handler.ts';
 
-/** All agents write below these, so the master creates them first. */
+/** All agents write below these directories, so the master creates them first. */
 const sharedDirectories = [onVolume.nodes, onVolume.requests, onVolume.status];
 
 /** A client retries every few seconds. A brick that stays away is left to the steps that report it. */

@@ -55,7 +55,7 @@ export const releaseHandlers: Handlers<ReleaseStep> = {
       const { files } = context.ports;
       // A rollback brings no archive, and so no hash.
       const isRollback = order.sha256 === null;
-      // It does not wait for the other nodes to be healthy: their failure may be its reason.
+      // A rollback does not wait for the other nodes to be healthy: their failure may be the reason for it.
       if (!isRollback) await awaitOtherNodes(node, without, context);
       await files.write(onVolume.releaseOrder(node), JSON.stringify(order), rootOnly);
       await awaitRelease(node, order, context);

@@ -8,13 +8,16 @@ const directoryOf = (file: string): string => file.slice(0, file.lastIndexOf('/'
 export const describeBackups = (files: readonly string[]): string =>
   `It loses ${count(files.length, 'backup')} in ${[...new Set(files.map(directoryOf))].join(' and ')}, after a new one was made here`;
 
-/** A failure does not stop the removal. A warning lists the files that stay. */
+/**
+ * Moves a node's key store (its copies of Krill's keys) to a remaining node, and deletes the confirmed backups there. A
+ * failure does not stop the node's removal. A warning lists the files that stay.
+ */
 export async function removeKeyCopies(
   node: Ip,
   confirmedBackups: readonly string[],
   { ports: { keys, backups }, desired: { settings }, progress, warn }: StepContext,
 ): Promise<void> {
-  // First, because the remaining stores then have the former keys that old backups contain.
+  // The key store moves first, so that the remaining nodes have the former keys that old backups contain.
   await keys.handOver(node).catch((error: unknown) => warn?.(keyStoreWarning(node, error)));
   let reason = '';
   if (confirmedBackups.length > 0) {

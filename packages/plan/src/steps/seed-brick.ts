@@ -1,11 +1,10 @@
 /**
  * Seeds a new brick (a server's replica of the GlusterFS volume) before it replaces a lost one.
  *
- * GlusterFS would heal an empty brick file by file, which is slow. A seed is a bulk copy of Krill's
- * files from a complete brick. The command writes an order to the shared volume. The source node's
- * agent packs the files, the target's agent unpacks them, and both record their progress there. The
- * other bricks have tracked every change since the loss, so the heal adds what the seed lacks
- * (docs/adr/0038).
+ * GlusterFS would heal an empty brick file by file, which is slow. A seed is a bulk copy of Krill's files from a
+ * complete brick. The command writes an order to the shared volume. The source node's agent packs the files, the
+ * target's agent unpacks them, and both record their progress there. The other bricks have tracked every change since
+ * the loss, so the heal adds what the seed lacks (docs/adr/0038).
  *
  * Invariant: a brick joins either empty, or with a complete seed from this run. GlusterFS would
  * take an outdated or partial seed for healed data.

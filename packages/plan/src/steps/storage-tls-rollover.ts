@@ -2,8 +2,7 @@
  * Replaces the GlusterFS TLS key of every node, by distributing a series of trust lists. Such a
  * list has the certificates that GlusterFS accepts, by node.
  *
- * Invariant: every node trusts the key that every other node uses. So the rollover may be
- * interrupted at any point.
+ * Invariant: every node trusts the key that every other node uses. So the rollover may be interrupted at any point.
  */
 
 import {

@@ -75,8 +75,7 @@ export const storageTlsHandlers: Handlers<StorageTlsStep> = {
         await setTlsOptions(context);
         await awaitSwitch(nodes, context);
       } finally {
-        // Restore Krill's service even after a failure or Ctrl-C. Krill starts once the volume is
-        // back.
+        // Restore Krill's service even after a failure or Ctrl-C. Krill starts once the volume is back.
         if (krill !== null) await swarm.applyService(krill);
       }
     },
@@ -91,10 +90,7 @@ export const storageTlsHandlers: Handlers<StorageTlsStep> = {
   },
 };
 
-/**
- * This retries, because agents restart glusterd when they see the options, which may cut off its
- * reply.
- */
+/** This retries, because agents restart glusterd when they see the options, which may cut off its reply. */
 async function setTlsOptions({ ports: { pool, clock }, progress }: StepContext): Promise<void> {
   const areSet = async (): Promise<boolean> => {
     const volume = await pool.volume(volumeName);

@@ -10,9 +10,8 @@
  * `until` polls a condition. With `failing: progress`, an error means "not yet", and its message is
  * shown to the operator.
  *
- * Invariant: `volume.heal` succeeds only when the clients of its nodes are connected to every
- * brick, the expected number of bricks run, and nothing is left to heal. Plans rely on that before
- * they remove a running brick.
+ * Invariant: `volume.heal` succeeds only when the clients of its nodes are connected to every brick, the expected
+ * number of bricks run, and nothing is left to heal. Plans rely on that before they remove a running brick.
  */
 
 import {
@@ -37,18 +36,15 @@ import type { Handlers, StepContext } from './handler.ts';
 import { refuseStaleSeed, seedBrick } from './seed-brick.ts';
 
 export type VolumeStep = Readonly<
-  /**
-   * Replaces one corrupt file. `right` identifies the correct version, which the other bricks have.
-   */
+  /** Replaces one corrupt file. `right` identifies the correct version, which the other bricks have. */
   | ({ kind: 'brick.repair' } & FileRepair)
   | { kind: 'volume.create'; volume: VolumeSpec }
   | { kind: 'volume.set'; volume: string; options: Readonly<Record<string, string>> }
   | { kind: 'volume.start'; volume: string; bricks: number }
   | { kind: 'volume.restartBricks'; volume: string; bricks: readonly Brick[] }
   /**
-   * Refills a brick whose directory is empty. It is destructive on an existing node: if the old
-   * disk is just unmounted, its data is outdated for good. For a new server, the operator confirms
-   * another step.
+   * Refills a brick whose directory is empty. It is destructive on an existing node: if the old disk is just unmounted,
+   * its data is outdated for good. For a new server, the operator confirms another step.
    */
   | { kind: 'volume.resetBrick'; volume: string; brick: Brick; destructive?: true }
   | { kind: 'volume.replaceBrick'; volume: string; lost: Brick; brick: Brick }
@@ -58,9 +54,7 @@ export type VolumeStep = Readonly<
   /** `bricks` is how many bricks must run. `nodes` are those whose clients are checked. */
   | { kind: 'volume.heal'; volume: string; bricks: number; nodes: readonly Ip[] }
   | { kind: 'volume.enableGranularHeal'; volume: string; bricks: number; nodes: readonly Ip[] }
-  /**
-   * Destructive if the node stays. For a leaving node, the operator confirms its removal instead.
-   */
+  /** Destructive if the node stays. For a leaving node, the operator confirms its removal instead. */
   | {
       kind: 'volume.removeBrick';
       volume: string;
@@ -121,8 +115,7 @@ export const volumeHandlers: Handlers<VolumeStep, 'swarm.init'> = {
       const { pool } = context.ports;
       await seedBrick({ volume, lost: brick, brick }, context);
       await pool.resetBrick(volume, brick).catch(async (error: unknown) => {
-        // glusterd may have completed the reset of a killed run. If the brick runs, that is no
-        // error.
+        // glusterd may have completed the reset of a killed run. If the brick runs, that is no error.
         const online = await pool.onlineBricks(volume).catch(() => []);
         if (!online.map(formatBrick).includes(formatBrick(brick))) throw error;
       });
@@ -203,9 +196,7 @@ function awaitBricksOnline(
   });
 }
 
-/**
- * Lists the servers that may mount the volume in a file, by which the agents open their firewalls.
- */
+/** Lists the servers that may mount the volume in a file, by which the agents open their firewalls. */
 async function admitToFirewalls(
   allowList: string | undefined,
   { files, mount }: Ports,
