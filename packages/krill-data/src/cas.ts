@@ -12,31 +12,32 @@ export const listCas = (data: string): Promise<readonly string[]> => listEntitie
 /** The names of the directories in one of Krill's stores. */
 export async function listEntities(data: string, store: string): Promise<readonly string[]> {
   const entries = await orWhenMissing([], readdir(join(data, store), { withFileTypes: true }));
-  // Beside them are commands that are not saved yet, and `version` and `.locks` of earlier Krills.
+  // Skip commands that are not saved yet, and the entries `version` and `.locks` of earlier Krills.
   return entries
     .filter((each) => each.isDirectory() && each.name[0] !== '.')
     .map(({ name }) => name);
 }
 
 /**
- * Tells why data has no CA. `krillc delete` removes a CA's objects, and leaves the rest. Data that is
- * lost, or copied in part, looks different.
+ * For data without a CA: whether its CAs were deleted on purpose. `krillc delete` removes a CA's objects, but leaves
+ * the keys, signers and properties. Data that is lost, or copied in part, looks different.
  */
 export async function hasDeletedAllCas(data: string): Promise<boolean> {
-  const [hasObjects, ...rest] = await Promise.all(
+  const [hasObjects, ...hasOtherStores] = await Promise.all(
     [layout.caObjects, layout.keys, layout.signers, layout.properties].map(
       async (name) =>
-        (await orWhenMissing([], readdir(join(data, name)))).filter(isValue).length > 0,
+        (await orWhenMissing([], readdir(join(data, name)))).filter(isStoredEntry).length > 0,
     ),
   );
-  return !hasObjects && rest.every(Boolean);
+  return !hasObjects && hasOtherStores.every(Boolean);
 }
 
-const isValue = (name: string): boolean => name !== 'version' && name[0] !== '.';
+const isStoredEntry = (name: string): boolean => name !== 'version' && name[0] !== '.';
 
 /** The CAs that have objects, but no directory. Krill never renews or withdraws these objects. */
 export async function findLostCas(data: string, nowMs: number): Promise<readonly string[]> {
-  // A CA's directory comes before its objects, and goes after them. So it is listed between two checks of them.
+  // Krill creates a CA's directory before its objects, and deletes it after them. So list the objects, then the
+  // CAs, then read the objects again: a CA that is being created or deleted is not reported.
   const files = await orWhenMissing([], readdir(join(data, layout.caObjects)));
   const cas = new Set(await listCas(data));
   const lostCas: string[] = [];
@@ -49,7 +50,7 @@ export async function findLostCas(data: string, nowMs: number): Promise<readonly
   return lostCas;
 }
 
-/** Before 0.14, Krill kept this file when it deleted a CA. Only our Krill writes `ca_version`. */
+/** Before 0.14, Krill kept the objects file of a deleted CA. Only the patched Krill writes `ca_version`. */
 const isLeftByOldKrill = (text: string, file: string, nowMs: number): boolean =>
   !text.includes('"ca_version"') &&
   parseCaManifests(text, file).revisions.every(
@@ -80,6 +81,6 @@ export function describeObject(uri: string): string {
 export const isTestBed = async (data: string): Promise<boolean> =>
   (await listCas(data)).includes('testbed') && existsSync(join(data, layout.anchorSigner));
 
-/** Such a Krill publishes under the name "ta". */
+/** Whether Krill has a trust anchor of its own. That publishes under the name "ta". */
 export const hasTrustAnchor = async (data: string): Promise<boolean> =>
   (await orWhenMissing(null, stat(join(data, layout.anchorProxy, 'ta')))) !== null;

@@ -11,8 +11,9 @@ import { readWithoutObjects } from './repository.ts';
 import { parseStored } from './stored-json.ts';
 
 /**
- * Reads data of this release's Krill. Every file has to parse. `checkKeys` explains the result.
- * @param data a copy on a local disk. Its many small files are read without the thread pool
+ * Checks that each state file parses as JSON, and that the private keys in use are intact.
+ * @param data a copy on a local disk, in the format of this release's Krill. It is read without the thread pool
+ * @returns the keys in use that lack an intact file, and those that are in an HSM
  * @throws UserError that names the file
  */
 export async function checkData(data: string, hasHsm: boolean) {
@@ -24,7 +25,7 @@ export async function checkData(data: string, hasHsm: boolean) {
   return checkKeys(data, hasHsm);
 }
 
-/** Only the objects of a repository make a file larger. */
+/** Only a repository's file is larger. Its objects are left out, because they may not fit into one string. */
 const largeFileBytes = 64 * mebibyte;
 
 /** Whether Krill can parse this file. @throws Error if it cannot be read */

@@ -1,3 +1,6 @@
+// Finds the child CAs that a bug of Krill 0.16 affects. When Krill unsuspends a child, it issues a new certificate,
+// but also keeps the suspended one: a "stale suspension". At the parent's next key rollover or loss of resources,
+// Krill then withdraws the valid certificate of the active child. That certificate is "lost".
 import { readFile, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { mebibyte, type ResourceSet } from '@krillmanager/core';
@@ -9,7 +12,7 @@ import { commandPath, readStored } from './stored-json.ts';
 /** An active child for whose key Krill still keeps a suspended certificate. */
 export interface StaleSuspension {
   readonly child: string;
-  /** One of these keys has no other certificate any more. */
+  /** The bug has struck: a key with a suspended certificate has no issued certificate any more. */
   readonly isLost: boolean;
   /** How many keys the child uses, in all resource classes. */
   readonly keys: number;
@@ -59,22 +62,22 @@ const certificateUpdates = z.object({
 
 const eventsOfInterest = ['"child_', '"resource_class_added"', '"resource_class_removed"'];
 
-/** About 12,000 children. A longer parse would delay the supervisor's locks, and so kill Krill. */
+/** About 12,000 children. A longer parse would block the renewal of the locks, and the supervisor would fence Krill. */
 const maxMiB = 64;
 
 const keyOf = ({ name }: z.infer<typeof namedObject>): string => name.replace(/\.cer$/, '');
 
 /**
- * Follows the certificates that one CA has issued, as Krill keeps them. Its API does not show the
- * suspended ones. After the first time, only new commands are read.
+ * Tracks the certificates that one CA has issued, because Krill's API does not show the suspended ones. It loads the
+ * CA's snapshot once, and then replays the events of each later command, as Krill does.
  */
 export class ChildCertificates {
   readonly #data: string;
   readonly #directory: string;
-  /** A CA that is deleted and made again has another first command. */
+  /** The mtime of the CA's first command. It changes if the CA is deleted and created again. */
   #createdMs: number | null | undefined;
   #version = 0;
-  /** Such a file is not read again and again. */
+  /** Set once a file exceeds `maxMiB`, so that later calls fail without reading it again. */
   #tooLarge: Error | null = null;
   #classes = new Set<string>();
   readonly #issued = new Set<string>();
@@ -150,7 +153,7 @@ export class ChildCertificates {
     const file = commandPath(this.#directory, this.#version);
     const bytes = await orWhenMissing(null, readFile(join(this.#data, file)));
     if (bytes === null) return false;
-    // A command with many ROAs is large.
+    // Skip other commands without parsing them, because one with many ROAs is large.
     if (!eventsOfInterest.some((each) => bytes.includes(each))) return true;
     this.#requireSmall(file, bytes.length);
     for (const each of readStored(String(bytes), commandFile, file).effect.events ?? [])
@@ -159,9 +162,9 @@ export class ChildCertificates {
   }
 
   #apply(caEvent: z.infer<typeof event>): void {
-    const { type, child = '', ki = '', resource_class_name: inClass = '' } = caEvent;
-    if (type === 'child_certificate_issued') this.#childByKey.set(ki, child);
-    if (type === 'child_key_revoked') this.#revoke(ki);
+    const { type, child = '', ki: keyId = '', resource_class_name: inClass = '' } = caEvent;
+    if (type === 'child_certificate_issued') this.#childByKey.set(keyId, child);
+    if (type === 'child_key_revoked') this.#revoke(keyId);
     if (type === 'child_suspended') this.#suspendedChildren.add(child);
     if (type === 'child_unsuspended') this.#suspendedChildren.delete(child);
     if (type === 'child_certificates_updated') this.#update(caEvent.updates, inClass);
@@ -172,7 +175,7 @@ export class ChildCertificates {
     for (const [key, each] of this.#suspended) if (each.inClass === inClass) this.#revoke(key);
   }
 
-  /** In Krill's order. Krill's bug is mirrored in the first loop: the suspended certificate stays. */
+  /** Mirrors Krill, in its order and with its bug: an `issued` certificate does not remove the suspended one. */
   #update(updates: unknown, inClass: string): void {
     const { issued, unsuspended, removed, suspended } = certificateUpdates.parse(updates);
     for (const each of [...issued, ...unsuspended]) this.#issued.add(keyOf(each));
@@ -184,7 +187,7 @@ export class ChildCertificates {
     }
   }
 
-  /** Krill keeps its suspended certificates, which matters if it comes back with the same key. */
+  /** Like Krill, this keeps the child's suspended certificates. They matter if the child returns with the same key. */
   #removeChild(child: string): void {
     this.#suspendedChildren.delete(child);
     for (const [key, owner] of this.#childByKey) if (owner === child) this.#childByKey.delete(key);

@@ -13,7 +13,7 @@ import { commandPath, listCommands, readCommandHead } from './stored-json.ts';
 export interface DataWithBrick {
   /** Krill's data directory. */
   readonly data: string;
-  /** The same in a brick, which may lack changes. */
+  /** The same directory in this node's GlusterFS brick, which may lack recent changes. */
   readonly copy?: string;
 }
 

@@ -13,12 +13,13 @@ const newestCommands = 100;
  * Finds the files of Krill's state that are empty. Unpatched Krill leaves such files after a power cut
  * or on a full disk (docs/adr/0031). This skips the older history, because on the volume each file
  * costs a round trip.
- * @returns paths below `data`, sorted; only those found so far if `signal` is aborted
+ * @returns paths below `data`, sorted; only those found so far if `stopSignal` is aborted
  */
 export async function findEmptyFiles(
   data: string,
   stopSignal?: AbortSignal,
 ): Promise<readonly string[]> {
+  // A command's number; 0 for other files, which are always checked.
   const numberOf = (file: string) => Number(/\/command-(\d+)\.json$/.exec(file)?.[1] ?? 0);
   const files = [...Map.groupBy(await listState(data, [], stopSignal), dirname).values()].flatMap(
     (all) => {
@@ -38,7 +39,7 @@ async function listState(data: string, tests: readonly string[], stopSignal?: Ab
   return (await find(argv, stopSignal)).filter((path) => path.includes('/')).toSorted();
 }
 
-/** In a process of its own, because the volume may hang. */
+/** Runs find(1). A separate process is needed, because the volume may hang. */
 async function find(argv: readonly string[], signal?: AbortSignal, input = ''): Promise<string[]> {
   const options = { cwd: '/', input, ...(signal && { cancelSignal: signal }) };
   // find fails if a running Krill removes a file meanwhile. What it has found is still right.

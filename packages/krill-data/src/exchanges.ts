@@ -11,17 +11,17 @@ export interface Exchange {
   /** Neither is set for the repository. To revoke an unexpected key, Krill names only the class. */
   readonly parent?: string;
   readonly resourceClass?: string;
-  /** It calls a repository that the CA leaves or has left. */
+  /** The task calls a former repository: one that the CA is leaving or has left. */
   readonly isFormer: boolean;
 }
 
 const exchangeTypes = ['sync_repo', 'sync_parent', 'resource_class_removed', 'unexpected_key'];
 
-/** Their `dueMs` is when they began. */
+/** The `dueMs` of a running task is the time when it began. */
 export const readRunningTasks = async (data: string): Promise<readonly Task[]> =>
   parseTasks(await orWhenMissing([], readdir(join(data, layout.runningTasks))));
 
-/** Null for another kind of task, or one that has moved. Its name alone is ambiguous. */
+/** Reads the task's file, because its name is ambiguous. Null for another kind of task, or if Krill has moved it. */
 export async function readExchange(
   data: string,
   directory: 'pendingTasks' | 'runningTasks',

@@ -44,14 +44,14 @@ export function withSecrets(plainKeys: KrillKeys, secretKeys: KrillKeys): KrillK
 }
 
 function joinSigners(
-  plainKeys: readonly KrillKeys[],
-  secretKeys: readonly KrillKeys[],
+  plainList: readonly KrillKeys[],
+  secretList: readonly KrillKeys[],
 ): KrillKeys[] {
   const findByName = (all: readonly KrillKeys[], { name }: KrillKeys) =>
     all.find((each) => each['name'] === name);
   return [
-    ...plainKeys.map((signer) => withSecrets(signer, findByName(secretKeys, signer) ?? {})),
-    ...secretKeys.filter((signer) => findByName(plainKeys, signer) === undefined),
+    ...plainList.map((signer) => withSecrets(signer, findByName(secretList, signer) ?? {})),
+    ...secretList.filter((signer) => findByName(plainList, signer) === undefined),
   ];
 }
 

@@ -10,11 +10,12 @@ export interface ManifestStamp {
   readonly thisUpdate: string;
 }
 
-/** Those of all manifests in the snapshot that a notification of Krill names, by their URIs. */
+/** The number and thisUpdate of each manifest, by URI, in the RRDP snapshot that Krill's notification names. */
 export async function readManifestStamps(data: string, notification: string) {
   const path = snapshotPath(notification);
   if (path === null) throw new Error("Krill's notification names no snapshot");
   const stamps = new Map<string, ManifestStamp>();
+  // Set if the previous line was a manifest's <publish> tag. Then this line is the manifest in Base64.
   let manifest: string | undefined;
   await eachLine(createReadStream(join(data, layout.rrdp, path)), ({ head }) => {
     const line = head.toString('latin1', 0, longestLine).trim();
@@ -29,14 +30,14 @@ export async function readManifestStamps(data: string, notification: string) {
 /** Enough for a URI, and for the start of a manifest. */
 const longestLine = 2200;
 const integerTag = 2;
-/** RFC 9286 */
+/** A manifestNumber has at most 20 bytes (RFC 9286). */
 const longestNumber = 20;
 
 /** thisUpdate is the first time in a manifest, and the number comes just before it. */
 function stampIn(der: Buffer): ManifestStamp | null {
   const date = /\d{14}Z/.exec(der.toString('latin1'));
   if (date === null) return null;
-  // Each value has a byte for its tag, and one for its length.
+  // The number ends before thisUpdate's tag and length. Try each length until an INTEGER header fits before it.
   const end = date.index - 2;
   for (let length = longestNumber; length > 0; length -= 1) {
     if (der[end - length - 2] !== integerTag || der[end - length - 1] !== length) continue;

@@ -17,9 +17,9 @@ const keys = z.discriminatedUnion('type', [
 const caObjects = z.object({ classes: z.record(z.string(), z.object({ keys })) });
 
 export interface Manifests {
-  /** The caller may change them. */
+  /** The caller may edit these revisions in place. */
   readonly revisions: readonly Revision[];
-  /** The whole file, with these changes. */
+  /** The whole file, with the edited revisions. */
   readonly content: () => Buffer;
 }
 
@@ -61,7 +61,7 @@ export function findManifests(bytes: Buffer): Manifests {
 
 const key = '"revision":';
 
-/** No CA issues a manifest each millisecond. So the clock is above all numbers that were ever used. */
+/** Raises manifest numbers. The time in ms is a safe `minNumber`, because no CA issues a manifest each millisecond. */
 export function raiseTo(revisions: readonly Revision[], minNumber: number): void {
   for (const each of revisions) each.number = Math.max(each.number, Math.ceil(minNumber));
 }

@@ -1,8 +1,8 @@
 /**
  * Reads from a CA's history the commands that have changed its ROAs or ASPAs.
  *
- * A command is stored as its actor, time and order, and then its effect. The effect has every signed
- * object, so it may have megabytes for one changed ROA. Only its first line is needed.
+ * A command is stored as its actor, time and order (the requested change), and then its effect. The effect has
+ * every signed object, so it may have megabytes for one changed ROA. Only its first line, the result, is needed.
  */
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
@@ -53,7 +53,7 @@ const commandFile = z.object({
   effect: z.object({ result: z.string() }),
 });
 
-/** A text in JSON has no line break, so no comment can imitate this. */
+/** Matches a command up to its result; two braces complete it. A JSON string has no line break, so none can match. */
 const untilResult = /^.*?\n {2}"details": .*?\n {2}"effect": \{\n {4}"result": "\w+"/s;
 
 /** Only those that succeeded, oldest first. @throws UnknownData */
@@ -63,7 +63,7 @@ export async function readPayloadCommands(data: string, ca: string) {
     const path = `${data}/${file}`;
     const [head] = untilResult.exec(readCommandHead(path)) ?? [];
     commands.push(readStored(head ? `${head}}}` : await readText(path), commandFile, file));
-    // Lets the command show its progress.
+    // Yield to the event loop, so that the CLI can show its progress.
     if (number % 100 === 99) await setImmediate();
   }
   return commands.flatMap(({ actor, time, version, details: order, effect }) =>

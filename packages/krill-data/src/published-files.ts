@@ -18,5 +18,5 @@ export async function snapshotBytes(data: string): Promise<number> {
   return (await stat(join(data, file)).catch(() => null))?.size ?? 0;
 }
 
-/** It begins at the repository's base URI. In a cluster, no service reads it. */
+/** Krill's own rsync tree, whose root is the repository's base URI. In a cluster, no service reads it. */
 export const krillsRsyncTree = (data: string): string => join(data, 'repo/rsync/current');

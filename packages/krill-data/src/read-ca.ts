@@ -15,7 +15,7 @@ export interface CertifiedKey {
   readonly certificate: Buffer;
   readonly certificateUri: string;
   readonly manifestUri: string;
-  /** The SHA-256 in hex, and the end, of the manifest that Krill has made last. */
+  /** The SHA-256 in hex, and the expiry, of the manifest that Krill has made last. */
   readonly manifestHash: string;
   readonly manifestEndsMs: number;
 }
@@ -36,11 +36,11 @@ export interface CaConfiguration {
   readonly routerKeys: ReadonlySet<string>;
   /** As Krill stores them: "192.0.2.0/24-24 => 64496". */
   readonly roas: ReadonlySet<string>;
-  /** Of those ROAs that have one. */
+  /** The comment of each ROA that has one. */
   readonly comments: ReadonlyMap<string, string>;
-  /** When each ROA, router key and ASPA ("AS64496") last changed, if that was since the given time. */
+  /** When each ROA, router key and ASPA ("AS64496") last changed, if that was since `sinceMs`. */
   readonly changedAtMs: ReadonlyMap<string, number>;
-  /** The same for its keys, certificates and repository; 0 if they did not change since then. */
+  /** When its keys, certificates or repository last changed; 0 if that was before `sinceMs`. */
   readonly keysChangedAtMs: number;
 }
 
@@ -115,7 +115,7 @@ export async function readCertifiedKeys(
   ca: string,
 ): Promise<readonly CertifiedKey[]> {
   const file = join(layout.caObjects, `${ca}.json`);
-  // Krill without our patches accepts a CA for whose objects no file name is long enough.
+  // An unpatched Krill accepts a CA whose name is too long for a file name. Such a CA has no objects.
   if (basename(file).length > 255) return [];
   const { classes } = await orWhenMissing({ classes: {} }, viewStoredFile(data, file, objectsFile));
   return Object.values<{ keys: z.infer<typeof keySets> }>(classes).flatMap(({ keys }) =>
@@ -138,7 +138,7 @@ const changesKeys = /^(?:key_|certificate_received|resource_class_|repo_updated)
 /**
  * Reads a CA's last stored state, and its commands since. Krill's API cannot be used for this: unpatched, it
  * repeats the whole object for each of its ROAs, so its answer grows with the square of their number.
- * @param sinceMs the times of later changes are wanted
+ * @param sinceMs changes from this time on are reported in `changedAtMs` and `keysChangedAtMs`
  * @throws UnknownData
  */
 export async function readCaConfiguration(
@@ -226,7 +226,7 @@ function applyToComments({ comments }: State, { type, auth = '', comment }: Even
   else comments.delete(auth);
 }
 
-/** @returns what it has changed. A new comment changes nothing that is published. */
+/** @returns the changed ROA, router key or ASPA; null for other events, such as a new comment */
 function applyToPayloads({ roas, aspas, routerKeys }: State, caEvent: Event): string | null {
   const { type, auth = '', key = '', aspa_config: added, update } = caEvent;
   const customer = added?.customer ?? caEvent.customer ?? 0;

@@ -9,8 +9,8 @@ import { withStoreLock } from './store-lock.ts';
 import { listCommands, UnknownData } from './stored-json.ts';
 import { readPending, reschedule, type Task } from './tasks.ts';
 
-// Krill has no call that sets a manifest's number, or that reissues one CA. But it reads a CA's objects
-// from their file each time, and a regular task renews the manifests that are about to expire.
+// Krill has no API to set a manifest's number, or to reissue one CA. But it rereads a CA's objects file at each use,
+// and a periodic task renews the manifests that expire soon. So this edits their numbers and expiry in that file.
 
 const fileOf = (ca: string): string => join(layout.caObjects, `${ca}.json`);
 
@@ -38,9 +38,9 @@ async function changeManifests(
 }
 
 /**
- * Makes the manifests of a CA due, while Krill runs. The audit does not take them for late.
- * @param least the next ones have higher numbers
- * @param renewalMs Krill renews a manifest this long before its end
+ * Makes a CA's manifests due for renewal while Krill runs: just due, so that the audit does not report them as late.
+ * @param least the next manifests get higher numbers than this
+ * @param renewalMs Krill renews a manifest this long before it expires
  */
 export async function outdateManifests(
   data: string,
@@ -67,7 +67,7 @@ export const isOutdated = async (data: string, ca: string, renewalMs: number): P
 const isDue = ({ next_update }: Revision, renewalMs: number): boolean =>
   Date.parse(next_update) <= Date.now() + renewalMs;
 
-/** Krill keeps the trust anchor of a test bed in memory. So call this before it starts. */
+/** Raises the manifest number of a test bed's trust anchor. Call it before Krill starts and loads it into memory. */
 export async function raiseAnchor(data: string, least: number, signal: AbortSignal): Promise<void> {
   const raise = (file: string) => changeManifests(data, file, (all) => raiseTo(all, least), signal);
   const commands = await orWhenMissing([], listCommands(data, layout.anchorSigner));
@@ -82,7 +82,7 @@ export async function raiseAnchor(data: string, least: number, signal: AbortSign
 export async function runTasksNow(data: string, kinds: readonly string[], signal: AbortSignal) {
   const isWanted = ({ kind }: Task): boolean => kinds.includes(kind);
   const dueMs = Date.now();
-  /** Repeats a check of the pending tasks, while none of these runs, until it succeeds. */
+  /** Calls `poll` with the wanted pending tasks until it returns true, but never while a wanted task is running. */
   const until = async (poll: (pending: readonly Task[]) => Promise<boolean>): Promise<void> => {
     const attempt = async (): Promise<boolean> => {
       const running = await readRunningTasks(data);
@@ -91,7 +91,7 @@ export async function runTasksNow(data: string, kinds: readonly string[], signal
     while (!(await withStoreLock(data, layout.tasks, signal, attempt)))
       await pause(500, undefined, { signal });
   };
-  // One that runs may have passed a CA already. A starting Krill has not made its tasks yet.
+  // A running task may have passed a CA already, so it does not count. A starting Krill has no tasks yet.
   await until(async (pending) => {
     for (const task of pending) await reschedule(data, task, dueMs);
     return pending.length > 0;

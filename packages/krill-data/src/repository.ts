@@ -108,7 +108,7 @@ export async function hasRepository(data: string): Promise<boolean> {
   return (await Promise.all(stores)).every((names) => names.length > 0);
 }
 
-/** No publisher has a longer name. */
+/** No publisher has a longer name, so a longer string of Base64 characters is an object. */
 const maxNameLength = 512;
 
 /**

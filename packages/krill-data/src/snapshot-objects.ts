@@ -13,7 +13,7 @@ export interface SnapshotObject {
   /** Where its element begins and ends in the file. */
   readonly start: number;
   readonly end: number;
-  /** Of a readable manifest. */
+  /** Only for a manifest that can be parsed: its thisUpdate and nextUpdate. */
   readonly times?: ReturnType<typeof manifestTimes>;
 }
 
@@ -24,8 +24,8 @@ export interface OpenSnapshot extends AsyncDisposable {
 }
 
 /**
- * Lists the objects of the snapshot that a notification of Krill names. It stays readable after Krill
- * has deleted it. Memory holds no object, because one may have 100 MB.
+ * Lists the objects of the snapshot that a notification of Krill names. The file stays open, so it is readable
+ * after Krill deletes it. No object's content is kept in memory, because one may have 100 MB.
  * @throws Error if it is missing or incomplete
  */
 export async function openSnapshot(data: string, notification: string): Promise<OpenSnapshot> {
@@ -45,6 +45,7 @@ export async function openSnapshot(data: string, notification: string): Promise<
   try {
     const objects = await listObjects(read({ start: 0, end: (await file.stat()).size }));
     for (const [at, object] of objects.entries()) {
+      // `listObjects` sees only the first `headBytes` of a line, so a longer manifest is read again in full.
       const isCutManifest = object.uri.endsWith('.mft') && object.end - object.start > headBytes;
       if (!isCutManifest || object.bytes > 2 * objectMaxBytes) continue;
       const [, base64 = ''] = (await readAll(read(object))).toString('latin1').split('\n');
@@ -107,7 +108,7 @@ interface Line {
   end: number;
 }
 
-/** Memory holds only the start of a line. */
+/** Calls `onLine` for each line. Only its first `headBytes` are kept, as `head`, because a line may be huge. */
 export async function eachLine(
   chunks: AsyncIterable<Buffer> | Iterable<Buffer>,
   onLine: (line: Readonly<Line>) => void,

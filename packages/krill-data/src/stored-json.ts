@@ -37,7 +37,7 @@ export const readStoredFile = async <T>(
   schema: ZodType<T>,
 ): Promise<T> => parseStored(await readText(join(data, file)), schema, file);
 
-/** The same for a file that is not written back. It rounds large numbers, and is many times quicker. */
+/** Like `readStoredFile`, for a file that is not written back. It rounds large numbers, and is many times quicker. */
 export const viewStoredFile = async <T>(
   data: string,
   file: string,
@@ -57,7 +57,7 @@ export const commandPath = (directory: string, number: number | string): string 
 const head = Buffer.alloc(4000);
 
 /**
- * The beginning of a command. It has the actor and the time, and mostly the whole order. It blocks,
+ * The beginning of a command. It has the actor, the time, and usually all details. The read is synchronous,
  * because with thousands of small reads, the thread pool costs more than the reads themselves.
  */
 export function readCommandHead(path: string): string {

@@ -1,3 +1,5 @@
+// Reads and reschedules the background tasks of Krill's own scheduler. Each task is a file named DUE-KIND, such as
+// "1798761600000-sync_repo_myca". Krill moves it from tasks/pending to tasks/running when it begins.
 import { readdir, rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hourMs, minuteMs, onVolume, type VolumeFiles } from '@krillmanager/core';
@@ -6,12 +8,12 @@ import { layout } from './layout.ts';
 
 export interface Task {
   readonly name: string;
-  /** Milliseconds since the epoch. */
+  /** Milliseconds since the epoch. For a running task, it is the time when the task began. */
   readonly dueMs: number;
   readonly kind: string;
 }
 
-/** The name of a task's file contains its due time and its kind. Other names are no tasks. */
+/** Ignores file names that are not of the form DUE-KIND. */
 export const parseTasks = (names: readonly string[]): readonly Task[] =>
   names.flatMap((name) => {
     const [, due, kind] = /^(\d+)-(.+)$/.exec(name) ?? [];
@@ -22,7 +24,7 @@ export const parseTasks = (names: readonly string[]): readonly Task[] =>
 export const publishedCa = ({ kind }: Task): string | undefined =>
   /^sync_repo_(.+)$/.exec(kind)?.[1];
 
-/** A CA sends a change to the repository. If Krill is busy, a second task makes the serial. */
+/** Publishing has two steps: a CA sends its change to the repository, and a busy Krill makes the serial later. */
 const isPublishing = (task: Task): boolean =>
   publishedCa(task) !== undefined || task.kind === 'update_rrdp_if_needed';
 
@@ -30,7 +32,7 @@ const isPublishing = (task: Task): boolean =>
 export const readPendingPublishing = async (data: string): Promise<readonly Task[]> =>
   (await readPending(data).catch(() => [])).filter(isPublishing);
 
-/** When Krill began to fetch the dump of BGP; undefined if it is not at it. */
+/** When Krill began to download the BGP dump; undefined if no download is running. */
 export const readDumpFetch = async (data: string): Promise<number | undefined> =>
   parseTasks(await readdir(join(data, layout.runningTasks)).catch(() => [])).find(
     ({ kind }) => kind === 'refresh_bgp_announcements_info',
@@ -41,8 +43,8 @@ export const issuingTasks = { cas: 'all_cas_republish_if_needed', anchor: 'renew
 
 export const isIssuing = ({ kind }: Task): boolean => Object.values(issuingTasks).includes(kind);
 
-/** A task that is due later has failed. Krill repeats it after 5 minutes or an hour. */
-const soonMs = 120_000;
+/** A publishing task that is due further ahead is a retry: Krill waits 5 minutes or an hour after a failure. */
+const retryThresholdMs = 120_000;
 
 /** The tasks by which Krill is about to publish. A task gets another name when it begins. */
 export async function listPublishingTasks(
@@ -56,11 +58,11 @@ export async function listPublishingTasks(
     names.push(...(await files.list(`${onVolume.krillData}/${tasks}`)));
   }
   return parseTasks(names)
-    .filter((task) => isPublishing(task) && task.dueMs < nowMs + soonMs)
+    .filter((task) => isPublishing(task) && task.dueMs < nowMs + retryThresholdMs)
     .map(({ name }) => name);
 }
 
-/** Krill schedules these tasks again and again, each this long ahead. */
+/** The periodic tasks. At each run, Krill schedules the next run this far ahead. */
 const periodMs: Readonly<Record<string, number>> = {
   all_cas_republish_if_needed: 5 * minuteMs,
   all_cas_renew_objects_if_needed: hourMs,
@@ -69,30 +71,30 @@ const periodMs: Readonly<Record<string, number>> = {
 export const readPending = async (data: string): Promise<readonly Task[]> =>
   parseTasks(await orWhenMissing([], readdir(join(data, layout.pendingTasks))));
 
-/** Gives a pending task another time. */
 export const reschedule = (data: string, { name, kind }: Task, dueMs: number): Promise<void> =>
   rename(
     join(data, layout.pendingTasks, name),
     join(data, layout.pendingTasks, `${dueMs}-${kind}`),
   );
 
-/** What the clock showed when Krill last did a regular task. */
+/** What the clock showed when Krill last ran a periodic task: its due time minus its period. 0 if there is none. */
 export const readSchedulersTime = async (data: string): Promise<number> =>
   (await readPending(data)).reduce(
+    // A task without a period gives 0, and so does not count.
     (latest, { kind, dueMs }) => Math.max(latest, dueMs - (periodMs[kind] ?? dueMs)),
     0,
   );
 
 /**
- * Brings the tasks forward that a wrong clock has scheduled. They keep their distances, so that many
- * CAs do not ask their parents at once. If Krill replaces a task at the same moment, it does it twice, or
- * at worst restarts.
+ * Repairs the schedule after the clock was set back by `byMs`, which would delay each pending task by that much.
+ * Publishing tasks become due now. The others move `byMs` earlier, so that not all CAs ask their parents at once.
+ * This takes no lock. If Krill replaces a task at the same moment, the task runs twice, or at worst Krill restarts.
  */
 export async function advanceTasks(data: string, byMs: number, nowMs: number): Promise<void> {
-  const waiting = (await readPending(data)).filter(({ dueMs }) => dueMs > nowMs + minuteMs);
-  // The regular ones go last. After a crash, they show that this is not done.
+  const futureTasks = (await readPending(data)).filter(({ dueMs }) => dueMs > nowMs + minuteMs);
+  // Move periodic tasks last: the clock error is detected from them, so an interrupted repair runs again.
   const rank = ({ kind }: Task): number => Number(kind in periodMs);
-  for (const task of waiting.toSorted((a, b) => rank(a) - rank(b))) {
+  for (const task of futureTasks.toSorted((a, b) => rank(a) - rank(b))) {
     const dueMs = isPublishing(task) ? nowMs : Math.max(nowMs, task.dueMs - byMs);
     await orWhenMissing(undefined, reschedule(data, task, dueMs));
   }

@@ -29,16 +29,19 @@ export async function findWithdrawals(
   hashByUri: ReadonlyMap<string, string>,
 ): Promise<ReadonlyMap<string, string>> {
   const publisherByUri = new Map<string, string>();
-  const openUris = new Set(hashByUri.keys());
+  const undecided = new Set(hashByUri.keys());
   for await (const { uri, hash, sender } of newestReplacements(data)) {
-    if (sender === undefined) openUris.delete(uri);
-    else if (hash === hashByUri.get(uri) && openUris.delete(uri)) publisherByUri.set(uri, sender);
-    if (openUris.size === 0) break;
+    if (sender === undefined) undecided.delete(uri);
+    else if (hash === hashByUri.get(uri) && undecided.delete(uri)) publisherByUri.set(uri, sender);
+    if (undecided.size === 0) break;
   }
   return publisherByUri;
 }
 
-/** It ends at the first missing file, because that may have been an administrator's deletion. */
+/**
+ * Yields the replaced and withdrawn objects in the repository's write-ahead log, newest first. An administrator's
+ * deletion has no `sender`. It stops at the first missing file, because that may have been such a deletion.
+ */
 async function* newestReplacements(data: string) {
   const names = await orWhenMissing([], readdir(join(data, layout.repository)));
   const lastRevision = names.reduce(

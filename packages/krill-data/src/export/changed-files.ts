@@ -7,10 +7,10 @@ import { isWrittenOnce, recreatedDirectories } from '../layout.ts';
 const sameTimeMs = 1000;
 
 interface Directory {
-  /** When an entry was last added, replaced or removed. Krill writes only by renaming. */
+  /** The directory's fingerprint. Krill writes only by renaming, so each write changes it. Empty: read it again. */
   readonly changed: string;
   readonly directories: readonly string[];
-  /** By path below the root: what distinguishes this file from a later one with its name. */
+  /** The fingerprint of each file, by its path below the root. Empty for a file that Krill never changes. */
   readonly files: ReadonlyMap<string, string>;
 }
 
@@ -84,6 +84,7 @@ async function scanDirectory(
   };
 }
 
+/** `mark` is a fingerprint that changes when the file or directory does. Null if the path is missing. */
 async function stampOf(path: string) {
   const stats = await orWhenMissing(null, stat(path, { bigint: true }));
   if (stats === null) return null;

@@ -53,8 +53,8 @@ function changesOf(data: string, to: Writable, skipped?: ReadonlySet<string>) {
 const maxChecks = 100;
 
 /**
- * The same export from a local disk, where a scan is quick. Krill is not frozen. If two scans find the
- * same, nothing has changed between them. The stream fails if Krill is never idle that long.
+ * Like `writeExport`, but for a local disk, where a scan is quick. Krill is not frozen: the export is complete once
+ * two scans in a row find the same. The stream fails if Krill is never idle that long.
  * @param skipped files that the reader has already
  */
 export function exportAtQuietMoment(data: string, skipped?: ReadonlySet<string>): Readable {
@@ -131,5 +131,6 @@ async function archive(
   const create = ['--create', '--hard-dereference'];
   const argv = [...create, `--directory=${directory}`, ...options, ...viaStdin];
   const output = await runTar(argv, { input, take, accept });
+  // A warning is "tar: FILE: reason".
   return new Set(output.match(/(?<=^tar: ).+?(?=: )/gm));
 }

@@ -29,6 +29,7 @@ export async function beginSession(data: string): Promise<void> {
 
 const recordedSession = /^("session":\s*")[\da-f-]{36}/;
 
+/** The offset of each session's UUID. */
 function* findSessions(bytes: Buffer): Iterable<number> {
   const key = '"session":';
   for (let at = bytes.indexOf(key); at >= 0; at = bytes.indexOf(key, at + 1)) {

@@ -24,7 +24,7 @@ interface ConversionContext {
 /**
  * Lets this release's Krill convert data of an earlier version, as it does at its start. That happens
  * on this server's disk, so a failure changes nothing else.
- * @param work gets Krill's configuration
+ * @param work a directory for the temporary krill.conf
  * @throws UserError with Krill's own message if it cannot read the data
  */
 export async function convertData(
@@ -59,7 +59,7 @@ export async function convertData(
     isOffline: true,
     health: null,
   });
-  // That Krill has read a stranger's data, and root edits the result.
+  // The data is untrusted and root edits the result, so no symbolic link may remain.
   await removeLinks(data);
   if (code === 0) return;
   const from = krillVersion === null ? '' : ` ${krillVersion}`;

@@ -1,4 +1,4 @@
-/** Keys of Krill 0.9 to 0.15 that Krill 0.16 refuses. */
+/** Keys in the krill.conf of Krill 0.9 to 0.15 that Krill 0.16 refuses: renamed ones, then retired ones. */
 const renamed = new Map([
   ['bgp_risdumps_v4_uri', 'bgp_riswhois_v4_uri'],
   ['bgp_risdumps_v6_uri', 'bgp_riswhois_v6_uri'],

@@ -4,13 +4,13 @@ import { currentName, switchesBgpOff, whyRetired } from './earlier-keys.ts';
 
 type Table = Record<string, unknown>;
 
-/** The krill.conf of a plain Krill, as a cluster takes it. */
+/** The krill.conf of a standalone Krill, converted into the settings of a cluster. */
 export interface KrillConf {
   /** For `krill.settings`. */
   readonly settings: Readonly<Table>;
   /** The text of `krill.secretsFile`; null without secrets. */
   readonly secrets: string | null;
-  /** For `krill.files`: what its signers name. */
+  /** For `krill.files`: the paths in the signers' settings, such as the library of an HSM. */
   readonly files: readonly string[];
   readonly token: string | null;
   readonly isBgpOff: boolean;
@@ -28,6 +28,7 @@ const tokenKeys = ['admin_token', 'auth_token'];
 export function readKrillConf(text: string, file: string): KrillConf {
   const { keys, translated } = translateUsers(parseToml(text, file));
   const rawToken = tokenKeys.map((key) => keys[key]).find((each) => typeof each === 'string');
+  // At least 16 printable ASCII characters, without space, double quote and backslash.
   const token = rawToken !== undefined && /^[!#-[\]-~]{16,}$/.test(rawToken) ? rawToken : null;
   const entries = Object.entries(keys);
   const whyNoSetting = (key: string) => whyClusterOwns(key) ?? whyRetired(key, keys[key]);
@@ -42,8 +43,8 @@ export function readKrillConf(text: string, file: string): KrillConf {
     .map(([key, value]) => [currentName(key), value]);
   const [open, secret] = split(Object.fromEntries(takenEntries), []) as [Table, Table | undefined];
   const signers: readonly Table[] = Array.isArray(open['signers']) ? open['signers'] : [];
-  const ownStores = signers.filter((signer) => 'keys_storage_uri' in signer);
-  for (const signer of ownStores) Reflect.deleteProperty(signer, 'keys_storage_uri');
+  const withKeyStore = signers.filter((signer) => 'keys_storage_uri' in signer);
+  for (const signer of withKeyStore) Reflect.deleteProperty(signer, 'keys_storage_uri');
   return {
     settings: open,
     secrets: secret === undefined ? null : stringify(secret),
@@ -54,7 +55,7 @@ export function readKrillConf(text: string, file: string): KrillConf {
     isBgpOff: entries.some(switchesBgpOff),
     translated,
     name: URL.parse(String(keys['service_uri']))?.hostname ?? null,
-    left: [...left, ...ownStores.map(() => ['signers.keys_storage_uri', ownKeys] as const)],
+    left: [...left, ...withKeyStore.map(() => ['signers.keys_storage_uri', ownKeys] as const)],
   };
 }
 
@@ -71,12 +72,12 @@ function parseToml(text: string, file: string): Table {
   }
 }
 
-/** The open part of a value, and its secret part. A part is undefined if it has nothing. */
+/** Splits a value into its public part and its secret part. A part is undefined if it is empty. */
 function split(value: unknown, path: readonly (string | number)[]): readonly [unknown, unknown] {
   if (isKrillSecret(path)) return [undefined, value];
   if (Array.isArray(value)) {
     const parts = value.map((each, at) => split(each, [...path, at]));
-    // The two parts of a signer find each other by its name.
+    // The secret part repeats the signer's name, by which the two parts are joined later.
     const secrets = parts.flatMap(([open, secret]) =>
       secret === undefined ? [] : [{ name: Object(open).name, ...Object(secret) }],
     );

@@ -9,8 +9,8 @@ import { layout } from '../layout.ts';
 const storesWithAddresses = [layout.cas, layout.anchorProxy];
 
 /**
- * A CA recognises by this address that its repository or parent is in the same Krill. So data of a
- * Krill with another address gets that of this cluster. Otherwise its CAs would reach neither.
+ * Rewrites Krill's former service URI in restored data to that of this cluster. A CA recognises by that URI that its
+ * repository or parent is in the same Krill. Without the rewrite, it would reach neither.
  * @returns the former address, such as https://localhost:3000/; null if it is the same
  */
 export async function moveService(
@@ -65,7 +65,7 @@ async function directoriesOf(data: string): Promise<readonly string[]> {
   return (await Promise.all(found)).flat();
 }
 
-/** The address of the Krill in whose repository a CA publishes, if that is this repository. */
+/** The service URI that a CA's files name for the repository at `rsync`; null if the CA publishes elsewhere. */
 async function serviceOf(ca: string, rsync: string): Promise<string | null> {
   for (const name of await orWhenMissing([], readdir(ca))) {
     const text = await readFile(join(ca, name), 'latin1');
@@ -101,4 +101,5 @@ const parent =
 const contact =
   /"sia_base":\s*"([^"]+)"[^{}]*\},\s*"server_info":\s*\{[^{}]*"service_uri":\s*"([^"]+?\/)rfc8181\//g;
 
+/** The base of a service URI, before "rfc8181/" (a repository) or "rfc6492/" (a parent). */
 const service = /("service_uri":\s*")([^"]+?\/)(?=rfc(?:8181|6492)\/)/g;

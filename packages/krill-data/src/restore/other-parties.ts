@@ -7,7 +7,7 @@ import { layout } from '../layout.ts';
 import { readCaConfiguration, readCertifiedKeys } from '../read-ca.ts';
 import { readRepository } from '../repository.ts';
 
-/** Those outside this Krill who notice if it gets older data. */
+/** The external parents, children and publishers that notice if Krill is restored to older data. */
 export interface OtherParties {
   /** Its CAs that have, or once had, a parent elsewhere. */
   readonly withParents: readonly string[];
@@ -23,7 +23,7 @@ export async function findOtherParties(data: string, address: string): Promise<O
   return { withParents, ...(await findDependents(data)) };
 }
 
-/** The publishers and children that only the current data has. If that is damaged, it names nobody. */
+/** The publishers and children that `current` has, and the restored `data` lacks. None if `current` is damaged. */
 export async function findGone(
   data: string,
   others: OtherParties,
@@ -40,7 +40,7 @@ export async function findGone(
   return [...new Set(gone)];
 }
 
-/** It reads few files, so it suits the volume, too. */
+/** The children and publishers that are not CAs of this Krill. It reads few files, so it is fast on the volume. */
 async function findDependents(data: string): Promise<Omit<OtherParties, 'withParents'>> {
   const cas = await listCas(data);
   const [children, manifests] = [[], []] as [string[], string[]];

@@ -12,14 +12,14 @@ import {
 } from '@krillmanager/host';
 import { isRestored, isWrittenOnce, layout } from '../layout.ts';
 
-/** Each file waits for about 15 round trips. cli/src/main.ts gives `restore` as many threads. */
+/** Copying a file takes about 15 round trips to the bricks. `restore` runs with one libuv thread for each copy. */
 const filesAtATime = 32;
 
 export type Owner = Omit<FileAccess, 'mode'>;
 
 /**
  * Copies data of a Krill to a directory on the volume. A failure leaves nothing.
- * @param to in a view without links, because the running Krill owns it
+ * @param to a path through which no symbolic link is followed, because the running Krill could plant one
  */
 export async function putData(
   data: string,
@@ -101,7 +101,7 @@ export async function bytesToRestore(data: string): Promise<number> {
   return bytes;
 }
 
-/** What Krill would get, on this server's disk. The supervisor would take up its running tasks. */
+/** Copies the data to restore to a local directory. Running tasks are left out: only the supervisor requeues them. */
 export async function copyForTrial(data: string, to: string): Promise<void> {
   const files = (await filesToRestore(data)).filter(
     (file) => !file.startsWith(layout.runningTasks),

@@ -46,11 +46,11 @@ export async function raiseManifests(
   const seconds = Math.ceil(Math.max(0, nowMs - madeAtMs) / 1000) + maxCopySeconds;
   const raise = (revisions: readonly Revision[], least: number): void => {
     for (const revision of revisions) revision.number += maxPerSecond * seconds;
-    // An earlier restore may have jumped further, and its data may be lost. The clock is above it.
+    // An earlier restore, whose data is lost, may have raised them further. The time in ms exceeds any such number.
     raiseTo(revisions, Math.max(nowMs, least));
   };
   const cas = new Set(await listCas(data));
-  // The CAs reissue in rounds. Outdated ones take positions from the front, and the others from the back.
+  // The CAs reissue in rounds, by position. Those whose restored manifests differ from the served ones go first.
   let frontPosition = 0;
   let backPosition = (await filesIn(data, layout.caObjects)).length - 1;
   for await (const { file, revisions, content } of manifestsOfCas(data)) {
@@ -106,7 +106,7 @@ const currentRevisions = async (current: string, file: string): Promise<readonly
 const numbersOf = (revisions: readonly Revision[]): number[] =>
   revisions.map(({ number }) => number).toSorted();
 
-/** In a burst of changes, the dates of manifests run ahead. Krill dates the next one after the stored one. */
+/** Keeps thisUpdate from going back. In a burst it runs ahead of the clock, and Krill continues from the stored one. */
 function followDates(revisions: readonly Revision[], served: readonly Revision[]): void {
   for (const { this_update } of served) {
     for (const revision of revisions) {
@@ -145,7 +145,7 @@ async function* manifestsOfAnchor(data: string) {
   if (!isFound) throw new UnknownData(layout.anchorSigner, 'it has no manifest');
 }
 
-/** Krill does these tasks at its start, unless a later time is recorded for them. */
+/** Deletes the pending tasks that issue manifests. Without a recorded time, Krill runs them at its start. */
 async function askForManifests(data: string): Promise<void> {
   for (const { name } of (await readPending(data)).filter(isIssuing))
     await rm(join(data, layout.pendingTasks, name));

@@ -1,8 +1,8 @@
 /**
- * A Krill that misses its signer's own key registers a second signer, which lists no key. Once the
- * missing key is back, Krill may take either signer, and cannot use the keys of the other.
+ * A signer is Krill's record of a key store. If its identity key is missing, Krill registers a second signer, which
+ * lists no key. Once the missing key is back, Krill may take either signer, and cannot use the keys of the other.
  *
- * Invariant: a signer goes only after the remaining one lists all its keys.
+ * Invariant: a signer is removed only after the remaining one lists all its keys.
  */
 import { rename } from 'node:fs/promises';
 import { basename, join } from 'node:path';

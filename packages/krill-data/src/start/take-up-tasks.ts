@@ -6,10 +6,7 @@ import { layout } from '../layout.ts';
 import { parseTasks } from '../tasks.ts';
 import type { OnRepair } from './tidy-data.ts';
 
-/**
- * Tasks of Krill 0.16 that read the files of each CA. Krill publishes
- * nothing meanwhile.
- */
+/** Tasks of Krill 0.16 that read the files of each CA. Krill publishes nothing meanwhile. */
 const allCasTask = /^(?:all_cas_\w+|update_stored_snapshots)$/;
 const postponedMs = 60_000;
 
@@ -46,16 +43,16 @@ export async function takeUpTasks(
     if (!allCasTask.test(kind) || laterMs <= Math.max(dueMs, now)) continue;
     await rename(join(pending, name), join(pending, `${laterMs}-${kind}`));
   }
-  // This task issues the manifests of all CAs first, and then makes the tasks that publish them.
+  // That task first issues all manifests, and only then queues their publication. A crash may have come in between.
   return (
     lostCount > 0 || interruptedTasks.some((task) => task.endsWith('-all_cas_republish_if_needed'))
   );
 }
 
 /**
- * An earlier release may have left an empty task. It would block all others. Krill makes its regular
- * tasks again at each start.
- * @returns their number
+ * Deletes empty task files, which an earlier release may have left. One would block all other tasks. Krill creates
+ * its periodic tasks again at each start.
+ * @returns the number of deleted files
  */
 async function dropEmpty(pending: string): Promise<number> {
   const files = (await readdir(pending)).map((task) => join(pending, task));

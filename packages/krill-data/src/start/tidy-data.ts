@@ -5,7 +5,7 @@ import { orWhenMissing, readText } from '@krillmanager/host';
 import { listCas } from '../cas.ts';
 import { layout } from '../layout.ts';
 
-/** Gets what was repaired, in words. */
+/** Called with a description of each repair. */
 export type OnRepair = (what: string) => void;
 
 /** Stores with a directory for each entity, beside `cas`. */
@@ -13,7 +13,7 @@ const entityStores = ['signers', 'properties', 'pubd', 'pubd_objects', 'ta_proxy
 
 /**
  * Krill makes an entity's directory before its first file. If it dies in between, the next Krill
- * cannot sign, or does not start. rmdir(2) cannot remove data, whatever the volume has listed.
+ * cannot sign, or does not start. rmdir(2) fails on a directory with files, so a wrong listing loses no data.
  */
 export async function dropEmptyEntities(data: string, onRepair?: OnRepair): Promise<void> {
   const dropIn = async (store: string): Promise<void> => {
