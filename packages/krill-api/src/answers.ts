@@ -48,7 +48,7 @@ export interface ChildInfo {
   readonly entitled_resources: ResourceSet;
 }
 
-/** It also has the child's identity, and its key. */
+/** Krill's answer also has the child's identity and key, which an import needs. */
 export interface ExportedChild {
   readonly name: string;
   readonly resources: ResourceSet;
@@ -130,7 +130,7 @@ export interface CaIssues {
   readonly parent_issues: readonly { readonly parent: string; readonly issue: Issue }[];
 }
 
-/** With a parent or a repository. */
+/** A CA's last exchange with a parent or a repository. */
 export interface Exchanges {
   readonly last_exchange: {
     /** Seconds since the epoch. */
@@ -180,7 +180,7 @@ export interface ObjectLimits {
 export interface RejectedObject {
   /** Its first 300 characters. */
   readonly uri: string;
-  /** The end of a sentence. */
+  /** A phrase that follows the URI in a message. */
   readonly reason: string;
   readonly time: string;
 }

@@ -31,10 +31,10 @@ export function krillApi(send: KrillTransport) {
     send(`/api/v1/${path}`, 'POST', body, annotationHeaders(annotation));
   return {
     health: () => send('/health', 'GET'),
-    /** Of a test bed. */
+    /** Only a test bed has a trust anchor. */
     trustAnchor: (file: 'ta.tal' | 'ta.cer') => send(`/ta/${file}`, 'GET'),
     repositoryStats: () => json<RepositoryStats>('/stats/repo'),
-    /** Also those without objects, which the statistics may leave out. */
+    /** All publishers, also those without objects, which the statistics may leave out. */
     publishers: async () =>
       (await get<{ publishers: readonly { handle: string }[] }>('pubd/publishers')).publishers.map(
         ({ handle }) => handle,
@@ -51,7 +51,7 @@ export function krillApi(send: KrillTransport) {
     writeRepository: () =>
       post('pubd/delete', { base_uri: 'rsync://nothing.invalid/nothing/nothing' }),
     resetSession: () => post('pubd/session_reset'),
-    /** Of any publisher. A URI with a slash at its end means all objects below it. */
+    /** Deletes objects of any publisher. A URI with a slash at its end means all objects below it. */
     deleteObjects: (uri: string) => post('pubd/delete', { base_uri: uri }),
     /** Only with the capability `limitsObjects`. @returns by publisher, why its last message was refused */
     limitObjects: async (limits: ObjectLimits) =>
@@ -76,9 +76,9 @@ export function krillApi(send: KrillTransport) {
 
     addCa: (handle: string) => post('cas', { handle }),
     ca: (ca: string) => get<CaInfo>(`cas/${ca}`),
-    /** With their objects. For a large CA, this answer can kill an unpatched Krill. */
+    /** The ROAs with their signed objects. For a large CA, this answer can exhaust an unpatched Krill's memory. */
     roas: (ca: string) => get<readonly RoaConfiguration[]>(`cas/${ca}/routes`),
-    /** Without their objects. Null if Krill lacks the patch `configured-roas`, or the CA. */
+    /** The ROAs without their signed objects. Null if Krill lacks the patch `configured-roas`, or the CA. */
     configuredRoas: (ca: string) =>
       get<readonly RoaConfiguration[]>(`cas/${ca}/routes/configured`).catch(nullIfUnknown),
     updateRoas: (ca: string, update: RoaUpdate, annotation?: Annotation) =>
