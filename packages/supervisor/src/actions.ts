@@ -24,9 +24,7 @@ export interface Actor extends Pick<Supervision, 'log'> {
   readonly paths: Pick<KrillPaths, 'actions' | 'pause'>;
 }
 
-/**
- * How many records of each action are kept: more than can occur in a minute, by when the agent has read them.
- */
+/** How many records of each action are kept: more than can occur in a minute, by when the agent has read them. */
 const keptCount = 40;
 
 function readJson(path: string): unknown {

@@ -12,7 +12,7 @@ import type { KrillPaths } from './paths.ts';
 
 const pollEveryMs = 100;
 
-/** Uses the one-shot permit. If Krill dies from here on, "initialising" and the mode remain. */
+/** Consumes the one-time permit of `krillmanager init`. If Krill dies from here on, "initialising" stays recorded. */
 export async function beginInitialisation(
   paths: KrillPaths,
   { krill: { mode } }: ClusterSettings,
@@ -71,6 +71,7 @@ async function makeRepositoryAndCa(
   { paths, settings, resumed, signal }: Initialisation,
 ): Promise<void> {
   const run = (argv: readonly string[]) => krillc(argv, signal);
+  // Probes for the results of an interrupted run. On a first run, it returns false without calling krillc.
   const succeeds = async (argv: readonly string[]) =>
     resumed && (await run(argv).then(...asBoolean));
   // The socket appears a moment after the port.

@@ -90,9 +90,7 @@ const exitsSchema = recordOf(() => ({
   atMs: field.number,
 }));
 
-/**
- * Older crashes are forgotten. The limit is generous, because reading large data takes a quarter of an hour.
- */
+/** Older crashes are forgotten. The limit is generous, because reading large data takes a quarter of an hour. */
 const forgetAfterMs = hourMs;
 
 /** Counts another exit. @returns whether Krill has exited before */

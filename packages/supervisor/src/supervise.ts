@@ -170,9 +170,7 @@ const withVolumeTimeout = (...signals: readonly AbortSignal[]): AbortSignal =>
     abortAfter(preparationMs, `the volume did not answer within ${preparationMs / 1000} s`),
   ]);
 
-/**
- * Every check comes before `beginInitialisation`, which uses up the one-time permit to initialise.
- */
+/** Every check comes before `beginInitialisation`, which uses up the one-time permit to initialise. */
 async function prepare(supervision: Supervision, revertRisk: string | null, signal: AbortSignal) {
   const { paths } = supervision;
   await assertDataNotStale(paths);

@@ -3,9 +3,7 @@ import type { KrillApi } from '@krillmanager/krill-api';
 import type { MajoritySeen } from '@krillmanager/krill-locks/lock-keeper';
 import type { KrillPaths } from './paths.ts';
 
-/**
- * The environment of the supervisor, the process that starts and watches Krill in its container.
- */
+/** The environment of the supervisor, the process that starts and watches Krill in its container. */
 export interface Supervision {
   /** The paths of its files. */
   readonly paths: KrillPaths;

@@ -9,7 +9,7 @@ export interface ExchangingKrill {
   readonly serviceUri: string;
 }
 
-/** The other side of an exchange. */
+/** The remote side of an exchange, which is a CA's request to its parent or its repository. */
 export interface Remote {
   readonly ca: string;
   /** Undefined for the CA's repository. */
@@ -30,6 +30,7 @@ export async function findRemote(
   // Krill's API has only the current repository.
   if (isFormer) return { ca, parent: undefined, host: 'its former server' };
   const lookUp = async (): Promise<Remote | null> => {
+    // undefined: the exchange is with the repository. '': the resource class is gone, so its parent is unknown.
     const parent =
       namedParent ??
       (resourceClass && ((await api.ca(ca)).resource_classes[resourceClass]?.parent_handle ?? ''));

@@ -57,7 +57,7 @@ export function oldKeyRevoker({ api, paths, repository, log }: Krill, nowMs = mo
     if (!wait.accepted) return "the repository has not accepted the new key's objects";
     const progress = progressById.get(idOf(wait)) ?? {};
     const isOwn = repository !== null && wait.sia_base.startsWith(repository);
-    // The nodes of a busy repository never serve its latest serial.
+    // Keep the first version seen in each session: the nodes of a busy repository never serve its latest serial.
     if (progress.version?.session !== latestVersion?.session) progress.version = latestVersion;
     const reason = isOwn ? whyUnserved(progress.version, servedVersions) : null;
     progress.servedAtMs = reason === null ? (progress.servedAtMs ?? nowMs()) : undefined;

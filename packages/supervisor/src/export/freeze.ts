@@ -43,7 +43,7 @@ async function isStopped(process: string): Promise<boolean> {
       return stat.charAt(stat.lastIndexOf(')') + 2);
     }),
   );
-  // Stopped, or exited. Under strace, as in the drill, a stopped thread is in state t, and never in T.
+  // T is stopped; X and Z have exited. Under strace, a stopped thread is in state t, and never in T.
   // It may then finish one more call, because t is also the state at the start of a traced call.
   return states.every((state) => ['T', 't', 'X', 'Z'].includes(state));
 }

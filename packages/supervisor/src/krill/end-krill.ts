@@ -3,7 +3,7 @@
  * the rights to close its port. So the supervisor reports Krill's phase, and the node's agent closes
  * the port in the firewall.
  *
- * Invariant: a kill waits for nothing.
+ * Invariant: only `stop` waits for open calls. `kill` acts at once.
  */
 
 import { existsSync, rmSync } from 'node:fs';
@@ -37,6 +37,7 @@ export function withPhases(
       log(`Krill's phase is not reported: ${messageOf(error)}`);
     }
   };
+  // A leftover file means that the previous supervisor died together with its Krill.
   if (existsSync(paths.phase)) actionsOf({ paths, log }).record('krill-exit', killedWithSupervisor);
   enter('running');
   return {

@@ -40,13 +40,13 @@ export async function endOutdatedLogins(
   const names = await orWhenMissing([], readdir(directory));
   const keyFiles = names.filter((name) => !name.startsWith(listName));
   if (text === null && keyFiles.length === 0 && fingerprints.length === 0) return false;
-  // Without the list, as after 1.6.0, it is not known who has a token.
+  // Without the list, anyone may have a token. With it, a token is outdated if its user was removed or changed.
   const isOutdated = text?.split('\n').some((each) => !fingerprints.includes(each)) ?? true;
   signal.throwIfAborted();
   await mkdir(directory, { recursive: true, mode: 0o700 });
   for (const name of isOutdated ? keyFiles : [])
     await rm(join(directory, name), { recursive: true });
-  // Its sync also makes the removal durable, before the new list has its name.
+  // This write syncs the directory, so the removal of the key is durable before the new list appears.
   await writeDurably(listPath, fingerprints.join('\n'), { mode: 0o600, signal });
   return isOutdated && keyFiles.length > 0;
 }

@@ -50,7 +50,7 @@ export function krillKeys(settings: ClusterSettings, start: StartParameters): Kr
       rrdp_delta_files_max_seconds: deltaSeconds,
     }),
     ...operatorKeys,
-    // `whyClusterOwns` names the keys from here on.
+    // The cluster owns the keys from here on, so they override the operator's. `whyClusterOwns` lists them, too.
     data_dir: `${paths.data}/`,
     port: krillPortOf(settings),
     log_type: 'stderr',
@@ -69,7 +69,10 @@ export function krillKeys(settings: ClusterSettings, start: StartParameters): Kr
   };
 }
 
-/** The operator's roles replace Krill's "admin". No login can claim a role with a random name. */
+/**
+ * Grants admin rights on Krill's socket. The operator's roles replace Krill's "admin", so this then adds a role.
+ * Its name is random, so that no login can claim it.
+ */
 function socketRights(roles: unknown): KrillKeys {
   const role = roles === undefined ? 'admin' : `supervisor-${randomUUID()}`;
   const unix_users = { root: role, krill: role };
@@ -111,10 +114,7 @@ export const krillEnvironment = ({ proxy, krill }: ClusterSettings) => ({
   ...loaderEnvironment(krill),
 });
 
-/**
- * The longest life of a manifest. A hold ends earlier than that, and afterwards the old key keeps no
- * ROA valid.
- */
+/** The longest life of a manifest. A hold ends earlier than that, and afterwards the old key keeps no ROA valid. */
 const revocationWaitHours = (settings: Pick<ClusterSettings, 'krill'>): number =>
   krillNumber(settings, 'timing_publish_next_hours', 24) +
   krillNumber(settings, 'timing_publish_next_jitter_hours', 4);

@@ -49,7 +49,7 @@ export async function runKrill(
   // A Krill that does not answer yet counts as healthy, because reading large data takes long.
   await writeFile(paths.waiting, 'Krill is starting');
   log(startMessages[startPlan.as]);
-  // There must be no await between this check of the time and the listener below.
+  // No await may come between this check that the locks are still valid and the listener on `keeper.lost` below.
   keeper.check().throwIfAborted();
   signal.throwIfAborted();
   const dump = dumpWatch(paths.data);

@@ -14,10 +14,7 @@ import { type MajorityRecord, parseMajority } from '@krillmanager/krill-locks/ma
 import { maxShutOutKillMs } from '@krillmanager/krill-locks/timing';
 import type { Supervision } from '../supervision.ts';
 
-/**
- * The other nodes decide a shut-out without an agent whose last report is 8 s old. This limit is lower,
- * to be safe.
- */
+/** The other nodes decide a shut-out without an agent whose last report is 8 s old. This limit is lower, to be safe. */
 const agentSilentMs = 5000;
 
 /** An agent that is silent, or has just started, may have missed a shut-out. */

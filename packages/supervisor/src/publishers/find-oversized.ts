@@ -67,6 +67,7 @@ export function findOversized(
   const resources = [...memoryLimits(limits), disk].map(({ key, bytes, cost }) => {
     const total = totalOf(publishers, cost);
     const room = key === 'disk' ? bytes : bytes - total;
+    // Tripling adds twice a publisher's cost, so that cost may be half of the free room.
     return { fills: key, cost, maxCost: Math.max(minBytes, minShare * total, room / 2) };
   });
   return Object.entries(publishers)

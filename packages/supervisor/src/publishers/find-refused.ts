@@ -33,7 +33,7 @@ export interface RefusedObjects {
  * directory is deleted.
  */
 const targetsMaxCount = 20;
-/** The list of a snapshot's objects has at least this much of each URI. */
+/** The list of a snapshot's objects cuts off long URIs, but keeps at least this many characters. */
 const knownUriLength = 2048;
 
 /**
@@ -94,6 +94,7 @@ export function findRefused(
       publisher === 'ta'
         ? [...publishers].filter((other) => other !== 'ta')
         : nestedHandles.filter((other) => other.startsWith(`${publisher}/`));
+    // Shared: the base or above, another publisher's directory, or one that contains another's directory or files.
     const isSharedDirectory = (target: string): boolean =>
       isDirectory(target) &&
       (target.length <= base.length ||
@@ -156,7 +157,7 @@ export function findLarge(
 
 const isDirectory = (uri: string): boolean => uri.endsWith('/');
 
-/** All objects in a hidden directory are refused. An overlong URI may be known only in part. */
+/** The URI to delete: its hidden directory ("/.x/"), as all in there is refused; a directory if the URI is cut off. */
 function targetOf(uri: string): string {
   const target = /^.*?\/\.[^/]*\//.exec(uri)?.[0] ?? uri;
   return target.length > 2 * knownUriLength ? directoryOf(target.slice(0, knownUriLength)) : target;

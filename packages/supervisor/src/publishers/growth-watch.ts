@@ -34,6 +34,7 @@ export function growthWatch({ paths, log, settings, can }: GuardContext) {
     );
     problems = {
       oversized,
+      // `isOwn`: more than half of all objects belong to this Krill's CAs.
       outgrown: outgrown && { ...outgrown, isOwn: 2 * ownObjects > outgrown.objects },
     };
   };

@@ -125,6 +125,7 @@ export class ObjectRemover {
     return entries;
   }
 
+  /** Why the objects cannot be removed now; undefined if they can. */
   #obstacle(offender: RefusedObjects, { stats, localNames }: Repository, notification: string) {
     const { settings, delayMs } = this.#context;
     const { publisher, targets, objects, size } = offender;
@@ -134,11 +135,11 @@ export class ObjectRemover {
     if (!removesRefusedObjects(settings)) return 'off';
     const currentStats = stats.publishers[publisher];
     if (currentStats?.objects === objects && currentStats.size === size) return undefined;
-    // The publisher may have replaced the object by a valid one, of which we have no copy. So wait for
-    // one more serial.
+    // The statistics differ from the snapshot, so the publisher may have replaced the object by a valid one, of
+    // which we have no copy. Wait until the next serial appears or is overdue.
     const firstNotification = this.#awaitedSince.get(publisher);
-    const isSerialDue = Date.now() < Date.parse(stats.last_update) + delayMs + serialMs;
-    if (firstNotification !== undefined && (firstNotification !== notification || !isSerialDue))
+    const mayStillCome = Date.now() < Date.parse(stats.last_update) + delayMs + serialMs;
+    if (firstNotification !== undefined && (firstNotification !== notification || !mayStillCome))
       return undefined;
     this.#awaitedSince.set(publisher, notification);
     return 'pending';

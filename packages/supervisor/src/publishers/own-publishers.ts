@@ -13,7 +13,7 @@ export async function findOwnPublishers(
   const caByPublisher = new Map(cas.map((ca) => [ca, ca]));
   if (Object.keys(publishers).every((name) => name === 'ta' || caByPublisher.has(name)))
     return caByPublisher;
-  // Asking only these saves a call for each CA of a large Krill.
+  // A CA with objects under its own name is mapped already. Skipping those saves many calls in a large Krill.
   for (const ca of cas.filter((each) => !publishers[each]?.objects)) {
     const directory = (await api.ca(ca)).repo_info?.sia_base;
     if (directory?.startsWith(base)) caByPublisher.set(directory.slice(base.length, -1), ca);
@@ -21,10 +21,7 @@ export async function findOwnPublishers(
   return caByPublisher;
 }
 
-/**
- * A handle with a slash cannot publish any more. If such a publisher is empty, its directory is another
- * publisher's.
- */
+/** The publishers that own a directory. An empty one with a slash cannot publish, so its path is another's. */
 export const directoryOwners = ({ publishers }: RepositoryStats): ReadonlySet<string> =>
   new Set(
     Object.keys(publishers).filter((name) => !name.includes('/') || publishers[name]?.objects),

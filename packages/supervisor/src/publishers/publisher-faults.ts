@@ -103,7 +103,7 @@ function refusedFault(refused: PublisherProblems['refused'][number]): Fault {
   );
 }
 
-/** A stranger has chosen the URI, and root will paste the command. */
+/** The URI is untrusted and root will paste the command, so only a URI without shell metacharacters is put in it. */
 function manualRemedy({ publisher, uri, targets }: RefusedObjects): string {
   const isPlain = targets[0] === uri && /^[\w.:/-]{1,300}$/.test(uri) && !uri.endsWith('/');
   const command = isPlain ? `"krillc pubserver delete ${uri}"` : publisherRemoval(publisher);
@@ -177,6 +177,7 @@ export function oversizedFault(oversized: PublisherProblems['oversized'][number]
 }
 
 function outgrownFault({ objects, size, needs }: OutgrownLimits): Fault {
+  // Suggest 1.5 times the need, rounded up to 512 MiB.
   const raises = needs.map(
     ({ key, mebibytes }) => `limits.${key} to ${512 * Math.ceil((1.5 * mebibytes) / 512)}`,
   );

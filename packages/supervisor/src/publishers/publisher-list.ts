@@ -102,6 +102,7 @@ export function publisherListWriter({ api, paths }: Krill, exitSignal: AbortSign
   };
 }
 
+/** For a publisher that no CA of this Krill uses. That of a deleted CA stays "local" for `retentionMs`. */
 function originWithoutCa(
   oldEntry: Publisher | undefined,
   isNoLeftover: boolean,

@@ -29,7 +29,7 @@ const keptBytes = 256 * mebibyte;
 const keptCount = 100;
 const keptMs = 90 * dayMs;
 
-/** A handle may contain slashes, and no plus sign. */
+/** A safe directory name. A handle may contain slashes but no plus sign, so "a/b" becomes "a+b". */
 const directoryOf = (publisher: string): string => publisher.replaceAll(/[/\\.]|^$/g, '+');
 
 /** Copies the objects that are about to be removed, durably. Equal copies are one file. */

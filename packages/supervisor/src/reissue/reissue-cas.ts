@@ -3,7 +3,7 @@ import { isOutdated, issuingTasks, outdateManifests, runTasksNow } from '@krillm
 import type { KrillPaths } from '../paths.ts';
 import type { Supervision } from '../supervision.ts';
 
-/** The trust anchor of a test bed. Without one, it is ignored. */
+/** The handle of a test bed's trust anchor. It is ignored if Krill has none. */
 export const anchor = 'ta';
 
 /**
@@ -23,7 +23,7 @@ interface Krill extends Pick<Supervision, 'api'> {
   readonly renewalMs: number;
 }
 
-/** With thousands of CAs, Krill's task takes longer. It still finds each manifest that is due. */
+/** How long to wait for Krill's task. With thousands of CAs it takes longer, but still renews each due manifest. */
 const timeoutMs = minuteMs;
 
 /**

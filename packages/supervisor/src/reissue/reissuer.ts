@@ -61,12 +61,13 @@ export class Reissuer {
   #record: ReissueRecord = { because: null, order: null };
   #isLoaded = false;
   #round: Round | null = null;
-  /** The last order that was seen, and the clock that it has confirmed. */
+  /** The last order seen. If it confirmed the clock, `offsetMs` is the wall clock minus the monotonic clock then. */
   #order: { readonly id: string; readonly offsetMs: number | null } | null = null;
   /** The CAs whose reissue has failed. They are retried at each poll, beside the round. */
   readonly #failedCas = new Set<string>();
   /** The session that Krill was told to leave, as long as it has not answered. */
   #sessionToLeave: string | null = null;
+  /** How far the times in Krill's data are ahead of the clock. That shows a clock that was set back. */
   #aheadMs = 0;
   #isClockUntrusted = false;
   #isOverBudget = false;
@@ -227,7 +228,7 @@ export class Reissuer {
     };
     const errors = new Map(cas.length === 0 ? [] : await reissue(cas, requireClock));
     if (this.#record.because === 'boot' || isRepeat) return errors;
-    // Their own certificates may be postdated, too.
+    // The CAs' own certificates may be postdated, too, so they contact their parents.
     for (const ca of cas.filter((each) => each !== anchor && !errors.has(each)))
       await api.sync(ca, 'parents').catch((error: unknown) => errors.set(ca, error));
     return errors;
@@ -253,7 +254,7 @@ const reasons: Readonly<Record<Reason, string>> = {
   order: 'the operator has asked for it',
 };
 
-/** A reboot is no fault, because it is seldom a revert. */
+/** After a reboot, the wait is a note and not a fault, because the data has seldom been reverted. */
 function describeClockWait(because: Reason, reason: string, aheadMs: number): Reissuer['findings'] {
   const why =
     aheadMs > toleratedMs ? `the clock is ${durationText(aheadMs)} behind Krill's data` : reason;

@@ -1,3 +1,5 @@
+// Repairs a child CA after a bug of Krill 0.16, which keeps the suspended certificate of a child that it unsuspends.
+// At the parent's next key rollover or loss of resources, the child's valid certificate is then withdrawn ("lost").
 import { rm } from 'node:fs/promises';
 import {
   containsResources,
@@ -39,9 +41,8 @@ export interface RepairObstacle {
 const rollKey = 'let the child do a key rollover';
 
 /**
- * Gives a child its lost certificate back. If the child still has its certificate, this makes Krill
- * forget the suspended one: only the removal of the child does that, and only an import certifies the
- * same key again.
+ * If the certificate is lost, this suspends and unsuspends the child, which brings it back. Otherwise it removes the
+ * child, so that Krill forgets the suspended certificate, and imports it, which certifies the same key again.
  * @returns null if nothing is in the way
  */
 export async function repairChild(
@@ -91,6 +92,7 @@ export async function resumeRepair(krill: Repairer): Promise<void> {
   const { ca, child, exported } = repair;
   try {
     const info = (await api.cas()).includes(ca) ? await api.ca(ca) : null;
+    // The second call is due if the child exists (to unsuspend it), or is missing (to import it).
     if (info?.children.includes(child) === (exported === null)) {
       // Krill would store each refusal in the CA's history.
       if (exported && !containsResources(info.resources, exported.resources))
@@ -104,7 +106,7 @@ export async function resumeRepair(krill: Repairer): Promise<void> {
   await rm(paths.childRepair);
 }
 
-/** With such a suspended certificate, an unsuspension would revoke the key for good. */
+/** If the suspended certificate expires soon or exceeds the entitlement, unsuspending would revoke the key for good. */
 async function checkUnsuspend({ api }: Repairer, ca: string, stale: StaleSuspension) {
   const { entitled_resources: entitlement } = await api.child(ca, stale.child);
   const isUsable = stale.certificates.every(
@@ -115,7 +117,7 @@ async function checkUnsuspend({ api }: Repairer, ca: string, stale: StaleSuspens
   return isUsable ? null : { why, todo: rollKey };
 }
 
-/** Krill would remove such a child, but not import it. */
+/** Finds the cases in which Krill would remove the child, but then refuse to import it. */
 async function checkImport(
   { api }: Repairer,
   ca: string,

@@ -13,14 +13,14 @@ import { scratchKeys, withScratchKrill } from './scratch-krill.ts';
 /**
  * Starts Krill on a copy of data. Each CA must load, and those that publish in this Krill publish. The
  * caller keeps this Krill off the network, because it would talk to the real parents.
- * @param exercises see `exerciseKrill`
+ * @param exercises whether to also make the supervisor's usual calls, such as adding a ROA
  */
 export async function dryRunKrill(
   settings: ClusterSettings,
   { data, trustAnchor, work }: typeof dryRunPaths,
   exercises = false,
 ): Promise<DryRun> {
-  // Another version of Krill may refuse the operator's keys. Signers and logins are out of reach.
+  // Test the operator's keys, which another version may refuse; but not logins and signers, which are unreachable.
   const testedEntries = Object.entries(exercises ? (settings.krill.settings ?? {}) : {}).filter(
     ([key]) => !/^auth_|signers?$|^rrdp_delta_interval/.test(key),
   );

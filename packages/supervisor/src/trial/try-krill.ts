@@ -1,3 +1,5 @@
+// A trial tests the operator's settings with a throwaway Krill, on one node after the other. The first node's trial
+// keeps its signers (Krill's key stores, such as an HSM), so that later trials show whether they reach the same keys.
 import { cp, mkdir, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
@@ -35,7 +37,7 @@ export async function tryKrill(trial: KrillTrial, { work, kept }: TrialDirectori
   await cp(kept, data, { recursive: true });
   const signerCount = await countSigners(data);
   const refusal = await runKrill(trial, secrets, work);
-  // With logins, Krill's message would name further values of auth_type.
+  // A Krill with login support would list further values of auth_type in this message.
   if (refusal?.includes('expected "admin-token", found')) return noLogins;
   if (refusal !== null) {
     return secretValues(secrets).reduce((text, each) => text.replaceAll(each, '[secret]'), refusal);
@@ -48,7 +50,7 @@ export async function tryKrill(trial: KrillTrial, { work, kept }: TrialDirectori
   return null;
 }
 
-/** Krill registers a signer that has none of the keys that it knows. */
+/** The count grows if Krill finds none of its known keys in a signer, because it then registers a new one. */
 const countSigners = async (data: string): Promise<number> =>
   (await orWhenMissing([], readdir(join(data, 'signers')))).filter((name) => name[0] !== '.')
     .length;
@@ -91,7 +93,8 @@ const ownSigner = { name: 'signer of this trial', type: 'OpenSSL' };
 function forTrial({ testbed: _t, ...keys }: KrillKeys): KrillKeys {
   const signers = signersOf(keys);
   const names = signers.map(({ name }) => name);
-  // The CA's key must not stay in an HSM. If the operator's choice is wrong, Krill has to say so.
+  // The trial CA's key must not stay in an HSM, so a software signer becomes the default. An invalid default_signer
+  // is left as it is, so that Krill reports it.
   const isChosen = names.includes(keys['default_signer'] ?? (names.length === 1 && names[0]));
   const softwareSigner = signers.find(({ type }) => /^openssl$/i.test(String(type)));
   return {
@@ -104,7 +107,7 @@ function forTrial({ testbed: _t, ...keys }: KrillKeys): KrillKeys {
   };
 }
 
-/** Without the name of the temporary file, which the operator does not know. */
+/** The error in a line of Krill's log, without the name of the temporary file, which the operator does not know. */
 const errorIn = (line: string): string | undefined =>
   /(?:\[ERROR\] |^Could not parse config: )(?:Error parsing config file: \S+, error: )?(.+)/.exec(
     line,

@@ -13,7 +13,7 @@ import {
   waitFinder,
 } from '../exchanges/find-waits.ts';
 
-/** A publication makes further tasks, which have to be due before the postponed ones, too. */
+/** Postponed tasks stay between these times ahead, so that the follow-up tasks of a publication run before them. */
 const minLeadMs = 15_000;
 const maxLeadMs = 45_000;
 

@@ -17,7 +17,7 @@ export function followManifests(data: string): () => Promise<ReadonlySet<string>
     const changedStamps = [...currentStamps].filter(
       ([uri, { number }]) => number !== stamps.get(uri)?.number,
     );
-    // While a burst goes on, Krill replaces the manifest anyway.
+    // Report a suspect only once it stops changing: during a burst, Krill replaces the manifest anyway.
     const settledUris = suspectUris.difference(new Map(changedStamps));
     const isFirst = lastNotification === null;
     const repeats = changedStamps.filter(
@@ -30,7 +30,7 @@ export function followManifests(data: string): () => Promise<ReadonlySet<string>
   };
 }
 
-/** A larger step is that of a reissue, which is repeated anyway. */
+/** A larger jump of the manifest number comes from a reissue, which is repeated anyway. */
 const longestBurst = 10_000n;
 
 /** If a manifest was missed between the two, its date is not known. */

@@ -48,7 +48,7 @@ export function checkup(krill: CheckedKrill, startedMs: number) {
   };
 
   return async (): Promise<readonly Fault[] | null> => {
-    // In this order, a request that times out meanwhile is in one of the two.
+    // Waits first, then issues: a request that times out in between appears in at least one of them.
     const waits = await findWaits();
     const issues = await readIssues(api);
     const [blocker] = can.worksWhileWaiting ? [] : waits;
@@ -88,10 +88,10 @@ export function checkup(krill: CheckedKrill, startedMs: number) {
 const versionKey = (version: Publication | null): string => JSON.stringify(version);
 
 /**
- * Krill writes files only if there is a new object, so it issues new manifests. They queue among Krill's
- * own tasks, so that two tasks never write at once. Restored data has no files yet. A new session
- * brings them at once, while manifests of many CAs take too long.
- * Without a CA that publishes here, there is no manifest to issue: it may have no parent yet.
+ * Makes Krill write its RRDP files, which it otherwise does only for a new object. There are three cases:
+ * - No files, as after a restore: begin a new session. That is quick, while manifests of many CAs take too long.
+ * - A CA publishes here: issue new manifests. They queue among Krill's tasks, so two tasks never write at once.
+ * - No CA does, e.g. for lack of a parent: there is no manifest to issue, so rewrite the repository directly.
  */
 async function publishAgain(
   krill: Pick<CheckedKrill, 'api' | 'log' | 'paths'>,
@@ -112,9 +112,8 @@ async function publishAgain(
 }
 
 /**
- * A Krill writes only versions that it recorded itself, and a large one takes minutes. A version from
- * an earlier Krill is republished at the second check. A version of this Krill is published only once
- * it has certainly failed.
+ * Whether an unwritten version needs a repair. Krill never writes one that an earlier Krill recorded, so that is
+ * repaired at the second check. Its own may take minutes to write, so it is repaired only every `lastingChecks`.
  */
 const isAbandoned = ({ recordedMs }: Publication, checks: number, startedMs: number): boolean =>
   checks % lastingChecks === 0 || (checks === 2 && recordedMs < startedMs);

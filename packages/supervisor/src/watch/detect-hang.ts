@@ -8,8 +8,8 @@
  *   at all.
  *
  * Invariant: the supervisor kills a hung Krill, and a busy one after `maxBusyMs` of silence. It
- * leaves a waiting one to Docker, which kills it once its health check has failed often enough (see
- * services/krill.ts). A Krill that is still starting is killed only if it is hung.
+ * leaves a waiting one to Docker, which kills it once its health check has failed often enough.
+ * A Krill that is still starting is killed only if it is hung.
  *
  * Time is counted in samples and not by a clock, so a pause of the whole server is not taken for a
  * hang.

@@ -40,10 +40,7 @@ async function readThread(thread: string): Promise<Activity> {
 
 const unknownWaitChannel = '0';
 
-/**
- * A thread that waits for a FUSE mount has the ordinary state S. Only its wait channel shows the
- * cause.
- */
+/** A thread that waits for a FUSE mount has the ordinary state S. Only its wait channel shows the cause. */
 function stateOf(letter: string | undefined, waitChannel: string): Activity['state'] {
   if (letter === 'T' || letter === 't') return 'stopped';
   if (letter === 'D') return 'storage';

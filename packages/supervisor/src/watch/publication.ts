@@ -42,7 +42,7 @@ export async function readPublication(
 export const isUnwritten = ({ recorded, written }: Publication): boolean =>
   recorded.session !== written.session || recorded.serial > written.serial;
 
-/** A task that is due later than this has failed: Krill repeats it after 5 minutes or an hour. */
+/** A task that is due further ahead is a retry: Krill waits 5 minutes or an hour after a failure. */
 const soonMs = 2000;
 
 /**

@@ -8,7 +8,7 @@ import type { Supervision } from '../supervision.ts';
 /**
  * Reports to the agent what Krill's CA lacks, and which certificates expire soon, until Krill exits. A
  * request that the operator has to send to a parent or a repository is kept as a file on the volume.
- * For a repository alone, it reports the number of publishers instead. Never rejects.
+ * If Krill is only a publication server, it reports the number of publishers instead. Never rejects.
  */
 export async function watchCa(
   { paths, pollIntervalMs, api }: Pick<Supervision, 'paths' | 'pollIntervalMs' | 'api'>,

@@ -37,7 +37,7 @@ export async function watchKrill(
   let otherFindings: Awaited<ReturnType<typeof readOtherFindings>> = { faults: [], notes: [] };
   let oldKeys: typeof otherFindings = { faults: [], notes: [] };
   let searchState: 'due' | 'running' | 'done' = 'due';
-  // Checks fail when Krill exits.
+  // Checks fail when Krill exits, so nothing is logged from then on.
   const log = (line: string): void => (exitSignal.aborted ? undefined : logLine(line));
   const answers = failureCounter('Krill', log, unansweredChecks);
   const checks = failureCounter('Krill', log, failedChecks);
@@ -85,7 +85,7 @@ export async function watchKrill(
     await reportFaults(paths, faults, emptyFiles, [...otherFindings.notes, ...oldKeys.notes]);
   };
   for (;;) {
-    // Unpublished changes of an earlier Krill are found at the second answer, so it comes early.
+    // The first two checks come sooner, because the second one repairs what an earlier Krill left unpublished.
     const pauseMs = answerCount < 2 ? pollIntervalMs / 4 : pollIntervalMs;
     await pause(pauseMs, undefined, { signal: exitSignal }).catch(() => undefined);
     if (exitSignal.aborted) return;
@@ -117,7 +117,7 @@ function failureCounter(subject: string, logLine: Supervision['log'], limit: num
   };
 }
 
-/** The supervisor does not finish it, because the data may be a backup that was restored to undo it. */
+/** The supervisor does not finish the deletion, because the data may be a backup that was restored to undo it. */
 const unfinishedDeletion = (ca: string): Fault =>
   fault(
     'ca-half-deleted',
