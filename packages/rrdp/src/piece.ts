@@ -42,6 +42,7 @@ export class Cutter {
     return starts.map((from, i) => [from, starts[i + 1] ?? this.rest]);
   }
 
+  /** Where the last, still open piece begins. */
   get rest(): number {
     return this.#cuts[0] ?? 0;
   }

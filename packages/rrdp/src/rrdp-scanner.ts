@@ -23,8 +23,8 @@ const empty = Buffer.alloc(0);
 const declaration =
   /^<\?xml\s+version\s*=\s*(["'])1\.0\1(\s+[a-z]+\s*=\s*(["'])[A-Za-z0-9._-]*\3)*\s*\?>$/;
 const tag = /^<(\/?)([a-z_]+)((?:\s+[A-Za-z_][\w:.-]*\s*=\s*(?:"[^"<]*"|'[^'<]*'))*)\s*(\/?)>$/;
-const usualTag = /^<publish uri="([^"<&]*)">$/;
-const usualEnd = Buffer.from('</publish>');
+const plainPublish = /^<publish uri="([^"<&]*)">$/;
+const publishEnd = Buffer.from('</publish>');
 const greaterThan = 0x3e;
 const attribute = /([A-Za-z_][\w:.-]*)\s*=\s*(?:"([^"]*)"|'([^']*)')/g;
 
@@ -123,7 +123,7 @@ export class RrdpScanner {
     if (at === data.length) return undefined;
     if (this.#state === 'skipped') return this.#skipRest(data);
     if (data[at] !== lessThan) return this.#text(data);
-    // Four bytes distinguish a tag from a comment and a declaration.
+    // Four bytes tell the markup apart. The second is 0x70 in "<publish", 0x21 in "<!--", and 0x3f in "<?xml".
     if (data.length - at < 4) return undefined;
     const second = data[at + 1];
     if (second === 0x70 && this.#state === 'root')
@@ -162,9 +162,9 @@ export class RrdpScanner {
   #skipRest(data: Buffer): number | undefined {
     const next = data.indexOf(lessThan, this.#at);
     if (next !== this.#at) return next < 0 ? data.length : next;
-    if (data.length - next < usualEnd.length) return undefined;
+    if (data.length - next < publishEnd.length) return undefined;
     this.#state = 'root';
-    return endsAt(data, next) ? next + usualEnd.length : next;
+    return endsAt(data, next) ? next + publishEnd.length : next;
   }
 
   #skipLongTag(data: Buffer): number | undefined {
@@ -223,11 +223,11 @@ export class RrdpScanner {
     if (!publish || tagEnd === 0 || tagEnd - this.#at > tagMaxBytes) return undefined;
     const bodyEnd = data.indexOf(lessThan, tagEnd);
     if (bodyEnd < 0 || bodyEnd - tagEnd > bodyMaxBytes || !endsAt(data, bodyEnd)) return undefined;
-    const uri = usualTag.exec(data.toString('latin1', this.#at, tagEnd))?.[1];
+    const uri = plainPublish.exec(data.toString('latin1', this.#at, tagEnd))?.[1];
     if (uri === undefined) return undefined;
     this.#countElement();
     publish(uri, data.subarray(tagEnd, bodyEnd));
-    return bodyEnd + usualEnd.length;
+    return bodyEnd + publishEnd.length;
   }
 
   #parseAttributes(text: string): Attributes {
@@ -306,9 +306,9 @@ function characterOf(reference: string): string | undefined {
   return code < 128 ? String.fromCharCode(code) : undefined;
 }
 
-/** Compares byte by byte, because comparing slices takes longer. */
+/** Whether "</publish>" begins at `at`. It compares byte by byte, because comparing slices takes longer. */
 function endsAt(data: Buffer, at: number): boolean {
-  for (let i = 0; i < usualEnd.length; i += 1) if (data[at + i] !== usualEnd[i]) return false;
+  for (let i = 0; i < publishEnd.length; i += 1) if (data[at + i] !== publishEnd[i]) return false;
   return true;
 }
 

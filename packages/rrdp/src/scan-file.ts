@@ -76,6 +76,7 @@ export function requireEnds(path: string, handler: RrdpHandler, what: string): v
     readRoot(head, handler, what);
     const tail = Buffer.alloc(Math.min(size, tagMaxBytes));
     readSync(fd, tail, 0, tail.length, size - tail.length);
+    // Drop trailing comments and white space. The rest must end with </snapshot> or an empty <snapshot/>.
     const text = tail.toString('latin1').replace(/(<!--(?:[^-]|-(?!->))*-->|\s)+$/, '');
     const isEnd = /(<\/snapshot\s*>|<snapshot[^<]*\/>)$/.test(text);
     if (!isEnd) throw refuse(`${what}: is not complete`);

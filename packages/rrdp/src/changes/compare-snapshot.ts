@@ -5,7 +5,7 @@ import { KeyTable } from './key-table.ts';
 /** What the update does to a served object. */
 export type FateOf = (uri: string, base64: Buffer) => 'unchanged' | 'replaced' | 'withdrawn';
 
-/** A checksum suffices, because a hold guards against accidents. */
+/** Indexes the offered snapshot, to compare served objects. A CRC suffices: this guards only against accidents. */
 export async function compareBySnapshot(
   offered: PathOrFd,
   what: string,

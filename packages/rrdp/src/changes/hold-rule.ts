@@ -2,8 +2,8 @@
  * Defines which removals of RPKI objects are so large that krillsync holds the update, and keeps
  * serving the old version.
  *
- * Invariant: the loss of a whole CA with `least` payloads requires a hold, however small
- * its share of the repository.
+ * Invariant: the loss of a whole CA with `least` payloads (VRPs, ASPAs, router keys or CA certificates) requires a
+ * hold, however small its share of the repository.
  */
 
 /** The limits from which an update is held. `percent` does not apply to the loss of a whole CA. */

@@ -1,9 +1,7 @@
 import { hash } from 'node:crypto';
 
 const minSlots = 1024;
-/**
- * With half a million keys, a new key collides with one of them with a probability of about 10^-9.
- */
+/** With half a million keys, a new key collides with one of them with a probability of about 10^-9. */
 const fingerprintBytes = 6;
 
 /**

@@ -40,6 +40,7 @@ export function readElement(
   const tag = der[offset];
   const firstByte = der[offset + 1];
   if (offset + 2 > limit || !tag || firstByte === undefined) return undefined;
+  // Tag bits 0x1f begin a multi-byte tag. A length byte of 0x80 is indefinite, and 0x80 + n announces n length bytes.
   if ((tag & 0x1f) === 0x1f) return undefined;
   if (firstByte === 0x80) {
     const end = indefiniteEnd(der, offset + 2, limit, depth);
@@ -80,10 +81,7 @@ export function children(der: Buffer, parent: Element, maxCount = childrenMaxCou
   return elements;
 }
 
-/**
- * All direct children. Undefined if they are not well-formed, do not fill the element, or are more than
- * `maxCount`.
- */
+/** All direct children. Undefined if they are not well-formed, do not fill the element, or are more than `maxCount`. */
 export function allChildren(
   der: Buffer,
   parent: Element,
@@ -98,6 +96,7 @@ export function readUnsigned(der: Buffer, element: Element | undefined): number 
   if (element?.tag !== tags.integer) return undefined;
   const { start, end } = element;
   const [firstByte = 0x80, second = 0] = der.subarray(start, end);
+  // INTEGER is signed: a first byte from 0x80 on is negative, and a leading zero is allowed only before such a byte.
   const isPadded = firstByte === 0 && end - start > 1;
   if (firstByte >= 0x80 || (isPadded && second < 0x80) || end - start > (isPadded ? 5 : 4)) {
     return undefined;
@@ -118,6 +117,7 @@ export function readTime(der: Buffer, element: Element | undefined): number | un
   if (!isUtc && element?.tag !== tags.generalizedTime) return undefined;
   const { start, end } = element;
   const offset = start + (isUtc ? 2 : 4);
+  // The year is followed by MMDDHHMMSS and "Z" (0x5a).
   if (end !== offset + 11 || der[end - 1] !== 0x5a) return undefined;
   const digits = readDigits(der, start, offset);
   const year = isUtc ? digits + (digits >= 50 ? 1900 : 2000) : digits;

@@ -17,6 +17,7 @@ const timeLimit = 2 ** 32;
 export function objectTime(name: string, content: Buffer): number {
   const time = encodedTime(name, content);
   if (time !== undefined && time >= 0 && time < timeLimit) return time;
+  // 30 bits give a time before 2005, so it is never in the future.
   return createHash('sha256').update(content).digest().readUInt32BE(0) >>> 2;
 }
 

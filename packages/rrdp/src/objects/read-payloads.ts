@@ -74,6 +74,7 @@ function prefixKey(der: Buffer, prefix: Element, bits: number): string | undefin
   const unusedBits = der[start] ?? 8;
   const length = (end - start - 1) * 8 - unusedBits;
   if (unusedBits > 7 || length < 0 || length > bits) return undefined;
+  // DER requires the unused bits of the last byte to be zero.
   if (((der[end - 1] ?? 0) & ((1 << unusedBits) - 1)) !== 0) return undefined;
   const maxLength = maxLengthElement ? readUnsigned(der, maxLengthElement) : length;
   if (maxLength === undefined || maxLength < length || maxLength > bits) return undefined;
@@ -103,6 +104,7 @@ const sequence = (der: Buffer, element: Element | undefined): readonly Element[]
 const basicConstraints = '551d13';
 const ipResources = '2b06010505070107';
 const asResources = '2b06010505070108';
+/** The index of subjectPublicKeyInfo in a TBSCertificate. */
 const keyField = 6;
 
 /**
