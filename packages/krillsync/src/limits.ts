@@ -3,10 +3,7 @@ import { elementsMaxCount } from '@krillmanager/rrdp/limits';
 // The parser has further limits.
 export const notificationMaxBytes = 16 * 1024 * 1024;
 
-/**
- * A tree may have this many directories, plus `directoriesMaxRatio` per object. Real repositories have
- * far fewer.
- */
+/** A tree may have this many directories, plus `directoriesMaxRatio` per object. Real repositories have far fewer. */
 export const directoriesFreeCount = 1000;
 export const directoriesMaxRatio = 4;
 /** With a time further in the future, from a wrong clock, clients would miss later updates. */
@@ -20,7 +17,7 @@ export const sourceLimits = {
   deltasFreeBytes: 64 * 1024 * 1024,
   /** From the first check of the notification until all files are here and checked. */
   updateMaxMs: 3600_000,
-  /** If a snapshot is smaller, each update reads its names, which takes about 0.05 s. */
+  /** Below this size, the removal check compares the snapshots and does not rely on deltas. */
   namesFreeBytes: 32 * 1024 * 1024,
 };
 export type SourceLimits = Readonly<typeof sourceLimits>;
@@ -80,10 +77,7 @@ export const followLimits = {
   report: { totalMs: 5000, attemptsMaxCount: 1 },
   file: { connectMs: 5000, idleMs: 10_000, attemptsMaxCount: 2 },
   maxReportBytes: 1024 * 1024,
-  /**
-   * A peer counts as having the volume if it has polled it within this time. It does not poll during an
-   * update.
-   */
+  /** A peer counts as having the volume if it has polled it within this time. It does not poll during an update. */
   maxSourceAgeMs: 2 * healthFreshMs,
   maxAheadSeconds: 600,
   /** `--hold-peer` waits this long for silent peers. `init` gives a node twice that time to serve. */

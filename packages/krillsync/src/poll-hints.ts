@@ -48,6 +48,7 @@ export function hintedPolls() {
     /** @param hasNews whether this poll has found a change */
     polled: (hint: number | undefined, atMs: number, hasNews = false): void => {
       if (lastHint === undefined || lastHint.hint !== hint) lastHint = { hint, sinceMs: atMs };
+      // The hint announced exactly one change, and this poll found one. So the file system's cache is up to date.
       const hasSeenTheChange =
         hasNews && settledPoll !== undefined && hint === settledPoll.hint + 1;
       const isSettled =

@@ -1,6 +1,6 @@
 /*
- * A beat is a change of a marker's counter that only shows that its node is alive. A peer list, from
- * another program, shows the same without a write to the shared directory.
+ * Decides when this node sends heartbeats. Each node has a marker file in a shared directory, and a beat changes its
+ * counter to show that the node is alive. A peer list, from another program, shows the same without a write.
  *
  * Invariant: each node learns of every other live node, from its list or from beats. A node whose list
  * may be incomplete asks for beats, and all nodes beat while one asks. So a missing or incomplete list
@@ -45,7 +45,7 @@ export function beatSchedule() {
       if (hasMoved || listed?.includes(marker.name))
         peers.set(marker.name, { marker, aliveAt: now });
     }
-    // Beats reveal another server with our name.
+    // If our own name is listed as a peer, another server may use it. Beats reveal that.
     if (listed === undefined || listed.includes(name)) return 'ask';
     if (now - joinedAt < askMs || now - idleAt > longWaitMs) return 'ask';
     const recentPeers = [...peers.values()].filter(({ aliveAt }) => now - aliveAt < askMs);

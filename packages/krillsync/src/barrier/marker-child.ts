@@ -1,3 +1,5 @@
+// The child process of the barrier, at which nodes wait until all have a new version. Each node's marker, a file in a
+// shared directory, names its version. A beat rewrites the marker only to show that the node is alive.
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 import { messageOf } from '../krillsync-error.ts';
@@ -15,10 +17,7 @@ export interface MarkerRequest {
 /** A line from the child after each check of the directory. */
 export type Report = Scan | { readonly failed: string };
 
-/**
- * Returns a function that writes our marker if a write is due, and then reads all markers. `now` is
- * monotonic.
- */
+/** Returns a function that writes our marker if a write is due, and then reads all markers. `now` is monotonic. */
 export function markerKeeper(dir: string) {
   const directory = new MarkerDirectory(dir);
   const schedule = beatSchedule();
@@ -84,7 +83,7 @@ export async function runMarkerChild(
     } catch (error) {
       send({ failed: messageOf(error) });
     }
-    // Healthy nodes have a small serial almost at the same time.
+    // Poll fastest in the first second of a wait: healthy nodes get a small update at almost the same time.
     const waitingMs = performance.now() - requestedAt < peerBeatMs ? peerEagerPollMs : peerPollMs;
     timer = setTimeout(scanDirectory, request.isWaiting ? waitingMs : peerBeatMs, request);
   };

@@ -15,7 +15,7 @@ export interface Marker {
   readonly time: number;
   /** Changes with each write. Its value has no meaning. */
   readonly counter: number;
-  /** The node knows from its peer list who is alive (see beat-schedule.ts). */
+  /** The node has a list of the live nodes, so it needs no beats: changes of the counter that only show liveness. */
   readonly needsNoBeats?: true;
 }
 
@@ -25,10 +25,9 @@ const countPattern = /^[0-9]{1,15}$/;
 export const isMarkerName = (name: string): boolean => namePattern.test(name);
 
 /**
- * A marker is an empty file. Its name contains everything: `name~counter~time~session~serial`. A
- * network file system may return a file's content or attributes from its cache, but not the list of
- * a directory (docs/adr/0022). A rename also changes all values at once. A zero before the counter
- * means `needsNoBeats`: 1.6.0 reads these names, too.
+ * A marker is an empty file. Its name contains everything: `name~counter~time~session~serial`. A network file system
+ * may cache a file's content or attributes, but not the list of a directory (docs/adr/0022). A rename also changes all
+ * values at once. A zero before the counter means `needsNoBeats`, in a form that 1.6.0 can still parse.
  */
 export const markerFile = ({ name, staged, time, counter, needsNoBeats }: Marker): string =>
   [
@@ -53,7 +52,7 @@ export function parseMarkerFile(file: string): Marker | undefined {
   return { ...seen, staged: { session, serial: Number(serial) }, time: Number(time) };
 }
 
-/** The record that accepts a held version for all nodes (see hold.ts). */
+/** This file lets all nodes publish a version that they hold back because it removes too much. */
 const acceptedFile = 'accepted.json';
 const acceptedMaxBytes = 64 * 1024;
 
@@ -89,9 +88,7 @@ export class MarkerDirectory {
   /** Our marker's file. */
   #ownFile: string | undefined;
   #hasOwn = false;
-  /**
-   * How many names that file has had. The count of an earlier process is unknown, so it starts at the limit.
-   */
+  /** How many names that file has had. The count of an earlier process is unknown, so it starts at the limit. */
   #nameCount = maxNamesPerFile;
   readonly #nameConflicts = new NameConflictWatch();
   readonly #seenAt = new Map<string, number>();
@@ -186,6 +183,7 @@ export class MarkerDirectory {
     if ((this.#nameCount < maxNamesPerFile && !isBeat) || from === to) return false;
     // A full disk may still allow a rename.
     unlessCode(['ENOSPC'], () => this.#create(to));
+    // `#create` resets the count, so a count above zero means that it has failed.
     if (this.#nameCount > 0) return false;
     this.#remove(from);
     return true;

@@ -7,7 +7,7 @@ import type { Barrier, BarrierReport, Proposal, Wait } from './barrier.ts';
 import type { Marker, Scan } from './marker-directory.ts';
 import { peerBoard } from './peer-board.ts';
 
-/** Exchanges markers: each node writes its own and reads all. An exchange may hang for any time. */
+/** Each node writes a marker with the version that it is ready to serve, and reads all markers. This may hang. */
 export interface MarkerExchange {
   announce(marker: Omit<Marker, 'counter'>): void;
   /** Polls more often while a version waits. */
@@ -72,6 +72,7 @@ export class PeerBarrier implements Barrier {
     // One more second, so that the time still holds when all nodes have heard of it.
     const proposal = { ...ownProposal, time: Math.max(ownProposal.time, wait.earliest() + 1) };
     this.#announce(proposal);
+    // Continue the wait of a superseded version, unless that wait is long over.
     if (clock.now() - this.#waitBeganAt >= 2 * timeoutMs) this.#waitBeganAt = clock.now();
     exchange.setWaiting(true);
     try {

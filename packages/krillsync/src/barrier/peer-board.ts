@@ -9,9 +9,9 @@ interface Peer {
 }
 
 /**
- * The state of the other nodes, by their markers. A node is alive while it is listed, or its counter
- * changes, measured by our own clock. So the clocks may differ, and the marker of a removed node has no
- * effect. `now` is always in milliseconds of a monotonic clock.
+ * The state of the other nodes. Each has a marker with a counter, and the version that it has staged (is ready to
+ * serve). A node is alive while it is in the peer list or its counter changes, measured by our own clock. So clocks
+ * may differ, and the marker of a removed node has no effect. `now` is in milliseconds of a monotonic clock.
  */
 export function peerBoard(liveMs: number) {
   const peers = new Map<string, Peer>();
@@ -75,7 +75,6 @@ export function peerBoard(liveMs: number) {
   };
 }
 
-/** Seconds. */
 const maxAheadSeconds = 600;
 
 const isSame = (a: Version | null | undefined, b: Version | undefined): boolean =>

@@ -35,10 +35,7 @@ interface Interim {
 /** Limits the length of messages, because a repository may have thousands of points. */
 export const maxListedPoints = 100;
 
-/**
- * If an earlier serial is already held, the new record keeps its start time and its interim
- * version.
- */
+/** If an earlier serial is already held, the new record keeps its start time and its interim version. */
 export function buildHoldRecord(
   { session, serial }: Version,
   { of, removed, points, losses }: Removal,

@@ -43,7 +43,7 @@ export async function passGates(
   const { rsync, gates = [] } = setup;
   const treePath = rsync && newTree && join(rsync.dir, newTree.name);
   try {
-    // The next attempt copies them from the peers.
+    // The next attempt copies the served files from the peers.
     if (setup.holdPeers && !hasBaseline(setup, served))
       throw refuse('the served files are gone, so nothing shows what the update removes');
     const before = served && versionFiles(setup, served.notification);

@@ -1,5 +1,5 @@
 /**
- * Cheaply tells whether an update may lose so many payloads of the served version that it is held.
+ * Cheaply tells whether an update may lose so many payloads (VRPs, ASPAs, keys, certificates) that it is held.
  * A publication point has vanished if it had a manifest and keeps none of its URIs. It may be
  * emptied if none of its ROAs is unchanged.
  *

@@ -84,6 +84,7 @@ function isInterimDue(
 ): boolean {
   const expiries = duePoints.flatMap((point) => point.expiries);
   if (lastInterimAt === undefined) {
+    // The first interim version waits for the grace period, unless a manifest expires within twice that time.
     const expiresSoon = expiries.some((expiry) => expiry > since && expiry < now + 2 * grace);
     return isUrgent || expiresSoon || Math.abs(now - since) >= grace;
   }

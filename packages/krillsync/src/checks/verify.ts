@@ -1,6 +1,4 @@
-/**
- * Verifies that the served RRDP files and the rsync tree are intact ("sound"), and repairs them.
- */
+/** Verifies that the served RRDP files and the rsync tree are intact ("sound"), and repairs them. */
 
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -73,10 +71,7 @@ async function verifyOnce(setup: Setup): Promise<VerifyResult> {
   };
 }
 
-/**
- * Drops the faulty files and the faulty tree from the stored state, so that an update makes them
- * again.
- */
+/** Drops the faulty files and the faulty tree from the stored state, so that an update makes them again. */
 export async function repair(
   setup: Setup,
   { files: faultyPaths, isTreeSound }: Pick<VerifyResult, 'files' | 'isTreeSound'>,

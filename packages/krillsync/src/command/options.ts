@@ -20,7 +20,6 @@ export interface BarrierChoice {
   readonly dir: string;
   /** Undefined: a name is created. */
   readonly name: string | undefined;
-  /** Seconds. */
   readonly timeoutSeconds: number;
   readonly peersFile?: string;
   readonly hintFile?: string;
@@ -47,11 +46,7 @@ export type Invocation =
   /** The help or version was printed, and there is nothing else to do. */
   | { readonly do: 'exit' };
 
-/**
- * Parses the command line.
- *
- * @throws KrillsyncError if it is invalid.
- */
+/** @throws KrillsyncError if the command line is invalid. */
 export function parseOptions(argv: readonly string[], screen: Screen): Invocation {
   const command = defineOptions(screen);
   try {

@@ -55,14 +55,14 @@ export function healthKeeper(setup: Setup) {
     const { session, serial, objects } = result;
     const { error, ...oldHealth } = health;
     if (error !== null) log.info('the problem is over', { was: error });
-    const isNew = session !== oldHealth.session || serial !== oldHealth.serial;
-    const since = isNew ? isoNow() : oldHealth.since;
+    const isNewVersion = session !== oldHealth.session || serial !== oldHealth.serial;
+    const since = isNewVersion ? isoNow() : oldHealth.since;
     const noFault = { ok: true, error: null, fault: null, errorSince: null };
     const tree = rsync && readState(stateDir).trees.get(currentTree(rsync.dir) ?? '');
     const version = { session, serial, servedRanges: rangesWith(oldHealth.servedRanges, result) };
     health = { ...oldHealth, ...noFault, ...version, objects, since, skipped: tree?.skipped };
     if (result.result === 'updated') log.info('serving a new state', result);
-    if (isNew || error !== null) report();
+    if (isNewVersion || error !== null) report();
   };
 
   const noteFailure = (fault: ErrorKind, message: string): void => {

@@ -17,7 +17,7 @@ interface ServedOptions {
 export function servedChecks(setup: Setup, options: ServedOptions, health: HealthKeeper) {
   const { notification, rsync, log, stop, now } = setup;
   const { monotonicMs } = options;
-  /** Milliseconds of the monotonic clock. */
+  /** When the manifests were last read, by the monotonic clock. */
   let validityFoundAt = -Infinity;
   let listing = { version: '', notBefore: -Infinity };
 

@@ -22,13 +22,13 @@ export function sourceChecks(setup: Setup, options: SourceOptions, health: Healt
   const { pollMs, monotonicMs, onOtherVersion } = options;
   let needsFullCheck = true;
   let isFullCheckRequested = false;
-  /** The stamp of the source's notification when the last update began. */
+  /** The stamp when the last update began. It changes with the notification, an acceptance, or news of the barrier. */
   let lastStamp: string | undefined;
-  /** Milliseconds of the monotonic clock, as in catchUpAt. */
+  /** With an unchanged stamp, the next update is not due before this time. All times here are monotonic. */
   let notBefore = 0;
   let backOffMs = pollMs;
   let catchUpAt = 0;
-  let countAt = 0;
+  let recountAt = 0;
 
   const scheduleNext = ({ serial, rsyncSerial }: UpdateResult): void => {
     const isTreePostponed = rsync && rsyncSerial !== serial;
@@ -49,7 +49,7 @@ export function sourceChecks(setup: Setup, options: SourceOptions, health: Healt
     health.noteSourceSeen();
     if (stamp === lastStamp && monotonicMs() < notBefore) return;
     if (stamp !== lastStamp) backOffMs = pollMs;
-    const countsTree = stamp === lastStamp && monotonicMs() >= countAt;
+    const countsTree = stamp === lastStamp && monotonicMs() >= recountAt;
     lastStamp = stamp;
     notBefore = monotonicMs() + backOffMs;
     backOffMs = Math.min(backOffMs * 2, Math.max(backOffMaxMs, pollMs));
@@ -74,13 +74,14 @@ export function sourceChecks(setup: Setup, options: SourceOptions, health: Healt
         if (isHeld(stateDir)) notBefore = Math.max(notBefore, monotonicMs() + pauseMs);
       });
     needsFullCheck = false;
-    // A large tree is counted for 1 % of the time at most.
-    if (countsTree) countAt = monotonicMs() + 100 * (performance.now() - startMs);
+    // Counting the rsync tree's files detects lost ones. It may take 1 % of the time at most.
+    if (countsTree) recountAt = monotonicMs() + 100 * (performance.now() - startMs);
     options.updated?.(result, (performance.now() - startMs) / 1000);
     scheduleNext(result);
     health.noteUpdate(result);
   };
 
+  /** While the source fails, this brings a postponed rsync tree up to the served RRDP version. */
   const catchUp = async (): Promise<void> => {
     if (health.current().fault !== 'source' || monotonicMs() < catchUpAt) return;
     if (!(await catchUpTree(setup))) catchUpAt = monotonicMs() + backOffMaxMs;

@@ -13,6 +13,7 @@ import { type RsyncUri, showUri } from '@krillmanager/rrdp/uri';
 
 const extension = /\.(?:asa|cer|crl|gbr|mft|roa|spl|tak)(\/|$)/;
 
+/** "a/b.roa" is usual. "a/b" and "a.roa/b.roa" are not. */
 export const isUnusualPath = ({ path }: RsyncUri): boolean => extension.exec(path)?.[1] !== '';
 
 /**
@@ -39,6 +40,7 @@ export async function findPathChange(
     return uris.find(clashTest(uris.map(directoryOf)));
   };
   if (clashUpTo(deltas.length) === undefined) return undefined;
+  // Binary search for the newest delta that clashes with itself or with newer ones.
   let [low, high] = [0, deltas.length - 1];
   while (low < high) {
     const middle = (low + high) >>> 1;

@@ -1,6 +1,6 @@
 /*
- * A follower is a node without the volume. It has no hold of its own, so this choice is all that protects its
- * clients:
+ * Chooses the peer that a follower, a node without the shared volume, copies. Peers hold back an update that removes
+ * too much. A follower has no hold of its own, so this choice is all that protects its clients:
  * - It copies only a peer that reads the volume. Followers would pass an old session to each other.
  * - It never goes back: not to a lower serial, and not to a session with an earlier notification.
  * - While peers hold an update, it copies the holding peer with the oldest version. A node that had nothing
@@ -28,7 +28,7 @@ export interface PeerState extends Served {
   readonly now: number;
 }
 
-/** An interim session is as old as the version of Krill from which it was made. */
+/** During a hold, urgent renewals are served in an interim session. It is as old as the version it is based on. */
 const baseOf = (served: Served): Version => served.held?.interim?.base ?? served;
 
 function isBehind(peer: PeerState, other: Served): boolean {
@@ -57,6 +57,7 @@ export function peerChooser() {
     if (currentPeers.length === 0)
       throw refuse('all peers that have the volume are behind this node');
     const holdingPeers = currentPeers.filter(({ held }) => held !== undefined);
+    // The peers whose answer shows whether a known hold goes on or has ended.
     const witnesses = [...holdingPeers, ...peers.filter(({ held }) => held === undefined)];
     if (holders.length > 0 && !witnesses.some(({ address }) => holders.includes(address))) {
       throw refuse(`an update was held on ${holders.join(', ')}, and may still be held`);

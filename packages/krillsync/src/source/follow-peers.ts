@@ -17,7 +17,7 @@ export interface FollowOptions extends PeerOptions, Pick<Setup, 'rrdpDir' | 'log
   readonly nodes?: readonly string[];
 }
 
-/** The source and the barrier of a node without the volume. choose-peer.ts has the rules. */
+/** For a node without the shared volume: a source that copies from the other nodes, and a barrier that never waits. */
 export function followPeers(addresses: readonly string[], options: FollowOptions) {
   const { notification, stateDir, nodes = addresses } = options;
   const clients = addresses.map((address) =>
@@ -81,10 +81,7 @@ export function followPeers(addresses: readonly string[], options: FollowOptions
   };
 }
 
-/**
- * Peers admit only the nodes' addresses. Our own address is read each time, because a link that is down
- * lists none.
- */
+/** Peers admit only the nodes' addresses. Our own address is read each time, because a link that is down lists none. */
 const ownAddressFor = (peer: string, nodes: readonly string[]): string | undefined =>
   Object.values(os.networkInterfaces())
     .flatMap((entries = []) =>

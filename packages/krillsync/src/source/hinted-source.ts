@@ -2,7 +2,7 @@ import { type FSWatcher, watch } from 'node:fs';
 import { hintedPolls, readHint } from '../poll-hints.ts';
 import type { Source } from './source.ts';
 
-/** A source whose notification is polled rarely while its hint does not change (see poll-hints.ts). */
+/** Polls the source rarely while the hint, a local file in which another program counts its changes, stays the same. */
 export function hintedSource(source: Source, hintFile: string, now = () => performance.now()) {
   const polls = hintedPolls();
   let lastStamp: string | undefined;

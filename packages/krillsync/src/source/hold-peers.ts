@@ -1,6 +1,6 @@
 /**
- * Gives a node without a baseline (baseline.ts) the content of its peers, with their hold. The node
- * then judges the source's offer as they do. Without that, it would publish an update that they hold.
+ * Gives a node without a baseline (a served snapshot to measure removals against) the content of its peers. It then
+ * judges the source's offer as they do. Otherwise it would publish an update that they hold back as a large removal.
  *
  * Invariant: the node publishes without a baseline only if no peer has content, or if for
  * `maxSilenceMs` no peer has given its content, reported a hold or refused this node's address.
@@ -37,6 +37,7 @@ export function holdPeers(
     } catch (error) {
       if (!(error instanceof SourceError)) throw error;
       const statuses = error instanceof NoPeerAnswers ? error.statuses : undefined;
+      // No peer has content, as in a new cluster.
       if (statuses?.every((status) => status === 404)) return undefined;
       // A peer answers 403 until `init` has given it the list with this node.
       if (isHeldByPeer() || statuses?.includes(403)) silence.reset();

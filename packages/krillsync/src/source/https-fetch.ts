@@ -168,6 +168,7 @@ function connectOptions(
     ...lookupOptions,
     headers: { ...headers, host: name },
     servername: sniName(name),
+    // `check` returns an error or undefined, so `&&` accepts a certificate for either name.
     checkServerIdentity: (_host, certificate) =>
       check(url.hostname, certificate) && check(name, certificate),
   };

@@ -84,7 +84,7 @@ function fileOpener(fetcher: HttpsFetcher): (url: URL) => Promise<SourceFile> {
         try {
           yield* bodyOf(url, response, sourceLimits.fileMaxBytes);
         } catch (error) {
-          // Otherwise one object could stop all updates.
+          // Ask for uncompressed files from now on. Otherwise one very repetitive object could stop all updates.
           if (error instanceof GrowsTooMuch) headers = { 'accept-encoding': 'identity' };
           throw error;
         }

@@ -115,6 +115,7 @@ export function severalOrigins(options: OriginsOptions): Source {
   const pendingRequests = new Map<Source, Promise<Offer>>();
   let answers: Offer[] = [];
   let newest: { readonly offer: Offer; readonly atMs: number } | undefined;
+  /** `stamp` has chosen an offer that `open` has not returned yet, so `open` need not ask again. */
   let isUnread = false;
   const sessions: string[] = [];
   const isIntact = intactCheck(options);
@@ -142,7 +143,7 @@ export function severalOrigins(options: OriginsOptions): Source {
         failures.set(source, error);
       }
     }
-    // No origin has such a file, so the notification that names it may be wrong.
+    // No origin could deliver the file, so the notification that names it may be wrong.
     for (const source of newestSources) failedAt.set(source, now());
     throw candidates.map((source) => failures.get(source))[0];
   };

@@ -1,3 +1,5 @@
+// Builds a tree: the directory that rsync clients get, with one file for each object of an RRDP version. The live tree
+// is the one that the link `current` points to. It is never changed; deltas are applied to a copy of hard links.
 import { lstatSync, mkdirSync, renameSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -58,10 +60,7 @@ export async function findOrBegin(
   }
 }
 
-/**
- * Makes a tree. A part of the work begins before all files are staged: if deltas can be used, it
- * copies the live tree. Otherwise it writes the snapshot's objects.
- */
+/** Work begins during the download: it copies the live tree if deltas can be used, or else writes the snapshot. */
 export class TreeBuilder {
   readonly #setup: Setup;
   readonly #rsync: RsyncSetup;

@@ -39,6 +39,7 @@ export function isBehind(rsync: RsyncSetup, { session, serial }: Version): boole
   return current?.session === session && current.serial < serial;
 }
 
+/** An rsync tree that is merely behind waits for `--rsync-interval`, unless an operator awaits a newer version. */
 export function isTreeDue(setup: Setup, rsync: RsyncSetup, offered: Notification): boolean {
   const awaited = setup.barrier.awaited?.();
   if (awaited && isBehind(rsync, awaited)) return true;

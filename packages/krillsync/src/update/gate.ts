@@ -72,10 +72,7 @@ function runScript(script: string, { stop }: Setup, { files, treePath }: Candida
   });
 }
 
-/**
- * If the interpreter is missing, e.g. because of a Windows line end, the system reports that the script
- * is missing.
- */
+/** If the interpreter is missing, e.g. because of a Windows line end, the system reports that the script is missing. */
 function missingInterpreter(script: string, cause: unknown): string | undefined {
   if (errorCode(cause) !== 'ENOENT' || !existsSync(script)) return undefined;
   const [line = ''] = readFileSync(script, 'latin1').split('\n');

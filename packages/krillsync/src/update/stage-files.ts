@@ -150,6 +150,7 @@ function offeredSizes({ fileMaxBytes, deltasFreeBytes }: SourceLimits) {
   };
   const take = (uri: string, size: number): void => {
     require(uri, size);
+    // The first file is the snapshot. Its size sets the budget that the deltas use up.
     if (deltaBudget < Infinity) remainingBytes -= size;
     else remainingBytes = deltaBudget = Math.max(size, deltasFreeBytes);
   };

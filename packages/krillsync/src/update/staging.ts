@@ -18,6 +18,7 @@ export interface Fetched extends Copied {
   readonly at: string;
 }
 
+/** A complete file is named HASH~PUBLISHES~MTIME, so that a later attempt can reuse it without reading it. */
 const fetchedName = /^([0-9a-f]{64})~(\d+)~(-?\d*)$/;
 
 /** Removes incomplete and unwanted files. @returns the others, by hash. */

@@ -9,7 +9,7 @@ interface KnownFile {
   readonly size: number;
   /** The number of publish elements in it. Undefined if they were not counted. */
   readonly publishes?: number;
-  /** Of a delta: see `isUnusualPath`. */
+  /** The delta has a path that might be both a file and a directory, judging by its extensions. */
   readonly hasUnusualPath?: true | undefined;
   /** When the served notification stopped naming it, in ms since 1970. Null while it is served. */
   readonly unreferencedSince: number | null;

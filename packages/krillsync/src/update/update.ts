@@ -42,6 +42,7 @@ export async function update(setup: Setup): Promise<UpdateResult> {
   return followOrHold(setup);
 }
 
+/** If a large removal is held back but some CAs cannot wait, this serves an interim version with their changes. */
 async function followOrHold(setup: Setup): Promise<UpdateResult> {
   try {
     return await follow(setup);
@@ -58,6 +59,7 @@ async function followOrHold(setup: Setup): Promise<UpdateResult> {
   }
 }
 
+/** Serves the source's offer. If the source changes meanwhile, it starts again with the new notification. */
 async function follow(setup: Setup): Promise<UpdateResult> {
   const { updateMaxMs } = { ...sourceLimits, ...setup.limits };
   const deadline = performance.now() + updateMaxMs;
