@@ -82,7 +82,7 @@ export async function runAgent(
   const freshness = watchFreshness({ ...base, isDiskStalled, serving, view });
   timers.defer(freshness.close);
   const tasks = openTasks({ ...base, link });
-  // A reboot may follow, and empty the inbox.
+  // At exit, save the events that other processes have left on a tmpfs: a reboot may follow.
   cleanUps.defer(async () => {
     await within(2000, tasks.collectEvents().then(actions.save)).catch(() => undefined);
   });
@@ -126,7 +126,7 @@ export async function runAgent(
   logger.info({ release: release.release }, 'agent started');
 
   if (machine.role === 'member') await admission.start();
-  // At once: the loop may hang in the volume until systemd kills the agent.
+  // Close it at the signal, not at clean-up: the loop may hang in the volume until systemd kills the agent.
   signal.addEventListener('abort', admission.close, { once: true });
   cleanUps.defer(admission.close);
 
@@ -145,7 +145,7 @@ export async function runAgent(
       // No task runs on an old view. The history still learns of the failure.
       if (result.view === null) return void agent.status().catch(() => undefined);
       link.announce(result.view);
-      // The view is from before the action. With it, tasks would write the deleted records again.
+      // This view is from before the node left. Tasks that ran with it would recreate the deleted records.
       if (result.action.do === 'leave') return;
       void tasks.poll(result.view).then(async () => {
         const hasLeft = result.view.localState.cluster && view()?.localState.cluster === null;

@@ -34,7 +34,7 @@ export function watchServing(adapters: Machine, state: Readonly<AgentState>) {
   return { serving, services: watchServices(adapters.containers, checks) };
 }
 
-/** The volume's files, which are read again only after a change. krillsync learns of changes, too. */
+/** Caches the volume's files until the local brick shows a change. krillsync is told of such changes, too. */
 export function watchVolume(files: Machine['files']) {
   let areBricksInSync = (): boolean => false;
   const changes = volumeChanges({

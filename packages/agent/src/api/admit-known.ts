@@ -26,9 +26,9 @@ interface AccessSources {
 }
 
 function accessListReader({ local, clock, addresses, admitted }: AccessSources) {
-  const readMemory = sharedAnswer(() => localStore(local).load(), clock, cacheMs);
+  const readLocalState = sharedAnswer(() => localStore(local).load(), clock, cacheMs);
   return async (): Promise<AccessList> => {
-    const { cluster, settings } = await readMemory();
+    const { cluster, settings } = await readLocalState();
     // Without a list of nodes, this agent cannot tell nodes from other callers.
     if (settings === null) return { cluster: null, servers: addresses(), networks: [] };
     const servers = [...settings.nodes, ...admitted(), ...addresses()];
@@ -73,8 +73,8 @@ export const mayAsk = (caller: Caller, accessList: AccessList): boolean =>
   accessList.cluster === null || isListed(caller, accessList);
 
 /**
- * If the cluster removed a server while it was off, no list contains it. It must still be able to
- * ask whether it is a member. It knows the cluster's full id, which no other machine gets.
+ * A caller that presents the cluster's full id is allowed from any address. Only members get that id. So a server that
+ * was removed while it was off, and is in no list, can still ask whether it is a member.
  */
 function isListed(caller: Caller, { cluster, servers, networks }: AccessList): boolean {
   if (caller.cluster === cluster) return true;

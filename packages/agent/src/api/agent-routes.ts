@@ -56,7 +56,7 @@ export function agentRoutes(agent: AgentAnswers): Routes {
   };
 }
 
-/** Agents and commands act on these, so they ask for them over an authenticated connection. */
+/** The routes on whose answers agents and commands base decisions. They are also served on authenticated channels. */
 export const decisiveRoutes = (routes: Routes): Routes =>
   Object.fromEntries(
     Object.entries(routes).filter(([path]) => ['/facts', '/status', '/heartbeats'].includes(path)),

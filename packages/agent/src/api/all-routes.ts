@@ -52,7 +52,7 @@ export function routesByCaller(agent: Agent) {
   };
 }
 
-/** They do not listen yet. The server for peers belongs to the cluster's link. */
+/** Creates three HTTP servers, which do not listen yet. The fourth, for other nodes, is opened by `clusterLink`. */
 export function agentServers(agent: Agent, routes: ReturnType<typeof routesByCaller>) {
   const access = { ...agent, admitted: () => agent.state.tick?.view?.volume?.admitted ?? [] };
   return {

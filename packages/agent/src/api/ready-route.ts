@@ -28,13 +28,13 @@ export interface ReadyPorts {
   /** Null before the agent's first observation of its node. */
   readonly view: () => View | null;
   readonly serving: ServingWatch;
-  /** A majority of the nodes of its list is in another cluster. */
+  /** True if a majority of this node's listed peers belongs to another cluster. */
   readonly isForeign: () => boolean;
-  /** A node that is shut out learns that from its peers. */
+  /** True if peers report this node as drained. A node cut off from the volume cannot read that itself. */
   readonly isDrainedByPeers?: () => boolean;
   readonly isDiskStalled?: () => boolean;
   readonly isCutOff?: () => boolean;
-  /** It may wait for Docker and the volume, so it only adds to the list of problems. */
+  /** The full status. It may wait for Docker and the volume, so it supplies only the problem texts, not the verdict. */
   readonly status: () => Promise<Pick<NodeStatus, 'problems'> | null>;
   /** The faults in the last status. */
   readonly faults: () => readonly Fault[];
@@ -43,8 +43,9 @@ export interface ReadyPorts {
 }
 
 /**
- * Whether clients get answers here. If NGINX or rsyncd are late, their last answers count.
- * `?preferred` also fails if other nodes may serve better.
+ * `/ready`, the load balancers' check: whether clients get answers here. If NGINX or rsyncd answer late, their previous
+ * answers count. `/ready?preferred` also fails if this node has stepped aside (refuses clients because its content is
+ * stale), has a stalled disk, or is cut off from the other nodes.
  */
 export function readyRoute(ports: ReadyPorts): Pick<Routes, '/ready'> {
   const { view, serving, isForeign, faults, doing, clock } = ports;
@@ -93,7 +94,7 @@ const reasons = (sample: Serving | null): readonly string[] =>
         sample.ageing?.expired?.what,
       ].filter((reason) => reason != null);
 
-/** @param flags tell templates/service-address when to leave the address to another node */
+/** @param flags the node's handicaps, by which templates/service-address moves a floating address to another node */
 const answer = (ready: boolean, problems: readonly string[], flags = {}): Answer => ({
   status: ready ? 200 : 503,
   body: { ready, ...flags, problems: problems.map(withPlainErrors).map(shortIds) },

@@ -20,8 +20,9 @@ export type LinkPorts = IdentityPorts &
 export type ClusterLink = ReturnType<typeof clusterLink>;
 
 /**
- * Starts and stops what a node does only in a cluster: its port, the watch of its peers, and the
- * leader's duties. It opens nothing before `follow`.
+ * Runs what a node does only in a cluster: the mutual-TLS port for other agents (9654), the heartbeats and health
+ * checks of its peers, and the Swarm leader's duties. The agent calls `follow` with each new observation (view) of its
+ * node. That starts or stops these parts, and nothing is open before the first call.
  */
 export function clusterLink(ports: LinkPorts) {
   let nodes: readonly Ip[] = [];
@@ -34,7 +35,7 @@ export function clusterLink(ports: LinkPorts) {
   /** The nodes on which Krill's port is taken, as last reported to the loop. */
   let lastPortConflicts = '';
   let swarmDrained: readonly Ip[] = [];
-  const lead = leaderDuties(ports, (drained) => {
+  const runLeaderDuties = leaderDuties(ports, (drained) => {
     swarmDrained = drained;
   });
   const port = portKeeper(ports);
@@ -78,14 +79,14 @@ export function clusterLink(ports: LinkPorts) {
    */
   const follow = async (view: View, routes: Readonly<Record<string, Route>>) => {
     const { settings, cluster } = view.localState;
-    const own = settings === null ? null : ownAddress(settings.nodes, view.addresses);
-    if (settings === null || cluster === null || own === null) {
+    const ownIp = settings === null ? null : ownAddress(settings.nodes, view.addresses);
+    if (settings === null || cluster === null || ownIp === null) {
       await close();
       return [];
     }
     nodes = settings.nodes;
-    self = own;
-    const dialer = await port.keepOpen(view, own, {
+    self = ownIp;
+    const dialer = await port.keepOpen(view, ownIp, {
       routes,
       protocols: { [healthProtocol]: (socket) => peers?.health.answer(socket) },
       isNode: (ip) => nodes.includes(ip),
@@ -94,18 +95,18 @@ export function clusterLink(ports: LinkPorts) {
     });
     if (dialer !== null) {
       peers ??= watchPeers(ports, {
-        self: own,
+        self: ownIp,
         settings,
         nodes: () => nodes,
         dialer,
         onMajority,
       });
-      peers.heartbeats.setOthers(nodes.filter((ip) => ip !== own));
+      peers.heartbeats.setOthers(nodes.filter((ip) => ip !== ownIp));
       await peers.health.follow(settings, view);
-      fitnessFault = checkOwnFitness(seenNodes(), own, monotonicMs());
+      fitnessFault = checkOwnFitness(seenNodes(), ownIp, monotonicMs());
     }
     if (view.volume !== null && view.swarm?.leader === true)
-      await lead(view, own, majority() ? seenNodes() : null);
+      await runLeaderDuties(view, ownIp, majority() ? seenNodes() : null);
     else swarmDrained = [];
     return fitnessFault === null ? [] : [fitnessFault];
   };

@@ -38,9 +38,10 @@ interface LeadershipOptions {
 }
 
 /**
- * The tasks that one agent does for all. It runs on the Swarm's leader, which has a quorum.
- * @returns a function that never fails. Its `nodes` are as the heartbeats show them; null without a
- *   majority, and then no label changes
+ * The duties of the agent on the Swarm's leader, which has a quorum: it labels the nodes that may run Krill, and
+ * answers requests to rejoin the Swarm.
+ * @returns a function that never fails. Its `nodes` come from the heartbeats. They are null if this node sees no
+ * majority, and then no label changes
  */
 export function leadership({ keepLabels, answerRequests, monotonicMs, warn }: LeadershipOptions) {
   let lastWarning = '';

@@ -25,27 +25,28 @@ export function portKeeper(ports: IdentityPorts) {
   let server: ClusterPort | null = null;
   let identity: Identity | null = null;
   /** When the identity was last found to be good; milliseconds since the epoch. */
-  let identityGoodAt = Number.NEGATIVE_INFINITY;
+  let identityValidAt = Number.NEGATIVE_INFINITY;
   let filesHash = '';
 
-  const renew = async ({ volume, files }: View, own: Ip): Promise<void> => {
+  /** The identity is this agent's key and certificate, with the cluster's TLS CA. Renewal needs the volume. */
+  const renew = async ({ volume, files }: View, ownIp: Ip): Promise<void> => {
     const { local, clock } = ports;
     // NGINX's files include the cluster's TLS CA, so a new hash means that it may have been replaced.
     if (files.hash !== filesHash)
-      [filesHash, identityGoodAt] = [files.hash, Number.NEGATIVE_INFINITY];
-    if (isFresh(clock.now() - identityGoodAt, identityEveryMs)) return;
+      [filesHash, identityValidAt] = [files.hash, Number.NEGATIVE_INFINITY];
+    if (isFresh(clock.now() - identityValidAt, identityEveryMs)) return;
     const oldIdentity = identity;
     const newIdentity =
-      volume === null ? await readIdentity(local) : await keepIdentity(ports, own);
+      volume === null ? await readIdentity(local) : await keepIdentity(ports, ownIp);
     identity = newIdentity;
     if (newIdentity === null) return;
     const hasCurrentCa =
       volume === null || newIdentity.tlsCa === (await ports.volume.read(onVolume.tlsCa));
-    if (hasCurrentCa && isGood(newIdentity, own, clock.now())) identityGoodAt = clock.now();
-    const isNew =
+    if (hasCurrentCa && isGood(newIdentity, ownIp, clock.now())) identityValidAt = clock.now();
+    const hasIdentityChanged =
       newIdentity.certificate !== oldIdentity?.certificate ||
       newIdentity.tlsCa !== oldIdentity.tlsCa;
-    if (isNew) server?.setIdentity(newIdentity);
+    if (hasIdentityChanged) server?.setIdentity(newIdentity);
   };
 
   return {
@@ -62,7 +63,7 @@ export function portKeeper(ports: IdentityPorts) {
       server?.close();
       server = null;
       identity = null;
-      identityGoodAt = Number.NEGATIVE_INFINITY;
+      identityValidAt = Number.NEGATIVE_INFINITY;
     },
   };
 }

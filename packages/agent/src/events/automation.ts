@@ -1,8 +1,8 @@
 /**
- * The agent's record of its node's events, of the pause, and of the budgets of automatic actions.
- *
- * Invariant: each decision is made from memory, and the disk follows in the background. Only one write
- * is under way, because a frozen disk keeps one of Node's four file threads for each.
+ * Keeps this node's event log, and decides whether an automatic action (such as a restart) is permitted. An action may
+ * be forbidden by the operator's `krillmanager pause`, or by its budget: a maximum number of runs in a period.
+ * Invariant: each decision is made from memory, and is saved in the background. Only one write is under way, because
+ * each write to a frozen disk blocks one of Node's four file threads.
  */
 
 import {
@@ -54,7 +54,7 @@ const stateFile = `${paths.local}/actions.json`;
 
 export type Automation = Awaited<ReturnType<typeof openAutomation>>;
 
-/** It also opens with damaged files, because the agent must start. */
+/** Damaged files are ignored, because the agent must start. */
 export async function openAutomation({
   local,
   clock,
@@ -116,7 +116,7 @@ export async function openAutomation({
     save().catch(() => undefined);
   };
 
-  /** This copy is on a tmpfs, so its write does not wait for the disk. */
+  /** Copies the pause to a file for other processes. That file is on a tmpfs, so the write waits for no disk. */
   const sharePause = (): Promise<void> =>
     enqueuePauseWrite(() =>
       local.write(paths.pause, JSON.stringify(state.pause), readableToAll),

@@ -10,7 +10,7 @@ import {
 import { takeEvents } from '@krillmanager/host';
 import type { Automation } from './automation.ts';
 
-/** On a tmpfs, like the supervisor's file. So a boot resets both. */
+/** The number of the last action read from Krill's supervisor. Both files are on a tmpfs, so a boot resets both. */
 const cursorFile = `${paths.run}/supervisor-actions-read`;
 
 interface CollectorPorts {

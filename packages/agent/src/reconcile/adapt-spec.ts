@@ -1,5 +1,4 @@
-// All nodes get the same serving specification, which includes nginx.conf. These functions adapt
-// that file to one node.
+// All nodes get the same serving specification, which includes nginx.conf. These functions adapt that file to one node.
 import type { Ip, ServingSpec } from '@krillmanager/core';
 
 /** Without IPv6 in the kernel ("ipv6.disable=1"), NGINX does not start if it is to listen on it. */

@@ -52,10 +52,7 @@ export interface VolumeView extends VolumeRecords {
   readonly wanted: WantedServing | null;
   /** The certificates that GlusterFS should trust. */
   readonly trust: StorageTrust | null;
-  /**
-   * The ID of the GlusterFS key renewal for which this node has offered a key. Null outside a
-   * renewal.
-   */
+  /** The ID of the GlusterFS key renewal for which this node has offered a key. Null outside a renewal. */
   readonly offeredRenewal: string | null;
   /** The master removes this node from the cluster. */
   readonly evicted: boolean;
@@ -136,10 +133,7 @@ export interface View extends NodeView {
   readonly volumeProblem: string | null;
   /** Set if that file is a damaged record. */
   readonly recordFault?: Fault | null;
-  /**
-   * Krill's RRDP files cannot be read on the volume. Checked only if the node can copy from its
-   * peers.
-   */
+  /** Krill's RRDP files cannot be read on the volume. Checked only if the node can copy from its peers. */
   readonly lacksRepository?: boolean;
   readonly missingImages: readonly string[];
   /** Null or absent if no reload is requested. */

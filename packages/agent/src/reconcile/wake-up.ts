@@ -2,9 +2,7 @@ import type { Clock } from '@krillmanager/core';
 
 /** The minimum pause between ticks (rounds of the agent's loop), however many requests arrive. */
 const minPauseMs = 250;
-/**
- * Slow ticks raise that minimum up to this value, so that the agent does not load a busy server.
- */
+/** Slow ticks raise that minimum up to this value, so that the agent does not load a busy server. */
 const minPauseWhenBusyMs = 1500;
 /** A pause of four times the tick keeps the loop idle for 80 % of the time. */
 const pauseToTickRatio = 4;

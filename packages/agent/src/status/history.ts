@@ -1,7 +1,7 @@
 /*
- * The timeline of a node. A *state*, such as a fault, lasts from one observation to a later one. The
- * history keeps these periods for the status page, and `krillmanager events` gets their starts and ends.
- *
+ * The timeline of a node. A *state*, such as a fault or "Krill runs here", is what one observation shows. A *period*
+ * (`HistoryEvent`) is the time for which a state lasted; it is open while `toMs` is null. The history keeps the periods
+ * for the status page, and `krillmanager events` gets their starts and ends.
  * Invariant: `followStates` alone decides that a state starts or ends, so both show the same.
  */
 import {
@@ -28,13 +28,12 @@ export type History = RecordOf<typeof historySchema>;
 export const historySchema = recordOf(() => ({
   cluster: field.text,
   sinceMs: field.number,
-  /** When it was first seen with content. Absent until then, and before 1.3.0. */
+  /** When the node first served content. Absent until then, and before 1.3.0. */
   servingSinceMs: field.number.optional(),
   /** The node is new, and its services have not been healthy yet. */
   isStarting: field.orUnknown(field.flag),
   /** The last serial in each `slotMs` of a day, as [slot, serial], the newest last. */
   serials: field.tuple([field.number, field.number]).array(),
-  /** `toMs` is null while one lasts. */
   events: field.list({ ...stateFields(), toMs: field.numberOrNull }),
   /** The last known values whose change is an event. */
   values: field.object({
@@ -57,7 +56,7 @@ const textMaxLength = 300;
 /** A problem that comes and goes is one event. */
 const recurrenceWindowMs = 90_000;
 const awayAfterMs = 10_000;
-/** A new node has these until its services are up. They count only if that takes too long. */
+/** A new node has these faults until its services are up. They are recorded only after `startupTimeoutMs`. */
 const startupCodes: readonly string[] = [
   'images-missing',
   'nginx-fails',
@@ -120,8 +119,8 @@ export function recordObservation(
 }
 
 /**
- * Since when a node has served without a gap. One that lost its content may have published an update
- * without comparing it, so it has no vote on a hold that began earlier.
+ * Since when a node has served without a gap. A node that lost its content may have published a large removal
+ * unchecked. So it has no vote on whether the others release an update that they have held back since before.
  * @param syncHealth krillsync's health.json
  */
 export const servingSinceMsOf = (
@@ -143,9 +142,9 @@ const endOf = ({ toMs }: HistoryEvent): number => toMs ?? Number.MAX_SAFE_INTEGE
 const changesOf = (formerValues: Values, values: Values) =>
   (['certificate', 'release'] as const).flatMap((kind) => {
     const text = values[kind];
-    const isNew =
+    const hasChanged =
       formerValues[kind] !== undefined && text !== undefined && text !== formerValues[kind];
-    return isNew ? [{ kind, text }] : [];
+    return hasChanged ? [{ kind, text }] : [];
   });
 
 function statesOf(
@@ -166,7 +165,7 @@ function statesOf(
   const startOfKrill = (at = '') => state('krill', at, Date.parse(at) || nowMs);
   const openPeriods = periods.filter(({ toMs }) => toMs === null);
   const faults = status.faults.filter(({ what }) => what !== lockWaitText);
-  // A consequence that was seen before its cause has not ended.
+  // `foldFaults` hides a fault that another one causes. If its period is already open, it still continues.
   const visibleFaults = [
     ...foldFaults(faults.map((each) => ({ ...each, node: ip }))),
     ...openPeriods,
@@ -198,20 +197,23 @@ function statesOf(
   ];
 }
 
-/** `storage` is `healing` on all nodes with a brick. Only the other bricks know that one is behind. */
+/**
+ * The nodes whose bricks lack changes, as this node's brick records it in `aheadOf`. `storage` cannot tell, because it
+ * is `healing` on the source of a heal, too. A lag of a few files for some seconds (`isLeadBrief`) is ignored.
+ */
 function bricksBehind(self: Ip, { storage, brick }: NodeStatus): readonly Ip[] {
   if (storage !== 'healing' || (brick?.complete && brick.isLeadBrief)) return [];
   return brick?.complete ? (brick.aheadOf ?? []) : [self];
 }
 
-/** While a node is degraded, the reports about its brick come and go. */
+/** Whether an open `healing` period continues without a report: those come and go while a node is degraded. */
 const mayBeBehind = (node: Ip, status: NodeStatus): boolean =>
   status.storage === 'down' ||
   status.brick?.aheadOf === null ||
   (status.brick?.isLeadBrief && status.brick.aheadOf.includes(node)) ||
   status.faults.some(({ about }) => about?.includes(node));
 
-/** A node that is cut off from the majority reports no further peers as away. */
+/** [address, ms of silence] of each peer that is away. A node cut off from the majority adds no new ones. */
 function silentPeers({ majority, nodes }: SeenByHeartbeats, periods: History['events']) {
   const others = Object.entries(nodes);
   const isCutOff = !majority && others.length > 1;

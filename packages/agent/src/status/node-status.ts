@@ -51,7 +51,7 @@ export function nodeStatus(sources: StatusSources): NodeStatus {
     ...(stopped && { stopped }),
     ...(isDrained(view) && { drained: true }),
     ...(drained.length > 0 && { drainedNodes: drained }),
-    // The poll judges only the brick. Without the mount, nobody knows whether it is cut off.
+    // `storage` describes only the brick. If the mount does not answer, the brick may be cut off, so it counts as down.
     storage: !view.mount.answering && ['ok', 'healing'].includes(storage) ? 'down' : storage,
     ...(copies !== undefined && { copies }),
     ...(brick !== undefined && { brick }),
@@ -99,8 +99,9 @@ function certificateOf({
 }: StatusSources): Pick<NodeStatus, 'certificate'> {
   if (!certificate) return {};
   const mode = view.localState.settings?.tls.mode;
-  const dueMs = Date.parse(certificate.notAfter) - (certificateDays.server / 3) * dayMs;
-  const atMs = mode === 'private' ? dueMs : mode === 'acme' ? renewAtMs : null;
+  // The cluster's own TLS CA renews a certificate when a third of its lifetime is left.
+  const privateRenewalMs = Date.parse(certificate.notAfter) - (certificateDays.server / 3) * dayMs;
+  const atMs = mode === 'private' ? privateRenewalMs : mode === 'acme' ? renewAtMs : null;
   const renewAt = atMs === null ? null : new Date(atMs).toISOString();
   return { certificate: { ...certificate, renewAt } };
 }

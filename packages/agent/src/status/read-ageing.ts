@@ -8,9 +8,9 @@ import {
 } from '@krillmanager/core';
 import { volumeFault } from '@krillmanager/tasks';
 
-/** krillsync writes it every 10 s. If krillsync does not run, another problem reports that. */
+/** The maximum age of krillsync's report (`Health`), which it writes every 10 s. A dead krillsync has its own fault. */
 const freshMs = 30_000;
-/** A failover or a stall of the volume is over sooner than this. */
+/** A sync error is reported after this time. A failover or a stall of the volume is over sooner. */
 const lastingMs = 120_000;
 const errorMaxLength = 500;
 /** Other publishers may have Krill's defaults, by which it renews a manifest 8 hours before its expiry. */
@@ -51,8 +51,8 @@ export function ageingOf(
 }
 
 /**
- * A current node serves what the publishers have sent, so its ageing is theirs. The notes about them
- * have their names, and only the expiry of the operator's own manifests is a fault.
+ * Drops the expiry notes if this node is up to date: the publishers are then at fault, and other notes name them.
+ * Expired content stays a fault only if one of the operator's own publishers has a manifest.
  * @param publishers null if they are not known, or if other nodes serve something newer
  */
 export function withoutPublishersAgeing(
@@ -108,9 +108,9 @@ function expiryWarning(
   warningMs: number,
 ): Pick<Ageing, 'endsSoon'> {
   const leftMs = timeOf(validUntil) - nowMs;
-  const isFirstLate = leftMs < Math.min(warningMs, usualWarningMs);
-  const isLastLate = timeOf(expiresAt) - nowMs < warningMs;
-  if (!(leftMs > 0 && (isFirstLate || isLastLate))) return {};
+  const firstExpiresSoon = leftMs < Math.min(warningMs, usualWarningMs);
+  const lastExpiresSoon = timeOf(expiresAt) - nowMs < warningMs;
+  if (!(leftMs > 0 && (firstExpiresSoon || lastExpiresSoon))) return {};
   const path = typeof nextManifest === 'string' ? `: ${printable(nextManifest)}` : '';
   return {
     endsSoon: `a manifest that is served expires at ${isoTime(validUntil)}${path}. ${publisherAdvice}`,

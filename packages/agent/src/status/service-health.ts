@@ -65,7 +65,7 @@ export function serviceChecks(ports: CheckPorts) {
   };
 }
 
-/** A worker without a free connection accepts the next one and closes it. So it does not hang. */
+/** A reset means that NGINX is at its connection limit, not hung: a full worker accepts and closes at once. */
 function throwUnlessFull(error: unknown): void {
   if (errorCode(error) !== 'ECONNRESET') throw error;
 }

@@ -67,6 +67,7 @@ export async function statusNow(machine: Machine, findings: AgentFindings): Prom
     readSyncHealth(),
   ]);
   const [held, containers, copies, rsync, brick, isLeader, syncHealth] = rest;
+  // Docker does not answer, so it lists no Krill. But a process of Krill's user may listen on Krill's port.
   const isUnlisted = containers === null && serving.krillAnswers && (await listensAsKrill(view));
   const status = nodeStatus({
     ...findings,
@@ -115,7 +116,7 @@ function allContainers({ containers }: Machine): Promise<Tick['view']['container
 /** Each status request wakes the loop, so the view is this recent while a client polls. */
 const recentViewMs = 2000;
 
-/** An older view would hide an election: without a leader, the agent's loop waits for Docker. */
+/** Whether this node leads the Swarm. Docker is asked if the view is old, because the loop stalls in an election. */
 async function leadsSwarm({ swarm, clock }: Machine, view: Tick['view']): Promise<boolean> {
   if (view.swarm?.manager === false) return false;
   if (view.swarm?.problem === null && isFresh(clock.now() - view.nowMs, recentViewMs))

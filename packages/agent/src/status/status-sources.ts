@@ -34,7 +34,7 @@ export interface StatusSources {
   /** The current action fails or is refused. */
   readonly stuck?: boolean;
   readonly failure?: FailedAction | null;
-  /** A majority of the nodes of its list is in another cluster, so it serves outdated content. */
+  /** A majority of this node's listed peers is in another cluster, so this node serves outdated content. */
   readonly foreign?: boolean;
   /** What other parts of the agent have found. */
   readonly faults?: readonly Fault[];

@@ -22,9 +22,11 @@ interface FreshnessPorts
   readonly warn: (line: string) => void;
 }
 
-/** Why krillsync cannot take an update, by its report. It reports a hold as an error of its source, too. */
+/**
+ * Explains from krillsync's report why it cannot sync. An update held back on purpose is an error there, but not here.
+ */
 export function syncProblemReader(served: Pick<Machine['served'], 'held'>) {
-  // A parked hold explains no error: a follower reports none while it copies a peer that holds.
+  // Only this node's own hold counts. A peer's ("parked") hold causes no error while this node copies from that peer.
   const readHold = lastIfLate(() => served.held(), filesTimeoutMs);
   // A first read has no former answer to fall back on, so it must not wait for a stall.
   void readHold();
@@ -35,7 +37,10 @@ export function syncProblemReader(served: Pick<Machine['served'], 'held'>) {
   };
 }
 
-/** Connects step-aside.ts to the real node. It has its own timer, because the agent's loop waits for disks. */
+/**
+ * Runs the check by which a node steps aside: it refuses clients while its content is stale and other nodes can serve.
+ * The check has its own timer, because the agent's loop may wait for a disk.
+ */
 export function watchFreshness(ports: FreshnessPorts) {
   const { view, serving, served, peers, warn } = ports;
   const readRsyncVersion = lastIfLate(served.rsync, filesTimeoutMs);
@@ -44,23 +49,23 @@ export function watchFreshness(ports: FreshnessPorts) {
   const { check, report, faults } = stepAside({
     ...ports,
     node: () => {
-      const current = view();
-      const self = current && selfOf(current);
-      const settings = current?.localState.settings;
+      const nodeView = view();
+      const self = nodeView && selfOf(nodeView);
+      const settings = nodeView?.localState.settings;
       return self && settings ? { self, settings } : null;
     },
     syncProblem: async () => syncProblemIn(await readSyncHealth()),
     askSelf: async () => {
-      const current = view();
-      if (current === null) return { answers: false, isSubstitute: false, version: null };
-      const [sample, rsync] = await Promise.all([serving.poll(current), readRsyncVersion()]);
+      const nodeView = view();
+      if (nodeView === null) return { answers: false, isSubstitute: false, version: null };
+      const [sample, rsync] = await Promise.all([serving.poll(nodeView), readRsyncVersion()]);
       const { session, serial } = sample.content;
       const rrdp: RepositoryVersion | null =
         session === null || serial === null ? null : { session, serial };
       // The rsync tree follows RRDP, so it is the older one.
       return {
         answers: isReached(sample),
-        isSubstitute: isReady(sample) && !isDrained(current),
+        isSubstitute: isReady(sample) && !isDrained(nodeView),
         version: rsync ?? rrdp,
       };
     },

@@ -27,7 +27,7 @@ export function openTasks(ports: SchedulerPorts) {
     isChosen,
     collectEvents: eventCollector(ports),
     metrics: () => [...metrics(), ...actions.metrics(), ...publisherMetrics(state.publishers)],
-    /** Their part of the node's status. */
+    /** What the tasks contribute to the node's status. */
     sources: () => {
       const { faults, notes, status } = findings();
       const { storage, installation } = state;
@@ -49,7 +49,7 @@ export function openTasks(ports: SchedulerPorts) {
         hold: state.holdReview,
       };
     },
-    /** Takes each status that anybody asks for. */
+    /** Called with every computed status: keeps its faults, and adds it to the node's history. */
     recordStatus: (status: NodeStatus): void => {
       state.nodeFaults = status.faults ?? [];
       addToHistory(status, ports);

@@ -13,14 +13,14 @@ export async function startTasks(
   agentPorts: Omit<TaskPorts, 'isChosen' | 'collectEvents'>,
 ): Promise<void> {
   const ports = { ...agentPorts, isChosen, collectEvents };
-  // These come before the agent answers: a master may call at once, and a release that is being
-  // tried must not look like a good one. Their tasks report a failure.
+  // These steps run before the agent answers requests: a master may call at once, and a release on trial must not look
+  // like a confirmed one. Errors are ignored here; the task of the same subject reports a failure.
   const startupSteps =
     ports.role === 'member'
       ? [markClockUnverified, prepareGluster, readInstallation, loadKrillSeen]
       : [readInstallation];
   for (const step of [...startupSteps, loadHistory]) await step(ports).catch(() => undefined);
-  // The job of a former agent may have spent a budget.
+  // A child process of the previous agent may have run automatic actions, which count against their rate limits.
   await collectEvents();
   if (ports.role === 'member') ports.actions.awaitPeers(true);
   for (const { tasks } of allSubjects)

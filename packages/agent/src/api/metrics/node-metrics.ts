@@ -19,7 +19,7 @@ export interface NodeFindings {
   readonly usage: readonly ServiceUsage[];
   readonly manifestWarningSeconds?: number | undefined;
   readonly backupEverySeconds: number | undefined;
-  /** It begins with the date of Debian's packages in the release's images. */
+  /** Begins with the date (YYYY-MM-DD) of the Debian packages in the release's images. */
   readonly refreshed?: string | undefined;
 }
 
@@ -50,7 +50,7 @@ export function nodeMetrics(findings: NodeFindings): readonly Metric[] {
   ];
 }
 
-/** krillsync's container could write anything there. */
+/** krillsync's report is untrusted, so each value's type is checked. */
 const numberIn = (value: unknown): number | undefined =>
   typeof value === 'number' ? value : undefined;
 

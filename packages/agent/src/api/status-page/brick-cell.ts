@@ -1,8 +1,8 @@
 import { brickHealth, type NodeStatus, type ReplicaState } from '@krillmanager/core';
 
 /**
- * A node's part in the volume. The manual sends `recover` to a "complete brick", so that name is
- * given to every brick that can serve for it, and to no other.
+ * The status page's "Volume" cell for a node; `copy` is how its brick compares with the others. The manual tells the
+ * operator to run `recover` on a "complete brick", so exactly the bricks that are fit for that get this label.
  */
 export function brickCell(
   { storage, brick }: NodeStatus,

@@ -1,6 +1,6 @@
 import type { History, HistoryEvent } from '../../status/history.ts';
 
-/** Clocks differ by a little, and each node polls once a minute. */
+/** Reports this close together describe one event: clocks differ a little, and each node polls once a minute. */
 const sameWindowMs = 120_000;
 
 /** What happened in the cluster, the newest first. Several nodes may have seen the same. */
@@ -16,7 +16,7 @@ export function mergeEvents(histories: Iterable<History>): readonly HistoryEvent
   return endOldKrills(mergedEvents).toReversed();
 }
 
-/** Other nodes see that a node is away, or that its brick is behind. All other events come from the node itself. */
+/** Whether two reports describe one event. Only `away` and `healing` are reported by several nodes. */
 const continues = (later: HistoryEvent, earlier: HistoryEvent): boolean =>
   (later.kind === 'away' || later.kind === 'healing') &&
   later.kind === earlier.kind &&
@@ -26,7 +26,7 @@ const continues = (later: HistoryEvent, earlier: HistoryEvent): boolean =>
 const laterEnd = (a: number | null, b: number | null) =>
   a === null || b === null ? null : Math.max(a, b);
 
-/** A node that lost its power learns only later that Krill does not run there any more. */
+/** Ends each run of Krill when the next one starts. A node that lost power reports the end of its run too late. */
 function endOldKrills(events: readonly HistoryEvent[]): readonly HistoryEvent[] {
   const starts = events.filter(({ kind }) => kind === 'krill').map(({ fromMs }) => fromMs);
   return events.map((event) => {

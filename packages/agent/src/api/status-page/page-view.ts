@@ -188,7 +188,7 @@ function certificateOf({ certificate }: NodeStatus, nowMs: number) {
   return { text: `until ${certificate.notAfter.slice(0, 10)}`, tone };
 }
 
-/** @param candidates see {@link mayRunKrill} */
+/** @param candidates the silent nodes on which Krill may still run */
 function factsOf(
   { krill, audit, backup, ca, publishers, uris, cluster }: ClusterSummary,
   { release }: NodeStatus,

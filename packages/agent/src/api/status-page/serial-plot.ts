@@ -1,6 +1,8 @@
 import type { Ip } from '@krillmanager/core';
 import { daySlots, type History, slotMs } from '../../status/history.ts';
 
+// A slot is a 10-minute interval. A node's history has one point, [slot, RRDP serial], for each slot of the last day.
+
 const height = 20;
 
 /** The time that the plots cover: since the oldest serial, and a day at most. */

@@ -79,9 +79,7 @@ function nextRemovalAction({ localState, volume, pool, standing }: View): Action
   return { do: 'suspend', former };
 }
 
-/**
- * The operator has to act: this node's glusterd still lists the old peers, and none will detach it.
- */
+/** The operator has to act: this node's glusterd still lists the old peers, and none will detach it. */
 export const nodeRemovedFault = fault(
   'node-removed',
   'the cluster removed this server, or was recovered without it, while it was unreachable, so it no longer serves clients',

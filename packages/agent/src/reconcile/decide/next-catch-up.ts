@@ -9,7 +9,7 @@ const maxLagWhileSyncingMs = 120_000;
 const catchUpMs = 60_000;
 /** The minimum time between two uses of the same remedy. */
 const cooldownMs = 600_000;
-/** The same, if the lag has outlasted the last use. */
+/** That minimum if the remedy was already tried during the current lag. */
 const cooldownAfterFailureMs = hourMs;
 
 /**

@@ -40,7 +40,10 @@ function nextOnVolume(view: View): Action {
   return requireJoinSeal(view) ?? nextInCluster(view, volume, volume.cluster);
 }
 
-/** Without TLS, nothing else authenticates the volume. The founder needs no seal: it has made the Swarm. */
+/**
+ * The seal proves that the master knows this server's join secret. Without TLS, nothing else authenticates the volume.
+ * A server that is already in the Swarm, such as the one that created it, needs no seal.
+ */
 function requireJoinSeal({ joinSeal, swarm }: View): Action | null {
   const isInSwarm = swarm !== null && swarm.state !== 'inactive';
   if (joinSeal === null || joinSeal === 'right' || isInSwarm) return null;
@@ -49,13 +52,13 @@ function requireJoinSeal({ joinSeal, swarm }: View): Action | null {
     : { do: 'wait', for: 'the master to prove that it has the join secret' };
 }
 
-/** A mirror has neither GlusterFS nor Swarm. Its `volume` is a local directory. */
+/** A mirror only caches another publication server. It has no GlusterFS or Swarm: `volume` is a local directory. */
 function nextAsMirror(view: View): Action {
   const { cluster, settings, wanted } = view.volume ?? {};
   if (!cluster || !settings)
     return { do: 'wait', for: '"krillmanager init" to write the settings' };
-  const isNew = wanted && view.localState.serving?.hash !== wanted.hash;
-  const servingAction: Action = isNew ? { do: 'adopt', wanted } : { do: 'rest' };
+  const hasNewServingSpec = wanted && view.localState.serving?.hash !== wanted.hash;
+  const servingAction: Action = hasNewServingSpec ? { do: 'adopt', wanted } : { do: 'rest' };
   return cacheChangedSettings(view, cluster, settings) ?? servingAction;
 }
 
@@ -104,8 +107,7 @@ function nextSwarmStep(view: View, volume: VolumeView, self: Ip): Action | null 
   const { swarm, missingImages } = view;
   if (swarm === null) return { do: 'wait', for: 'Docker to answer' };
   if (swarm.state === 'inactive' || swarm.state === 'error') {
-    // Loading the images has failed. Do not join without them: Swarm may schedule Krill here at
-    // once.
+    // Loading the images has failed. Do not join without them: Swarm may schedule Krill here at once.
     if (missingImages.length > 0) return { do: 'rest' };
     return nextSwarmJoin(view, volume, self);
   }
@@ -142,8 +144,7 @@ function nextSwarmJoin({ swarm, nowMs }: View, volume: VolumeView, self: Ip): Ac
     // No `init` is running for this node, so it must ask a manager. A join token for other nodes is
     // not enough, because only the request removes its old entry from the Swarm.
     if (joinRequestedAtMs === null) return { do: 'askToJoin', as: self };
-    // Give dockerd time to reconnect. To rejoin, a node must leave first, and a manager that leaves
-    // weakens the quorum.
+    // Give dockerd time to reconnect. To rejoin, a node must leave first, and a manager that leaves weakens the quorum.
     if (swarm?.state === 'error' && isFresh(nowMs - joinRequestedAtMs, returnTimeoutMs))
       return { do: 'wait', for: 'Docker to get back into the Swarm' };
   }

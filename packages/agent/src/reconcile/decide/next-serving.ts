@@ -84,8 +84,7 @@ function* removals(view: View, wantedSpecs: readonly ContainerSpec[]): Generator
     ({ name }) =>
       isServingContainer(name) && !wantedSpecs.some((container) => container.name === name),
   );
-  // The agent crashed while it replaced a container. `startContainer` reuses a successor that is
-  // still needed.
+  // The agent crashed while it replaced a container. `startContainer` reuses a successor that is still needed.
   const orphanedSuccessors = containers.filter(
     ({ name }) => isSuccessor(name) && !neededSuccessors.includes(name),
   );
@@ -113,9 +112,7 @@ const startupGraceMs = 120_000;
 /** If a restart does not help, another one right after it does not help either. */
 const unhealthyCooldownMs = 600_000;
 
-/**
- * Why a running container needs a restart, or null. Docker itself restarts only those that exit.
- */
+/** Why a running container needs a restart, or null. Docker itself restarts only those that exit. */
 function reasonToRestart(actual: ContainerState, view: View) {
   const { mount, attempts, nowMs } = view;
   const { name, health, illness, startedAtMs } = actual;

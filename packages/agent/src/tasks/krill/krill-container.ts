@@ -3,7 +3,10 @@ import { phaseFile } from '@krillmanager/health/failover/krill-calls';
 import type { Task } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 
-/** The supervisor records why Krill has exited, unless it was killed itself. */
+/**
+ * Records an exit of Krill that its supervisor could not record, because it was killed, too. The sign is that the
+ * supervisor's phase file is left although no Krill container runs.
+ */
 export const recordKrillExit = ({ actions, containers, local, krill }: TaskPorts): Task => ({
   name: 'krill-exit',
   everyMs: minuteMs / 2,

@@ -2,7 +2,7 @@ import { floodBytes, mebibyte, minuteMs } from '@krillmanager/core';
 import { hasSettings, settingsOf, type Task } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 
-/** One large call can take the rest. */
+/** Warn at this share of the memory limit, because one large request can use up the rest. */
 const warningShare = 0.7;
 
 /** Warns before the kernel kills a Krill that has reached its limit. */

@@ -22,7 +22,7 @@ export function checkKrillReport({ clock, network, krill }: TaskPorts): Task {
         !(await krill.hasFreshTroubles(clock.now())) &&
         (await network.answers(self, krillPortOf(settingsOf(view))));
       misses = isMissing ? misses + 1 : 0;
-      // The next report is still to come after Krill's start, and after a jump of the clock.
+      // Two misses are tolerated: no report is fresh just after Krill's start, or after a jump of the clock.
       return misses > 2 ? { faults: [noReportFault] } : {};
     },
   };

@@ -12,7 +12,7 @@ import { checkKrillPort } from './krill-port.ts';
 import { checkKrillReport } from './krill-report.ts';
 import { watchPublishers } from './publishers.ts';
 
-/** Stops a silent client of the volume after Krill was killed because of it. That does not help a cut-off node. */
+/** Kills a hung GlusterFS client after it made the supervisor kill Krill. Skipped if this node sees no majority. */
 function watchSilentVolume({ mount, actions, link, wakeUp, warn }: Agent) {
   const stopSilentClient = async (): Promise<void> => {
     if (!link.majority() || !(await mount.endSilent())) return;

@@ -54,7 +54,7 @@ export function keepHistory({ local, status, state }: TaskPorts): Task {
     roles: allRoles,
     everyMs: minuteMs,
     run: async (view) => {
-      // Each status adds to the history, and nobody else may ask for one.
+      // Computing the status updates the history. Do it here, in case no client asks for the status.
       await status();
       const currentHistory = state.history;
       // A member whose address is missing has no history either, and keeps its file.

@@ -18,8 +18,8 @@ type ClockPorts = Pick<TaskPorts, 'local' | 'clock' | 'monotonicMs'> &
 
 const file = `${paths.heartbeats}/${agentReports.clock}`;
 
-const stateBeforeSync = (upMs: number): ClockState =>
-  upMs < clockAwaitedMs ? 'awaited' : 'unsynchronised';
+const stateBeforeSync = (uptimeMs: number): ClockState =>
+  uptimeMs < clockAwaitedMs ? 'awaited' : 'unsynchronised';
 
 /** Krill may start before the time service has been asked. Until then, the clock is in doubt. */
 export async function markClockUnverified({
@@ -32,7 +32,7 @@ export async function markClockUnverified({
     await local.write(file, JSON.stringify(state.clockReport), readableToAll);
 }
 
-/** Tells Krill's supervisor whether it can trust the clock. */
+/** Tells Krill's supervisor whether it can trust the clock. A later change of `offsetMs` reveals a clock jump. */
 async function reportClock({
   local,
   clock,
@@ -47,7 +47,9 @@ async function reportClock({
   await local.write(file, JSON.stringify(state.clockReport), readableToAll);
 }
 
-/** Each query starts systemd-timedated, which logs that. */
+/**
+ * Rare, because each query starts systemd-timedated, which logs. `awaited`: just booted. `unmanaged`: no time service.
+ */
 const askEveryMs: Readonly<Record<ClockState, number>> = {
   synchronised: hourMs,
   awaited: 2000,

@@ -31,7 +31,11 @@ import type { TaskPorts } from '../task-ports.ts';
 const addressesOf = ({ hosts }: PoolPeer): readonly Ip[] =>
   hosts.map(ipOfHost).filter((ip) => ip !== null);
 
-/** Keeps the firewall as configured: after a boot or a flush, and when nodes join or leave. */
+/**
+ * Keeps our firewall rules loaded and current: after a boot or a flush, and when nodes join or leave. The scope is who
+ * may reach the cluster's internal ports. The record is the operator's choice with `open-cluster-ports`. `call` is the
+ * id of that command's last run, so each run makes this task apply the rules again.
+ */
 export function keepFirewall({ local, firewall, log }: TaskPorts): Task<View> {
   let appliedRules: string | null = null;
   let admitted: readonly Ip[] = [];
@@ -44,7 +48,7 @@ export function keepFirewall({ local, firewall, log }: TaskPorts): Task<View> {
     const { record, call } = await readFirewallCall(local);
     // The nodes count even while the node's own address is missing, e.g. because a link is down.
     const members = settings && role === 'member' ? [...settings.nodes, ...admitted] : null;
-    // A server that leaves hears from its pool when it is detached.
+    // A leaving server keeps admitting its GlusterFS peers, because they must tell it that it is detached.
     const expected = left === null ? await localStore(local).enrolled() : pool;
     const scope = wantedScope(record, { members, expected });
     const effectiveSettings = settings ?? usualSettings;

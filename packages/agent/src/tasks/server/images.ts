@@ -1,9 +1,9 @@
 /*
- * Docker never checks its layers, so a damaged image would show only at a failover or a reboot.
- *
- * The repair must not cause an outage, even if the check is wrong. So it keeps a running Krill, and the
- * serving stack of a node that serves. Their layers are replaced only while the node is drained or stopped.
- * The loop does the repair, because it would otherwise start containers in the middle of it.
+ * Tests the release's Docker images by starting a container from each, daily and after signs of trouble. Docker never
+ * checks its layers, so a damaged image would otherwise show only at a failover or a reboot.
+ * The repair is a reload of the images. This task only requests it from the agent's loop, which would otherwise start
+ * containers in the middle of it. The repair must not cause an outage, even if the test is wrong. So it keeps a running
+ * Krill and the services of a node that serves: their layers are replaced only while the node is drained or stopped.
  */
 
 import {
@@ -47,12 +47,12 @@ export function checkImages(ports: ImagePorts): Task<View> {
   const firstCheckAtMs = (view: View): number => startedAtMs + staggeredStartMs('images', view);
   const hasTrouble = troubleWatch(ports, firstCheckAtMs);
   let damage: ReadonlyMap<ServiceName, string> = new Map();
-  let checkedTrials = 0;
+  let handledTrialFailures = 0;
   let dueAtMs: number | undefined;
   /** The key is the list of kept services, because a reload that keeps fewer may succeed. */
   const reloadedAtMs = new Map<string, number>();
   const mayReload = (view: View, keep: readonly string[]): boolean =>
-    // During an upgrade, it would remove the former release's images for good.
+    // During an upgrade, a reload would remove the former release's images for good.
     (settingsOf(view).release ?? ports.release()) === ports.release() &&
     ports.state.disks.every(({ freeBytes }) => freeBytes >= minFreeBytes) &&
     monotonicMs() - (reloadedAtMs.get(String(keep)) ?? -hourMs) >= hourMs &&
@@ -60,10 +60,11 @@ export function checkImages(ports: ImagePorts): Task<View> {
 
   const check = async (view: View): Promise<void> => {
     const mayRepair = damage.size > 0 && mayReload(view, await servicesToKeep(view, damage, ports));
-    const hasFailedTrial = ports.state.failedImageTrials > checkedTrials;
+    // Krill's image is also tried before another node is drained. A new failure there calls for a test now.
+    const hasFailedTrial = ports.state.failedImageTrials > handledTrialFailures;
     if (hasFailedTrial || mayRepair || (await hasTrouble(view))) dueAtMs = 0;
     if (monotonicMs() < (dueAtMs ?? firstCheckAtMs(view))) return;
-    checkedTrials = ports.state.failedImageTrials;
+    handledTrialFailures = ports.state.failedImageTrials;
     damage = await findDamage(view, ports);
     ports.state.isKrillImageDamaged = damage.has('krill');
     dueAtMs = monotonicMs() + (damage.size === 0 ? dayMs : recheckMs);
@@ -113,7 +114,7 @@ async function servicesToKeep(
   { network: { answers } }: ImagePorts,
 ): Promise<readonly string[]> {
   const serves = (runs('nginx', view) || runs('rsyncd', view)) && !isDrained(view);
-  // A Krill that is still starting does not listen. One that fails at each start holds its image.
+  // If Krill's image is damaged, keep only a Krill that listens: one in a crash loop would pin the damaged image.
   const keepsKrill =
     !damage.has('krill') || (await answers('127.0.0.1', krillPortOf(settingsOf(view))));
   return [...(keepsKrill ? ['krill'] : []), ...(serves ? servingNames(true) : [])];
@@ -124,8 +125,8 @@ function troubleWatch(
   { containers, monotonicMs }: ImagePorts,
   firstCheckAtMs: (view: View) => number,
 ) {
-  let downAtMs: number | null = null;
-  let historyAtMs: number | undefined;
+  let reportDownAtMs: number | null = null;
+  let nextExitCheckAtMs: number | undefined;
   let lastExitedId: string | undefined;
   return async (view: View): Promise<boolean> => {
     const nowMs = monotonicMs();
@@ -133,13 +134,13 @@ function troubleWatch(
     const isDown = view.localState.serving?.spec.containers.some(
       ({ name }) => !runs(name, view) && (name !== 'krillsync' || view.mount.answering),
     );
-    downAtMs = isDown ? (downAtMs ?? nowMs + downAfterMs) : null;
-    if (downAtMs !== null && nowMs >= downAtMs) {
-      downAtMs = nowMs + recheckMs;
+    reportDownAtMs = isDown ? (reportDownAtMs ?? nowMs + downAfterMs) : null;
+    if (reportDownAtMs !== null && nowMs >= reportDownAtMs) {
+      reportDownAtMs = nowMs + recheckMs;
       return true;
     }
-    if (nowMs < (historyAtMs ?? firstCheckAtMs(view))) return false;
-    historyAtMs = nowMs + recheckMs;
+    if (nowMs < (nextExitCheckAtMs ?? firstCheckAtMs(view))) return false;
+    nextExitCheckAtMs = nowMs + recheckMs;
     const formerExitedId = lastExitedId;
     lastExitedId = (await containers.history('krill')).findLast(({ running }) => !running)?.id;
     return lastExitedId !== formerExitedId;

@@ -1,7 +1,7 @@
 /**
- * Keeps this server in line with the table of paths. The rows are checked every minute, which costs one
- * system call each. Their contents need a walk by a job, which also makes the repairs. It runs if a row
- * is wrong, if a service fails, and once a day.
+ * Checks and repairs the owners and modes of our files. A table lists our paths, one per row. Each row is checked every
+ * minute, which costs one system call. A walk is a child process that also checks all files below these paths, and
+ * makes the repairs. It runs if a row is wrong, if a service fails, and once a day.
  */
 import {
   allRoles,
@@ -20,7 +20,7 @@ import { hasSettings, type NodeView, type Task } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 import { checkFacts } from './server-checks.ts';
 
-/** A single file with a wrong owner may cause these. */
+/** Faults that a single file with a wrong owner can cause. */
 const symptoms: readonly FaultCode[] = [
   'krill-ends',
   'krill-not-publishing',
@@ -28,21 +28,21 @@ const symptoms: readonly FaultCode[] = [
   'nothing-new',
 ];
 
-/** Not at once, because a node that starts or upgrades is busy. */
+/** The first walk waits, because a node that starts or upgrades is busy. */
 const firstWalkMs = 10 * minuteMs;
 const retryWalkMs = 10 * minuteMs;
 
 export function keepPaths(ports: TaskPorts): Task {
   const { actions, monotonicMs } = ports;
   const startedAtMs = monotonicMs();
-  let lastWalk: { atMs: number; cause: string; report: PermissionReport } | null = null;
+  let lastWalk: { atMs: number; inputs: string; report: PermissionReport } | null = null;
   let lastRepair: { atMs: number; tally: Tally } | null = null;
 
   /** A brick that is being filled has files whose owner is not set yet. */
   const hasBrick = async ({ role, mount }: NodeView): Promise<boolean> =>
     role === 'member' && mount.answering && (await ports.brick.report())?.complete === true;
 
-  const isWalkDue = (hasWrongRow: boolean, cause: string): boolean => {
+  const isWalkDue = (hasWrongRow: boolean, inputs: string): boolean => {
     const hasSymptom = ports.state.nodeFaults.some(({ code }) =>
       symptoms.some((each) => each === code),
     );
@@ -52,7 +52,7 @@ export function keepPaths(ports: TaskPorts): Task {
     // The program that changes our files may still have been running during the last walk.
     if (lastWalk.report.repaired) return true;
     if (hasWrongRow || lastWalk.report.unrepaired)
-      return cause !== lastWalk.cause || ageMs >= retryWalkMs;
+      return inputs !== lastWalk.inputs || ageMs >= retryWalkMs;
     return ageMs >= (hasSymptom ? hourMs : dayMs);
   };
 
@@ -71,10 +71,11 @@ export function keepPaths(ports: TaskPorts): Task {
       const problems = await ports.server.inspectPaths(scope);
       const wrongRows = problems.filter(({ kind }) => kind === 'permissions');
       const mayRepair = actions.permits('permissions-repair', { isDue: false });
-      const cause = JSON.stringify([wrongRows, scope, mayRepair]);
-      if (isWalkDue(wrongRows.length > 0, cause)) {
+      // If these are unchanged, a walk would fail as the last one did. So it then waits for `retryWalkMs`.
+      const inputs = JSON.stringify([wrongRows, scope, mayRepair]);
+      if (isWalkDue(wrongRows.length > 0, inputs)) {
         const report = await ports.server.repairPermissions({ ...scope, mayRepair });
-        lastWalk = { atMs: monotonicMs(), cause, report };
+        lastWalk = { atMs: monotonicMs(), inputs, report };
         if (report.repaired) {
           lastRepair = { atMs: monotonicMs(), tally: report.repaired };
           actions.record('permissions-repair', `repaired ${describeRepair(report.repaired)}`);

@@ -16,7 +16,7 @@ export function restartDocker({ actions, docker }: TaskPorts): Task {
     timeoutMs: 10 * minuteMs,
     isNeeded: (view) =>
       hasSettings(view) && view.containers === null && actions.permits('docker-restart'),
-    // An address that comes late does not wait for the back-off.
+    // Retry at once, without the back-off, when this server's addresses change.
     dependsOn: ({ addresses }) => addresses.join(),
     run: async () => {
       // The task "swarm-state" repairs a crash on the Raft log.

@@ -23,7 +23,7 @@ export function fetchPeerCertificate({
   return {
     name: 'peer-certificate',
     everyMs: minuteMs,
-    // A pair that was kept beyond the volume's return would be outdated at the next loss.
+    // Run when the volume returns, too, to drop the peer's certificate: it would be outdated at the next loss.
     dependsOn: ({ volume }) => String(volume === null),
     run: async (view) => {
       const pair = view.volume === null ? await askOthers(view) : null;

@@ -43,7 +43,7 @@ const rsyncBehind = (what: string): Findings => ({
   faults: [fault('rsync-behind', what, 'see "krillmanager logs krillsync"')],
 });
 
-/** It leaves out `other`, the first version that rsync missed: RRDP may have a later one by now. */
+/** Omits the serial of `other`, the first RRDP version that rsync missed: RRDP may have a later one by now. */
 function describeLag({ own, other, forMs }: Lag): string {
   const version = own.session === other.session ? `serial ${own.serial}` : 'an older session';
   return `${version}, ${Math.round(forMs / 1000)} s behind RRDP`;

@@ -11,7 +11,7 @@ import { hasSettings, settingsOf, type Task } from '@krillmanager/tasks';
 import { checkFacts } from '../server/server-checks.ts';
 import type { TaskPorts } from '../task-ports.ts';
 
-/** NGINX tries to bind for 2.5 s. */
+/** A service that has run this long has its ports: NGINX gives up binding after 2.5 s. */
 const startMs = 10_000;
 
 /** Finds another program on a port of NGINX or rsyncd. It reads nothing while both run. */
@@ -50,6 +50,7 @@ export function checkServingPorts({ containers, clock, network: { listening } }:
   };
 }
 
+/** The containers that ran at either listing, or were started between the two. */
 const mayHaveListened = (before: readonly ContainerState[], after: readonly ContainerState[]) =>
   [...before, ...after].filter(
     ({ id, running, startedAtMs }) =>

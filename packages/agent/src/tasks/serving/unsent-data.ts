@@ -12,7 +12,7 @@ import type { TaskPorts } from '../task-ports.ts';
 const setting = 'net.ipv4.tcp_notsent_lowat';
 /** The kernel's default. */
 const unlimited = 2 ** 32 - 1;
-/** With more, the downloads that NGINX admits no longer fit beside full spools. */
+/** Above this, the socket buffers of all admitted downloads no longer fit in NGINX's memory beside full spools. */
 const largestSafeBytes = 2 * unsentBytes;
 /** Marks that the agent has set the value, and not the operator. A reboot clears both. */
 const marker = `${paths.run}/unsent-data-limited`;

@@ -10,7 +10,7 @@ import { stopKrillHere } from '@krillmanager/storage/survivors/stop-krill-here';
 import { heartbeatTimeoutMs, type NodeView, settingsOf } from '@krillmanager/tasks';
 import type { TaskPorts } from '../task-ports.ts';
 
-/** The other nodes that are managers with a leader. One alone may not have noticed a change yet. */
+/** The other managers that report a Swarm leader. A single one may not have noticed the leader's loss yet. */
 export const otherManagers = (link: TaskPorts['link']): readonly Ip[] =>
   Object.entries(link.seen().nodes)
     .filter(([, node]) => node?.manager && node.seenMs < heartbeatTimeoutMs)
@@ -25,14 +25,15 @@ export async function mayLeaveSwarm(view: NodeView, ports: TaskPorts): Promise<b
   const { link, agents } = ports;
   const isOwn = (ip: Ip): boolean => view.addresses.includes(ip);
   if (!isQuorum(otherManagers(link), view)) return false;
-  // Rejoining does not help a degraded node, and the shut-out of a link would end without its vote.
+  // Not while a health fault names this node: rejoining does not help it. And a shut-out (a firewall block of a
+  // degraded node or link) of its link would end without its vote.
   if ((link.health()?.faults() ?? []).some(({ about }) => about?.some(isOwn))) return false;
 
   const otherNodes = settingsOf(view).nodes.filter((ip) => !isOwn(ip));
   const answers = await statusOfAll(otherNodes, agents);
   // An agent that has started during its node's shut-out may not know of it.
   if ([...answers.values()].some(({ shutOut }) => shutOut?.nodes.some(isOwn))) return false;
-  // If the test of the replication were wrong on all managers, they would all leave at once.
+  // Count only managers that pass the replication test. If that test failed on all, they would all leave at once.
   const isReplicating = (ip: Ip): boolean =>
     answers.has(ip) && !hasFault(answers.get(ip), 'swarm-not-replicated');
   return isQuorum(otherManagers(link).filter(isReplicating), view);

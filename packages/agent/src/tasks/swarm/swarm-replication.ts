@@ -1,8 +1,9 @@
 /**
- * A reverted majority of the managers can elect a leader that lacks entries which another manager
- * has committed. Raft never truncates those, so that manager stops replicating for good. It still
- * answers the leader's heartbeats, and Docker calls it reachable. If one more manager is lost, the
- * leader stays but commits nothing, and Krill cannot fail over.
+ * Detects a Swarm manager that no longer replicates the Raft log, and makes it rejoin the Swarm. If a majority of the
+ * managers is reverted to older snapshots, it can elect a leader that lacks entries which another manager has
+ * committed. Raft never truncates those, so that manager stops replicating for good. It still answers the leader's
+ * heartbeats, and Docker calls it reachable. If one more manager is lost, the leader stays but commits nothing, and
+ * Krill cannot fail over.
  */
 import { type Fault, fault, minuteMs, type Replication } from '@krillmanager/core';
 import { managerCountFor } from '@krillmanager/plan';
@@ -44,7 +45,7 @@ function extendStreak(former: Streak, outcome: Replication): Streak {
   return { outcome, times, faults: times < refusalsBeforeFault ? former.faults : [leaderRefuses] };
 }
 
-/** Each test is a write to Raft's log, so it is rare while nothing happens to a manager. */
+/** A test commits a change, and is `missed` if it does not arrive here. It grows Raft's log, so it is rare at rest. */
 export function checkSwarmReplication(ports: TaskPorts): Task {
   const { swarm, link, actions } = ports;
   let streak = healthy;

@@ -14,10 +14,14 @@ const waitingAdvice = 'its repair waits for the end of a pause, or for its budge
 /** Longer than an election. */
 const leaderlessMs = 90_000;
 
-/** After a revert, this node's Swarm state may not fit the others'. Without it, the loop rejoins the Swarm. */
+/**
+ * After a server is reverted to an older disk snapshot, its Swarm state may not fit the others'. These tasks discard
+ * this node's state if the other managers have a quorum. The agent's loop then rejoins the Swarm.
+ */
 export function repairSwarmState(ports: TaskPorts): readonly Task[] {
   const { containers, link, actions, docker } = ports;
 
+  // Remembers Docker's data root, because a crashed dockerd cannot be asked for it.
   const saveRoot: Task = {
     name: 'docker-root',
     everyMs: 10 * minuteMs,
