@@ -1,8 +1,8 @@
 /**
- * What a waiting slave does for a master (docs/adr/0014).
- *
- * Invariant: a request changes nothing unless it is sealed with this server's join secret, and comes
- * from the master that `--master` has named. A server without a secret obeys nobody.
+ * Enrolment: a new server (slave) prepares its firewall, host names and GlusterFS for the cluster, at the request of
+ * the server that runs `init` (master). The request's seal is an HMAC with the slave's join secret (docs/adr/0014).
+ * Invariant: a request changes nothing unless its seal is right, and it comes from the master that `--master` has
+ * named, if any. A server without a secret obeys nobody.
  */
 import { timingSafeEqual } from 'node:crypto';
 import {
@@ -74,7 +74,7 @@ async function obey({ node, nodes, trust, pool }: Enrolment, ports: EnrolmentPor
     new Set(await ports.names.named()).isSupersetOf(new Set(nodes));
   if (!isPrepared) await prepareForNodes(node, nodes, ports);
   if (trust !== undefined) {
-    // In this order, because a master takes the list for a sign that all is done.
+    // Turn TLS on before adopting the trust list: the master takes that list as the sign that all is done.
     if (trust.tls) await storageTls.turn(true);
     await storageTls.adopt(trust);
     await storageTls.turn(trust.tls);

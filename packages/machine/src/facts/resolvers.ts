@@ -22,6 +22,7 @@ async function resolvingContainers(containers: ResolverPorts['containers'], role
   );
 }
 
+/** The name servers that a running service still uses, although the server no longer lists them. */
 export async function findFormerResolvers(
   { containers, local }: ResolverPorts,
   dockerRoot: string,
@@ -55,9 +56,10 @@ export async function findStaleHosts(
     const containerText = await local.read(`${dockerRoot}/containers/${id}/hosts`);
     // An empty file is just being written.
     if (!hostText || !containerText) return { service: name, names: [] };
-    const [wanted, current] = [addressesByName(hostText), addressesByName(containerText)];
-    const names = [...new Set([...wanted.keys(), ...current.keys()])];
-    return { service: name, names: names.filter((each) => wanted.get(each) !== current.get(each)) };
+    const [onHost, inContainer] = [addressesByName(hostText), addressesByName(containerText)];
+    const names = [...new Set([...onHost.keys(), ...inContainer.keys()])];
+    const staleNames = names.filter((each) => onHost.get(each) !== inContainer.get(each));
+    return { service: name, names: staleNames };
   });
   return (await Promise.all(services)).filter(({ names }) => names.length > 0);
 }

@@ -76,7 +76,7 @@ export const hasFreshTroubles = async (
   directory: string = paths.supervisor,
 ): Promise<boolean> => (await readFresh('troubles', nowMs, directory)) !== null;
 
-/** The supervisor's report on Krill's CA, or on the publishers of a repository alone. */
+/** The supervisor's report on Krill's CA, or the number of publishers if Krill is only a publication server. */
 export async function readCaReport(nowMs: number, directory: string = paths.supervisor) {
   const report = await readParsed('ca', nowMs, directory);
   const { handle, lacks, publishers, faults = [], notes = [] } = report;
@@ -89,7 +89,7 @@ export async function readCaReport(nowMs: number, directory: string = paths.supe
   };
 }
 
-/** Krill's container can write anything there. It must not spend the agent's budgets. */
+/** Krill's container is untrusted. It may report only these actions, so it cannot use up the rate limits of others. */
 const supervisorCodes =
   /^(krill-(fence|kill|exit|freeze|repair)|object-remove|session-reset|reissue|republish|child-repair)$/;
 
