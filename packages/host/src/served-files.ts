@@ -74,7 +74,7 @@ export const servedBelow = (publish: string) => ({
   lacksTree: async (notification: string): Promise<boolean> =>
     (await readdir(join(publish, 'rsync/current')).catch(() => [])).length === 0 &&
     !(await servesNoObjects(join(publish, 'rrdp'), notification)),
-  /** With `orParked`, also the hold of the peer that this node follows. */
+  /** The update that krillsync holds back. `orParked` also counts the hold of a peer from which this node copies. */
   held: async ({ orParked = false } = {}) =>
     (await readHeldUpdate(join(publish, 'state'))) ??
     (orParked ? readHeldUpdate(join(publish, 'state'), 'parked-hold.json') : null),

@@ -1,7 +1,7 @@
 /**
- * Compares this server with the table of paths, by one system call for each row. It starts no program
- * and walks no directory. Rows of the volume are read on the local brick, because the volume may hang,
- * and shows only one of the bricks.
+ * Checks our files and directories against a table of their owners, modes and needs, with one path in each row. It
+ * makes one system call for each row, starts no program and walks no directory. Paths on the shared volume are read on
+ * the local brick, because the volume may hang, and shows only one of the bricks.
  */
 import { constants } from 'node:fs';
 import { access, lstat } from 'node:fs/promises';

@@ -100,24 +100,25 @@ async function freeSpaceAt(
 }
 
 /** GlusterFS keeps its own records of a brick in this directory. */
-const brickMark = '.glusterfs';
-/** A file in that directory, while a brick is seeded, and for some minutes afterwards. */
+const metaDir = '.glusterfs';
+/** A marker file in `metaDir`, while a new brick is pre-filled (seeded), and for some minutes afterwards. */
 export const seedMark = 'krillmanager-seed';
 /** Every new file system has this directory, so it is not data. */
 const ignoredNames = new Set(['lost+found']);
 
-/** A seed is data only once the brick's process has run, which makes its indexes. */
+/** A seed is a copy that pre-fills a new brick. It counts as data only once the brick's process has made `indices`. */
 const hasSeed = (brick: string): boolean =>
-  existsSync(join(brick, brickMark, seedMark)) && !existsSync(join(brick, brickMark, 'indices'));
+  existsSync(join(brick, metaDir, seedMark)) && !existsSync(join(brick, metaDir, 'indices'));
 
 export async function brickState(path: string): Promise<NodeFacts['brick']> {
   try {
     const names = (await readdir(path)).filter((name) => !ignoredNames.has(name));
-    const data = names.filter((name) => name !== brickMark);
+    const data = names.filter((name) => name !== metaDir);
     if (names.length === 0) return 'empty';
     if (hasSeed(path)) return 'empty';
     // A refused brick, or one of an interrupted run, contains only the records.
-    if (data.length === 0) return (await knowsFiles(join(path, brickMark))) ? 'used' : 'empty';
+    if (data.length === 0) return (await hasFileRecords(join(path, metaDir))) ? 'used' : 'empty';
+    // Data beside GlusterFS's records is a brick. Without them, it belongs to somebody else.
     return data.length < names.length ? 'used' : 'foreign';
   } catch (error) {
     if (errorCode(error) === 'ENOENT') return 'absent';
@@ -130,7 +131,7 @@ export async function brickState(path: string): Promise<NodeFacts['brick']> {
  * names, and the brick never becomes complete. The records are at `ab/cd/abcd…`. The first directories
  * always exist, and so does `00/00`, for the volume's root.
  */
-async function knowsFiles(records: string): Promise<boolean> {
+async function hasFileRecords(records: string): Promise<boolean> {
   const entries = await readdir(records);
   for (const first of entries.filter((name) => /^[0-9a-f]{2}$/.test(name))) {
     const second = await readdir(join(records, first));

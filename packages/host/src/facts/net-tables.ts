@@ -5,11 +5,12 @@ import { orWhenMissing } from '../files/read-text.ts';
 /** Routes to networks in a table such as /proc/net/route (proc(5)), without the default route. */
 export function ipv4Routes(table: string): readonly RouteFacts[] {
   return rowsOf(table).flatMap(([device = '', destination = '', , , , , , mask = '']) => {
-    const prefix = bytesOf(mask).reduce(
+    const prefixLength = bytesOf(mask).reduce(
       (sum, byte) => sum + byte.toString(2).replaceAll('0', '').length,
       0,
     );
-    return prefix === 0 ? [] : [{ network: `${bytesOf(destination).join('.')}/${prefix}`, device }];
+    const network = `${bytesOf(destination).join('.')}/${prefixLength}`;
+    return prefixLength === 0 ? [] : [{ network, device }];
   });
 }
 
@@ -32,6 +33,7 @@ export const ownIpv4Routes = async (): Promise<readonly RouteFacts[]> =>
 const established = '01';
 const opening = '02';
 const listening = '0A';
+const uidColumn = 7;
 
 /** TCP ports with a listening program, from a table such as /proc/net/tcp or tcp6. */
 export const listeningPorts = (table: string): readonly number[] =>
@@ -47,7 +49,7 @@ export async function listenerUids(port: number): Promise<readonly number[]> {
   return (await tables())
     .flatMap(rowsOf)
     .filter(([, local = '', , state]) => state === listening && portIn(local) === port)
-    .map((row) => Number(row[7]));
+    .map((row) => Number(row[uidColumn]));
 }
 
 const portIn = (endpoint: string): number =>
@@ -88,9 +90,9 @@ function tables(): Promise<readonly string[]> {
   return Promise.all(files.map((file) => orWhenMissing('', readFile(file, 'utf8'))));
 }
 
-function localPorts(table: string, wanted: string): readonly number[] {
+function localPorts(table: string, wantedState: string): readonly number[] {
   return rowsOf(table)
-    .filter(([, , , state]) => state === wanted)
+    .filter(([, , , state]) => state === wantedState)
     .map(([, local = '']) => portIn(local));
 }
 

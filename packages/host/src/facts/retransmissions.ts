@@ -18,11 +18,12 @@ export async function countRetransmissions(port: number): Promise<ReadonlyMap<Ip
 export function retransmissionsIn(listing: string): ReadonlyMap<Ip, TcpCounters> {
   const counts = new Map<Ip, TcpCounters>();
   for (const line of listing.split('\n')) {
+    // The fifth column of `ss` is the peer, such as "10.0.0.2:24007" or "[::ffff:10.0.0.2]:24007".
     const [, address] = /^(?:\S+\s+){4}\[?(?:::ffff:)?([\da-f.:]+)\]?:\d+\s/.exec(line) ?? [];
     if (address === undefined) continue;
     const peer = parseIp(address);
     const numberOf = (field: RegExp): number => Number(field.exec(line)?.[1] ?? 0);
-    // A busy server is late to acknowledge. It then gets a packet twice, and says so (RFC 2883).
+    // Subtract needless retransmissions: a busy peer acknowledges late, and reports the duplicates (RFC 2883).
     const lost = numberOf(/ retrans:\d+\/(\d+)/) - numberOf(/ dsack_dups:(\d+)/);
     const bytes = numberOf(/ bytes_sent:(\d+)/) + numberOf(/ bytes_received:(\d+)/);
     const sum = counts.get(peer) ?? { lost: 0, bytes: 0 };

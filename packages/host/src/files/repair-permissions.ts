@@ -1,5 +1,5 @@
 /**
- * Walks the paths of the table with their contents, and repairs wrong owners and modes.
+ * Repairs wrong owners and modes of our files. A row is one path with its expected owner and mode, from `ownedPaths`.
  *
  * Invariants:
  * - A brick is only read. Its files are changed through the volume, so that all bricks get the change.

@@ -52,6 +52,7 @@ export function mayMount(): boolean {
 /** Not /proc/self, because child processes get it. With the slash, programs take it for a directory. */
 const pathOf = (descriptor: number): string => `/proc/${process.pid}/fd/${descriptor}/`;
 
+/** Mounts the view of "$1", enters it, prints an empty line when ready, and waits until its input closes. */
 const mountView = `stat -L -- "$1" >/dev/null &&
   mount --no-mtab --bind -o nosymfollow,nodev,nosuid,noexec -- "$1" "$1" &&
   cd -- "$1" && echo && read -r _`;

@@ -37,6 +37,8 @@ export async function removeAbandonedWork(parent: string): Promise<void> {
   }
 }
 
-/** It blocks, but takes a fraction of the time for the 100,000 files of an old Krill. A dying tar may still add one. */
+/**
+ * Synchronous, which is much faster for Krill's 100,000 files. It retries, because a dying tar may still add a file.
+ */
 export const removeTree = (path: string): void =>
   rmSync(path, { recursive: true, force: true, maxRetries: 5 });

@@ -12,7 +12,7 @@ import { deletionRules } from './refusal-rules.ts';
 /** Which addresses may reach the ports between the cluster's servers. */
 export type Scope = 'world' | readonly Ip[];
 
-/** A removed node learns of its removal there. The agent tells it nothing else. */
+/** Stays open to former members, so that they learn of their removal. The agent tells them nothing else. */
 export const formerMembersPort: PortRange = { protocol: 'tcp', first: clusterPort };
 
 /** Works even if there is no table: a missing table cannot be deleted, so it is created first. */
@@ -44,7 +44,7 @@ export function nftRuleset(
 `;
 }
 
-/** Without TLS, GlusterFS gives the volume to every program on a node, of whichever user. */
+/** Lets only root connect to GlusterFS. Without TLS, it would give the volume to any user's program on a node. */
 function onlyRoot(scope: Scope, ports: ServedPorts): readonly string[] {
   const targets = scope === 'world' ? [''] : ['oifname "lo" ', ...addressMatches(scope, 'daddr')];
   const glusterMatches = matches(serverPorts(ports).filter(({ use }) => use === 'GlusterFS'));

@@ -9,6 +9,9 @@ import {
 import { runCommand } from '../run.ts';
 import { rangeText } from './nft-ruleset.ts';
 
+// A shut-out makes a degraded part look dead, so that GlusterFS and Swarm stop waiting for it. The part is a whole
+// node, a node's brick, or the link between two nodes. `nodes` names the node, or both ends of the link.
+
 /** A table of its own, so that it is never saved for the next boot. */
 const table = 'inet krillmanager_degraded';
 const withoutTable = `table ${table}\ndelete table ${table}\n`;
@@ -20,6 +23,7 @@ export const shutOutExpiresSeconds = 15;
 export function rejectedPeer({ kind, nodes }: ShutOut, self: Ip): Ip | null {
   // A node's own client of the volume waits for its hanging brick, too.
   if (kind === 'brick') return nodes[0] ?? null;
+  // The two ends of a link reject each other. A degraded node is rejected by all other nodes.
   return nodes.includes(self) === (kind === 'link')
     ? (nodes.find((ip) => ip !== self) ?? null)
     : null;
@@ -41,6 +45,7 @@ export function shutOutRules(shutOut: ShutOut | null, self: Ip, served: ServedPo
   const reject = (end: 'sport' | 'dport', ports: string) =>
     `tcp ${end} ${ports} reject with tcp reset`;
   const krill = portsOf('Krill').map(({ first }) => first);
+  // The last of GlusterFS's port ranges is that of the bricks.
   const bricks = ranges(portsOf('GlusterFS').slice(-1));
   const closedPorts = ranges(portsOf('Docker Swarm', 'GlusterFS'));
   // The local end of any connection may have a port in the range of the bricks.

@@ -1,6 +1,7 @@
 /**
- * Rules that keep GlusterFS away from an address or a brick (docs/adr/0044). Each function gives the
- * input of `nft -f -` for a table of its own, which is never saved for the next boot.
+ * Rules that keep GlusterFS away from an absent node, or from a barred brick: one that was replaced, or whose changes
+ * the operator has given up (docs/adr/0044). Each function gives the input of `nft -f -` for a table of its own, which
+ * is never saved for the next boot.
  */
 import {
   agentPort,

@@ -1,5 +1,7 @@
-// Invariant: a remote passes only if each route through it has a crypt remote that encrypts, has the
-// operator's `allow_cleartext = true`, or ends on this server. What is not recognised does not pass.
+// Finds out whether an rclone remote stores files unencrypted. Remotes can wrap others: a route leads from the
+// outermost one to a store.
+// Invariant: a remote passes only if each route through it has a crypt remote that encrypts, has the operator's
+// `allow_cleartext = true`, or ends on this server. What is not recognised does not pass.
 import { isOwnDisk } from './find-mount.ts';
 import { type Options, parseRemote, readSections, type Sections } from './rclone-config.ts';
 

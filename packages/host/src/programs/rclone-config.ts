@@ -68,10 +68,12 @@ function targetsOf({ type = '', remote = '', upstreams = '' }: Options, path: st
   if (wrappers.includes(type)) return [joinRemote(remote, path)];
   const all = (upstreams.match(/"(?:[^"]|"")*"|\S+/g) ?? []).map(unquote);
   if (type === 'union') {
+    // A union writes no new file to an upstream marked ":ro" (read only) or ":nc" (no create).
     const writable = all.filter((each) => !/:(?:ro|nc)$/.test(each));
     return writable.map((each) => joinRemote(each.replace(/:writeback$/, ''), path));
   }
   if (type !== 'combine') return [];
+  // A combine has upstreams "DIRECTORY=REMOTE". The path's first directory selects one of them.
   const [first, ...rest] = posix.resolve('/', path).split('/').filter(Boolean);
   const chosen = all.filter((each) => first === undefined || each.startsWith(`${first}=`));
   return chosen.map((each) => joinRemote(each.slice(each.indexOf('=') + 1), rest.join('/')));

@@ -54,11 +54,11 @@ async function runRclone(
   const start = ['sh', '-c', `${isSecret ? 'umask 077; ' : ''}exec rclone "$@"`, 'sh'] as const;
   const run = (...extraFlags: readonly string[]) =>
     runCommand([...start, ...defaultFlags, ...extraFlags, ...argv], options);
-  // rclone makes an S3 bucket before it writes, and a key for one bucket may not do that.
+  // rclone tries to create the S3 bucket before it writes, which a restricted key may not. So try without that first.
   const first = await run('--s3-no-check-bucket');
   let result = first.stderr.includes('NoSuchBucket') ? await run() : first;
-  // It also asks whether a path is an object, which a key without s3:GetObject may not. The option is
-  // no default, because wrappers such as compress rely on the answer.
+  // rclone also sends HEAD to see whether a path is an object, which needs s3:GetObject. Skipping that is only the
+  // fallback, because wrappers such as compress rely on the answer.
   if (result.exitCode !== 0 && result.stderr.includes('Forbidden: Forbidden'))
     result = await run('--s3-no-check-bucket', '--s3-no-head-object');
   const { exitCode, stderr } = result;

@@ -7,7 +7,7 @@ import { monotonicMs } from './clock.ts';
 
 const name = 'krillmanager-probe';
 const block = Buffer.alloc(4096);
-/** The same block each time. So it needs no free space, and adds nothing to the journal. */
+/** Each write overwrites the same block in place. So it needs no free space, and adds nothing to the journal. */
 const flag = constants.O_WRONLY | constants.O_CREAT | constants.O_DSYNC | constants.O_NOFOLLOW;
 
 async function timeWrite(directory: string): Promise<number> {

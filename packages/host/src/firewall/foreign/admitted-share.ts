@@ -1,8 +1,9 @@
 /*
- * Follows a packet through a chain, as the kernel does.
- *
- * Invariant: `none` is said only if every path ends in a drop. So a rule that is not understood never
- * drops, and if it may accept, the result is at least `unclear`.
+ * Follows a packet through an nftables chain, as the kernel does. The packet may stand for all clients at once, so the
+ * result is a share of them: `none`, `unclear`, `somewhere` (on some interfaces or addresses), `some` or `all`, in
+ * rising order. `least` combines shares as AND, and `most` as OR.
+ * Invariant: the result is `none` only if every path ends in a drop. So a rule that is not understood never drops, and
+ * if it may accept, the result is at least `unclear`.
  */
 import {
   elementsOf,
@@ -17,6 +18,7 @@ import { type InputChain, type JsonObject, listOf, objectOf, type Rule } from '.
 
 /** To whom this chain admits the packet. */
 export function admittedShare(chain: InputChain, packet: Packet): Share {
+  // A chain for the other IP family never sees the packet.
   if (chain.family === (packet.family === 'ipv4' ? 'ip6' : 'ip')) return 'all';
   const share = followChain(chain, packet);
   if (share !== 'none' || !chain.hasNotrack) return share;
@@ -57,11 +59,12 @@ const mayDecide = (statement: JsonObject): boolean =>
   !isCondition(statement) || objectOf(statement['xt'])['type'] === 'target';
 
 function judgeRule(rule: Rule, packet: Packet, chain: InputChain) {
-  const end = rule.findIndex(mayDecide);
-  const [verdict = 'unknown', details] = Object.entries(rule[end] ?? { continue: null })[0] ?? [];
+  const verdictIndex = rule.findIndex(mayDecide);
+  const verdictStatement = rule[verdictIndex] ?? { continue: null };
+  const [verdict = 'unknown', details] = Object.entries(verdictStatement)[0] ?? [];
   const target = String(objectOf(details)['target']);
   if (verdict === 'continue') return { verdict, target, share: 'none' as Share };
-  const conditions = rule.slice(0, end);
+  const conditions = rule.slice(0, verdictIndex);
   const share = least(...conditions.map((each) => matchStatement(each, packet, chain)));
   if (!verdicts.includes(verdict))
     return { verdict: 'accept', target, share: least(share, 'unclear') };
@@ -71,7 +74,7 @@ function judgeRule(rule: Rule, packet: Packet, chain: InputChain) {
   return { verdict, target, share: (isBlanket ? 'unclear' : 'some') as Share };
 }
 
-/** A verdict map is a rule for each of its elements. */
+/** Turns a verdict map into one rule per element. An unread map becomes `queue`, whose verdict is unknown. */
 function expandMap(rule: Rule, chain: InputChain): readonly Rule[] {
   const at = rule.findIndex((statement) => 'vmap' in statement);
   if (at < 0) return [rule];

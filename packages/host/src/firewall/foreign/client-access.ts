@@ -18,7 +18,7 @@ export function clientAccess(
   port: number,
   nodes: readonly Ip[],
 ): ClientAccess {
-  const ask = (family: IpFamily) => {
+  const admissionFor = (family: IpFamily) => {
     const packet = { family, protocol: 'tcp', port, from: { allBut: nodes }, to: server } as const;
     const shares = chains.map((chain) => admittedShare(chain, packet));
     const share = least(...shares);
@@ -29,11 +29,12 @@ export function clientAccess(
   };
   const families = new Set(server.addresses.map(familyOf));
   // Many servers have IPv6 without a name for it, so a firewall may close that on purpose.
-  const main = ask(families.has('ipv4') ? 'ipv4' : 'ipv6');
+  const main = admissionFor(families.has('ipv4') ? 'ipv4' : 'ipv6');
+  // A share is the part of all clients that the chains admit: `none`, `unclear`, `some` or `all`.
   if (main.share === 'all' || main.share === 'some') return open;
-  const ipv6 = families.size === 2 ? ask('ipv6').share : 'none';
+  const ipv6 = families.size === 2 ? admissionFor('ipv6').share : 'none';
   if (ipv6 === 'some') return open;
-  // Clients cannot come to a unique local address, unless the nodes' own network leads there.
+  // A unique local address (fc00::/7) counts only if it is a node's cluster address: clients cannot reach others.
   const usesIpv6 = server.addresses.some(
     (ip) => familyOf(ip) === 'ipv6' && (!/^f[cd]/.test(ip) || nodes.includes(ip)),
   );

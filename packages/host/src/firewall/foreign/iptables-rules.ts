@@ -1,4 +1,4 @@
-/** Reads the output of iptables-save. nft shows only the names of iptables' extensions, and nothing of iptables-legacy. */
+/** Translates iptables-save to nft's JSON. nft itself hides the options of extensions, and all of iptables-legacy. */
 import type { InputChain, Json, JsonObject, Rule } from './rules.ts';
 
 /** @param text the table "filter" */
@@ -10,6 +10,7 @@ export function iptablesChains(
   for (const [, name = ''] of text.matchAll(/^:(\S+)/gm)) chains.set(name, []);
   for (const [, name = '', options = ''] of text.matchAll(/^-A (\S+)(.*)/gm)) {
     const unquoted = options.replaceAll(/"(?:\\.|[^"\\])*"/g, 'text');
+    // Each match is an optional "!", an option and its arguments, such as "! --dport 443".
     const statements = [...unquoted.matchAll(/ (! )?(-\S+)((?: [^\s!-]\S*)*)/g)].flatMap(
       ([, not, option = '', words = '']) =>
         translate(
@@ -40,10 +41,10 @@ const targets: Readonly<Record<string, JsonObject>> = {
 };
 
 const rateLimits = ['limit', 'hashlimit', 'connlimit', 'recent'];
-/** They select no packet, or belong to a rate limit. The options of a target follow its verdict. */
+/** Options to ignore: they select no packet, or configure a rate limit. A target's options follow its verdict. */
 const idleOption =
   /^--(comment|(hash|conn)?limit.*|set|update|rcheck|seconds|hitcount|name|mask|rsource)$/;
-/** Their options have all their meaning. */
+/** `-m` with one of these modules matches nothing by itself: only the options after it do. */
 const plainModules = [
   'tcp',
   'udp',

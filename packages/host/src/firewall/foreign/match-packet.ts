@@ -1,6 +1,6 @@
 /*
- * Whether the conditions of a rule hold for the first packet of a connection. Unless the packet names its
- * sender, it stands for all clients at once: every address but those of the nodes and of this server.
+ * Evaluates the conditions of an nftables rule (in nft's JSON) for the first packet of a connection. Unless the packet
+ * names its sender, it stands for all clients at once: every address but those of the nodes and of this server.
  */
 import { type Ip, type IpFamily, isIp, isNodeAddress, resourceRange } from '@krillmanager/core';
 import { fieldOf, type InputChain, type Json, type JsonObject, listOf, objectOf } from './rules.ts';
@@ -17,8 +17,9 @@ export interface Packet {
 }
 
 /**
- * For whom it holds, in rising order. `somewhere`: for some interfaces or destinations, or for an ipset.
- * Whether clients are among those is not known.
+ * A share says for which clients a condition holds, in rising order. `unclear`: the condition is not understood.
+ * `somewhere`: for some interfaces or destinations, or for an ipset, which may or may not include clients. `least`
+ * combines shares as AND, and `most` as OR.
  */
 const shares = ['none', 'unclear', 'somewhere', 'some', 'all'] as const;
 export type Share = (typeof shares)[number];
@@ -71,7 +72,7 @@ function matchCondition({ op, left, right }: JsonObject, packet: Packet, table: 
   return op === '!=' || op === '!' ? opposite(share) : 'unclear';
 }
 
-/** It ends at the first client, because a country's networks are many. */
+/** Stops at the first element that matches a client, because a set may list all networks of a country. */
 function matchList(elements: readonly Json[], matchElement: (element: Json) => Share): Share {
   let share: Share = 'none';
   for (const element of elements) {
@@ -118,18 +119,20 @@ function bitsOf(value: Json | undefined): number {
     : parts.reduce((a, b) => a | b);
 }
 
+/** Evaluates "tcp flags & mask OP right" for a packet that has only SYN set. */
 function matchSyn(op: string, mask: Json | undefined, right: Json | undefined): Share {
-  const [maskBits, wanted] = [mask === undefined ? 255 : bitsOf(mask), bitsOf(right)];
-  if (Number.isNaN(maskBits + wanted)) return 'unclear';
-  const current = bitsOf('syn') & maskBits;
+  const [maskBits, ruleBits] = [mask === undefined ? 255 : bitsOf(mask), bitsOf(right)];
+  if (Number.isNaN(maskBits + ruleBits)) return 'unclear';
+  const packetBits = bitsOf('syn') & maskBits;
+  const hasAnyFlag = (packetBits & ruleBits) !== 0;
   const results: Readonly<Record<string, boolean>> = {
-    '==': current === wanted,
-    '!=': current !== wanted,
-    '<': current < wanted,
-    '<=': current <= wanted,
-    '>': current > wanted,
-    '>=': current >= wanted,
-    ...(mask === undefined && { in: (current & wanted) !== 0, '!': (current & wanted) === 0 }),
+    '==': packetBits === ruleBits,
+    '!=': packetBits !== ruleBits,
+    '<': packetBits < ruleBits,
+    '<=': packetBits <= ruleBits,
+    '>': packetBits > ruleBits,
+    '>=': packetBits >= ruleBits,
+    ...(mask === undefined && { in: hasAnyFlag, '!': !hasAnyFlag }),
   };
   const holds = results[op];
   return holds === undefined ? 'unclear' : allIf(holds);
@@ -167,7 +170,7 @@ function matchValue(field: string, value: Json | undefined, packet: Packet, tabl
   }
   if (field === 'ct status' && value === 'dnat' && !table.hasDnat) return 'none';
   if (field === 'meta iiftype' && value === 'loopback') return 'none';
-  const known: Readonly<Record<string, string>> = {
+  const packetValues: Readonly<Record<string, string>> = {
     'meta l4proto': packet.protocol,
     'ip protocol': packet.protocol,
     'ip6 nexthdr': packet.protocol,
@@ -179,7 +182,8 @@ function matchValue(field: string, value: Json | undefined, packet: Packet, tabl
   };
   // Without /etc/protocols, nft prints numbers.
   const name = { 6: 'tcp', 17: 'udp' }[String(value)] ?? value;
-  if (field in known && typeof value !== 'object') return allIf(known[field] === name);
+  if (field in packetValues && typeof value !== 'object')
+    return allIf(packetValues[field] === name);
   return matchInterfaces([field], listOf(value), packet) ?? 'unclear';
 }
 
@@ -212,6 +216,7 @@ function matchSource(block: Block, { from, to }: Packet): Share {
   if (typeof from === 'string') return allIf(block.has(from));
   if (block.isEverything) return 'all';
   const nodes = new Set([...from.allBut, ...to.addresses].filter(block.has));
+  // A block that holds only addresses of the nodes and of this server matches no client.
   return block.isSpecial || block.size === BigInt(nodes.size) ? 'none' : 'some';
 }
 

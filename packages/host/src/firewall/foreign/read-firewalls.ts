@@ -90,7 +90,7 @@ const objectsIn = (output: Json, kind: string): readonly JsonObject[] =>
     kind in objectOf(each) ? [objectOf(objectOf(each)[kind])] : [],
   );
 
-/** Those that filter incoming packets. */
+/** The active tables of other programs that filter incoming packets. */
 function foreignTables(json: Json) {
   const [chains, rules] = [objectsIn(json, 'chain'), objectsIn(json, 'rule')];
   return objectsIn(json, 'table').flatMap(({ family, name, flags }) => {
@@ -115,7 +115,7 @@ async function contentOf(
   run: Run,
 ): Promise<Pick<InputChain, 'chains' | 'sets'>> {
   if (name === 'filter' && family !== 'inet' && JSON.stringify(rules).includes('"xt":')) {
-    // It refuses a table that nft has changed, too. The extensions then stay unclear.
+    // iptables-nft-save shows the extensions ("xt"). It fails on a table that nft has changed: they then stay unclear.
     const saved = await run([`${family}tables-nft-save`, '-t', 'filter']).catch(() => '');
     if (/^:INPUT/m.test(saved))
       return { chains: iptablesChains(saved, family).chains, sets: new Map() };
@@ -133,7 +133,7 @@ async function contentOf(
   };
 }
 
-/** A block list is not read: it keeps out some clients, not all. */
+/** The named sets and maps that a rule needs. A block list is skipped: it keeps out some clients, never all. */
 function neededSets(rule: Rule): readonly (readonly [reference: string, kind: string])[] {
   const drops = rule.some((statement) => 'drop' in statement || 'reject' in statement);
   return rule.flatMap(({ match, vmap }) => {
