@@ -8,8 +8,8 @@ import { listOldHistory } from '@krillmanager/krill-data';
 import { volumePart } from './backup-list.ts';
 
 /**
- * Fewer than `least` commands get no part. A part with more than `most` would make the deletion of one
- * CA expensive.
+ * A part is a compressed piece of a tar archive. Fewer than `least` commands get none. Deleting a CA invalidates each
+ * part with its commands, so `most` limits what must be packed again.
  */
 const commandsInPart = { least: 1000, most: 10_000 };
 
@@ -44,7 +44,7 @@ export async function openPackedHistory(cache: string, data: string) {
   const partFile = (name: string): string => join(cache, `${name}.tgz`);
 
   const names = await orWhenMissing([], readdir(cache));
-  // After a restore, a CA's snapshot may be older again. A check then reads the commands after it.
+  // Old commands are those before their CA's snapshot. A restore may move it back, and later ones must then be read.
   const oldHistory = new Set(names.length === 0 ? [] : await listOldHistory(data));
   for (const name of names.flatMap((each) => /^(\w{64})\.json$/.exec(each)?.[1] ?? [])) {
     const record = await readPart(cache, name);
@@ -57,7 +57,7 @@ export async function openPackedHistory(cache: string, data: string) {
       add(name, record);
   }
   for (const name of names.filter((each) => !parts.has(each.replace(/\..*/, '')))) {
-    // Another backup may be writing or reading it.
+    // Delete an unused file only after an hour, because another backup may be writing or reading it.
     const madeMs = statSync(join(cache, name), { throwIfNoEntry: false })?.mtimeMs ?? 0;
     if (Date.now() - madeMs > hourMs) await rm(join(cache, name), { force: true });
   }

@@ -22,10 +22,7 @@ const listSchema = recordOf(() => ({
   }),
 }));
 
-/**
- * Includes archives that the operator has named. A file with a backup's usual name counts even if it is
- * damaged.
- */
+/** Includes archives that the operator has named. A file with a backup's usual name counts even if it is damaged. */
 export async function findBackupsIn(directory: string): Promise<readonly StoredBackup[]> {
   const backups: StoredBackup[] = [];
   for (const name of await orWhenMissing([], readdir(directory))) {

@@ -75,20 +75,20 @@ export const removedBackups = (ports: RemovalPorts): Ports['backups'] => ({
     const candidates = automatic.filter(
       (each) => confirmedFiles.includes(each.file) && timeOf(each) < timeOf(newest),
     );
-    const lackedIds = new Set(candidates.flatMap(({ keyIds }) => keyIds)).difference(
+    const unsavedIds = new Set(candidates.flatMap(({ keyIds }) => keyIds)).difference(
       new Set(newest.keyIds),
     );
     for (const other of nodes) {
-      const copies = await ports.fetchKeys(other, [...lackedIds]).catch(() => new Map());
-      for (const id of copies.keys()) lackedIds.delete(id);
+      const copies = await ports.fetchKeys(other, [...unsavedIds]).catch(() => new Map());
+      for (const id of copies.keys()) unsavedIds.delete(id);
     }
-    const replaced = candidates.filter(({ keyIds }) => !keyIds.some((id) => lackedIds.has(id)));
+    const deletable = candidates.filter(({ keyIds }) => !keyIds.some((id) => unsavedIds.has(id)));
     await ports.deleteOn(
       node,
-      replaced.map(({ file }) => file),
+      deletable.map(({ file }) => file),
     );
-    if (lackedIds.size > 0)
-      throw new Error(`no remaining node has ${count(lackedIds.size, 'former key')} in them`);
+    if (unsavedIds.size > 0)
+      throw new Error(`no remaining node has ${count(unsavedIds.size, 'former key')} in them`);
   },
 });
 

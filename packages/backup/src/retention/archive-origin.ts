@@ -9,6 +9,7 @@ export const headBytes = 4096;
 /** A text field of `backup.json`; null if these are not the first bytes of a backup. */
 export function fieldInHead(head: Buffer, name: 'cluster' | 'madeAt'): string | null {
   try {
+    // The tar header begins with the file's name, and the JSON follows. Z_SYNC_FLUSH allows the truncated input.
     const tar = gunzipSync(head, { finishFlush: constants.Z_SYNC_FLUSH }).toString('latin1');
     return (
       new RegExp(`^backup\\.json\\0[^{]*\\{[^{]*?"${name}": ?"([^"]+)"`).exec(tar)?.[1] ?? null

@@ -16,6 +16,9 @@ import {
 import type { ServedFiles } from '@krillmanager/host';
 import { backupsIn } from './list-backups.ts';
 
+// Chooses the backups that rotation must not delete: the last one known to be good, and the last one from before a held
+// update (a large removal of objects that krillsync does not publish yet).
+
 /** The last backup that is known to be good. */
 type KeptBackup = RecordOf<typeof keptSchema>;
 const keptSchema = recordOf(() => ({
@@ -48,6 +51,7 @@ export async function keepBackup(
   return [];
 }
 
+/** A CA is lost, not deleted, if its directory is gone but the file with its objects is still there. */
 async function compareCas(backup: KeptBackup | null, files: Pick<VolumeFiles, 'list'>) {
   const cas = new Set(await files.list(onVolume.krillCas));
   const objects = new Set(await files.list(onVolume.krillObjects));
@@ -63,7 +67,7 @@ async function hasRepository(files: Pick<VolumeFiles, 'list'>): Promise<boolean>
 
 type ListPorts = Parameters<typeof backupsIn>[0];
 
-/** From a change in Krill until krillsync holds it. */
+/** The time from a change in Krill until krillsync holds it back. */
 const holdDetectionMs = 10_000;
 
 /** The name of this node's last backup that still has what a held update removes. */

@@ -1,4 +1,5 @@
-// A copy is "own" if this cluster is known to have made it: its `backup.json` has the cluster's id.
+// Uploads backups to an rclone remote, and rotates them there. A copy is an uploaded backup. Its origin is the id of
+// the cluster that made it, from its `backup.json`. It is "own" if that is known to be this cluster.
 // Invariant: only own copies are deleted, and only while `keepRemote` newer own ones are stored.
 import { stat } from 'node:fs/promises';
 import { count, messageOf, type ProxySettings } from '@krillmanager/core';
@@ -29,7 +30,7 @@ export interface CopyTarget {
 
 interface Archive {
   readonly file: string;
-  /** Of its copy. */
+  /** The name of its copy on the remote. */
   readonly name: string;
 }
 
@@ -124,10 +125,7 @@ async function ownArchives(archives: readonly Archive[], cluster: string) {
   return ownFiles;
 }
 
-/**
- * After so many failures, the access key presumably lacks the right to read, and the other copies are
- * not tried.
- */
+/** After so many failures, the access key presumably lacks the right to read, and the other copies are not tried. */
 const maxFailedReads = 3;
 
 /**

@@ -13,7 +13,9 @@ import type { BackupTaskPorts } from './ports.ts';
 
 /** A new cluster makes no scheduled backup for this long. This is also the longest pause after failures. */
 const gracePeriodMs = hourMs;
-/** Backups after a new key: the least time since the last one, and how many in one interval. */
+/**
+ * An extra backup follows a new CA key. Its limits: the pause since the last backup, and the count per `everyHours`.
+ */
 const extraBackupLimits = { restMs: 5 * minuteMs, most: 3 };
 
 /** The first two nodes that are up make backups on their own disks, and delete the oldest. */
@@ -21,19 +23,19 @@ export function backupTasks(ports: BackupTaskPorts): readonly Task[] {
   const { clock, monotonicMs, log, state } = ports;
   const startedAtMs = monotonicMs();
   const upMs = (): number => monotonicMs() - startedAtMs;
-  /** Null until they are listed. */
+  /** This node's backups, the oldest first. Null until they are listed. */
   let backups: readonly MadeBackup[] | null = null;
-  let extraAtMs: readonly number[] = [];
+  let extraTimesMs: readonly number[] = [];
   const lastAt = (): string | null => backups?.at(-1)?.at ?? null;
   const doneAtMs = (): number | null => Date.parse(lastAt() ?? '') || null;
 
   /** A backup without a CA's current key is of little use. But extra ones must not push out all others. */
   const wantsExtra = (view: NodeView): boolean =>
     (doneAtMs() ?? 0) < state.keysSinceMs &&
-    monotonicMs() - (extraAtMs.at(-extraBackupLimits.most) ?? -Infinity) >=
+    monotonicMs() - (extraTimesMs.at(-extraBackupLimits.most) ?? -Infinity) >=
       settingsOf(view).backup.everyHours * hourMs;
 
-  /** If the volume does not answer, the former kept backup stays. */
+  /** Protects a good backup from rotation, in place of the former one. Not if the clock or the volume is in doubt. */
   const keepIfGood = async (
     view: NodeView,
     backup: MadeBackup | undefined,
@@ -72,7 +74,7 @@ export function backupTasks(ports: BackupTaskPorts): readonly Task[] {
       if (!isScheduled(view) || backups === null) return false;
       if (upMs() >= gracePeriodMs) return true;
       if (upMs() < staggeredStartMs('backup', view) || !wantsExtra(view)) return false;
-      // A new server would read from Krill, which is paused for that while the volume is busiest.
+      // Wait while a new server's brick is filled: a backup would have to pause Krill while the volume is busiest.
       return lastAt() !== null || (await ports.brick.report())?.complete !== false;
     },
     doneAtMs,
@@ -81,7 +83,7 @@ export function backupTasks(ports: BackupTaskPorts): readonly Task[] {
       const { directory } = settingsOf(view).backup;
       const isExtra = wantsExtra(view);
       await backUpInTurn(ports, directory);
-      if (isExtra) extraAtMs = [...extraAtMs, monotonicMs()].slice(-extraBackupLimits.most);
+      if (isExtra) extraTimesMs = [...extraTimesMs, monotonicMs()].slice(-extraBackupLimits.most);
       await keepIfGood(view, (await backupsIn(ports, directory)).at(-1));
       await deleteOldBackups(ports, settingsOf(view), view.localState.cluster?.id);
       backups = await backupsIn(ports, directory);

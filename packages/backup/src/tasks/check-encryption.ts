@@ -5,7 +5,7 @@ import { type CleartextPorts, cleartextFault } from '../retention/cleartext-remo
 /**
  * Reports a `backup.remote` that this node refuses. It also runs where no backup is scheduled, because
  * `krillmanager backup` works on any node.
- * @param lastBackup its upload may have found a changed rclone.conf
+ * @param lastBackup the last backup's time. A new one repeats the check, because rclone.conf may have changed
  */
 export function checkEncryption(ports: CleartextPorts, lastBackup: () => string | null) {
   let isRefused = false;
