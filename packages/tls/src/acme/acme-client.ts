@@ -13,10 +13,16 @@ import { type Answer, askDirectory, retryAfter } from './ask-directory.ts';
 import { type DnsHook, withDnsRecord } from './dns-record.ts';
 import { type RenewalWindow, renewalWindow } from './renewal-info.ts';
 
+// An ACME client (RFC 8555), by which the cluster gets its HTTPS certificate, e.g. from Let's Encrypt. `obtain` opens
+// the account, places an order for the domain names, proves control of each name (an authorization, by one challenge),
+// sends the CSR, and downloads the certificate. For http-01, our NGINX answers every token with the account key's
+// thumbprint, so no file is written. For dns-01, the operator's program sets a TXT record.
+
 export interface AcmeOptions {
   readonly sleep: (ms: number) => Promise<void>;
+  /** The URL of the ACME server's directory, which lists its endpoints. */
   readonly directory: string;
-  /** PEM of the TLS CA of the directory's own certificate; null: a public one. */
+  /** PEM of the TLS CA that signed the ACME server's HTTPS certificate; null: trust the public TLS CAs. */
   readonly authority: string | null;
   /** The account's key, PEM. */
   readonly key: string;
@@ -25,7 +31,7 @@ export interface AcmeOptions {
   /** The program that sets DNS records for challenges; null: NGINX answers on port 80. */
   readonly dnsHook: DnsHook | null;
   readonly proxy: ProxySettings;
-  /** A tmpfs for the key of a request. */
+  /** A tmpfs directory, for the private key while openssl makes the CSR. */
   readonly scratch?: string;
 }
 
@@ -35,9 +41,9 @@ export interface AcmeOrder {
   readonly key: Secret;
   /** The URL of an earlier order for the same names and key, which is resumed if it still can be. */
   readonly earlierOrderUrl: string | null;
-  /** The certificate that the new one replaces, by its identifier; null if there is none. */
+  /** The identifier (RFC 9773) of the certificate that the new one replaces; null if there is none. */
   readonly replaces: string | null;
-  /** Called with the order's URL before anything else. */
+  /** Called with the URL of a new order before its validation, so that the caller can store it and resume later. */
   readonly onPlaced: (url: string) => Promise<void>;
   readonly log: (line: string) => void;
 }
@@ -71,62 +77,64 @@ interface Challenge extends Resource {
   readonly token: string;
 }
 
-const nonceTries = 10;
+const maxNonceRetries = 10;
 const pollMs = { usual: 1000, longest: 30_000, timeout: 300_000 } as const;
 
 export type AcmeClient = ReturnType<typeof acmeClient>;
 
-/** A client of one ACME directory (RFC 8555), for challenges that NGINX answers by itself. */
 export function acmeClient(options: AcmeOptions) {
   const { key, email, binding, dnsHook, scratch } = options;
   const ask = askDirectory(options.authority, options.proxy);
   let cachedDirectory: Promise<Directory> | undefined;
+  /** The anti-replay nonce from the last response, until a request uses it. */
   let nonce: string | undefined;
-  let account: string | undefined;
+  let accountUrl: string | undefined;
 
   const directory = (): Promise<Directory> => {
     cachedDirectory ??= ask('GET', options.directory).then((answer) => parsed<Directory>(answer));
     return cachedDirectory;
   };
 
+  /** Sends a signed request. A null payload only reads the resource ("POST-as-GET"). */
   const post = async (
     url: string,
     payload: object | null,
-    triesLeft = nonceTries,
+    retriesLeft = maxNonceRetries,
   ): Promise<Answer> => {
     const fetchNonce = async () =>
       (await ask('HEAD', (await directory()).newNonce)).headers['replay-nonce'];
     const savedNonce = nonce;
-    // Each nonce is for one request, and requests for several names run at the same time.
+    // A nonce is valid only once. Clear it before any `await`, because several names are validated in parallel.
     nonce = undefined;
     const requestNonce = savedNonce ?? (await fetchNonce());
-    const sender = account === undefined ? { jwk: publicJwk(key) } : { kid: account };
+    // A request carries the public key until the account has a URL, and that URL afterwards (RFC 8555, 6.2).
+    const signer = accountUrl === undefined ? { jwk: publicJwk(key) } : { kid: accountUrl };
     const answer = await ask(
       'POST',
       url,
-      signedRequest(key, { ...sender, nonce: requestNonce, url }, payload),
+      signedRequest(key, { ...signer, nonce: requestNonce, url }, payload),
     );
     nonce = answer.headers['replay-nonce']?.toString();
     if (answer.status < 400) return answer;
     const problem = problemOf(answer);
     // A nonce may be outdated at any time, and the answer has a new one (RFC 8555, 6.5).
-    if (problem.kind !== 'badNonce' || triesLeft === 0) throw problem;
-    return post(url, payload, triesLeft - 1);
+    if (problem.kind !== 'badNonce' || retriesLeft === 0) throw problem;
+    return post(url, payload, retriesLeft - 1);
   };
 
-  /** Opens the account, or finds the one that this key has. */
-  const open = async (): Promise<void> => {
-    account = undefined;
+  /** Creates the account, or finds this key's existing one. `binding` ties it to a customer of the ACME server. */
+  const openAccount = async (): Promise<void> => {
+    accountUrl = undefined;
     const { newAccount } = await directory();
     const answer = await post(newAccount, {
       termsOfServiceAgreed: true,
       contact: [`mailto:${email}`],
       ...(binding && { externalAccountBinding: boundAccount(key, newAccount, binding) }),
     });
-    account = locationOf(answer);
+    accountUrl = locationOf(answer);
   };
 
-  const get = async <T>(url: string): Promise<T> => parsed<T>(await post(url, null));
+  const postAsGet = async <T>(url: string): Promise<T> => parsed<T>(await post(url, null));
 
   /** Polls until the resource has none of the `pending` statuses. */
   const awaitSettled = async <T extends Resource>(
@@ -152,14 +160,14 @@ export function acmeClient(options: AcmeOptions) {
     onPlaced,
   }: AcmeOrder): Promise<string> => {
     if (earlierOrderUrl !== null) {
-      const resource = await get<Order>(earlierOrderUrl).catch(() => null);
-      if (resource !== null && resource.status !== 'invalid') return earlierOrderUrl;
+      const earlierOrder = await postAsGet<Order>(earlierOrderUrl).catch(() => null);
+      if (earlierOrder !== null && earlierOrder.status !== 'invalid') return earlierOrderUrl;
     }
     const { newOrder, renewalInfo } = await directory();
     const identifiers = names.map((value) => ({ type: 'dns', value }));
     const orderRequest = { identifiers, ...(renewalInfo && replaces && { replaces }) };
     const answer = await post(newOrder, orderRequest).catch((error: unknown) => {
-      // The ACME server may not know that certificate any more, or have replaced it already.
+      // Retry without `replaces`: the server may have forgotten the old certificate, or replaced it already.
       const isReplacesRefused = 'replaces' in orderRequest && error instanceof AcmeProblem;
       if (isReplacesRefused && error.kind !== 'rateLimited') return post(newOrder, { identifiers });
       throw error;
@@ -169,35 +177,38 @@ export function acmeClient(options: AcmeOptions) {
     return url;
   };
 
+  /** Proves control of one domain name. @param url of its authorization */
   const validate = async (url: string, log: AcmeOrder['log']): Promise<void> => {
-    const { status, identifier, challenges } = await get<Authorization>(url);
+    const { status, identifier, challenges } = await postAsGet<Authorization>(url);
     if (status === 'valid') return;
     const challengeType = dnsHook === null ? 'http-01' : 'dns-01';
     const challenge = challenges.find(({ type }) => type === challengeType);
     if (challenge === undefined) {
       throw new Error(`${hostOf(url)} does not validate ${identifier.value} by ${challengeType}`);
     }
-    const answer = async (): Promise<Authorization> => {
+    const runChallenge = async (): Promise<Authorization> => {
+      // An empty object tells the server to check the challenge now.
       if (challenge.status === 'pending') await post(challenge.url, {});
       return awaitSettled<Authorization>(url, ['pending']);
     };
     let authorization: Authorization;
     if (dnsHook === null) {
       log(`${hostOf(url)} asks ${identifier.value} on port 80`);
-      authorization = await answer();
+      authorization = await runChallenge();
     } else {
       const record = dnsAnswer(identifier.value, challenge.token, key);
       log(`${dnsHook.program} sets ${record.name}`);
-      authorization = await withDnsRecord(dnsHook, record, answer);
+      authorization = await withDnsRecord(dnsHook, record, runChallenge);
     }
     if (authorization.status === 'valid') return;
     const error = authorization.challenges.find((each) => each.error)?.error ?? {};
-    throw new AcmeProblem(error, 0, identifier.value);
+    const noRetryAfter = 0;
+    throw new AcmeProblem(error, noRetryAfter, identifier.value);
   };
 
   const validateAll = async (urls: readonly string[], log: AcmeOrder['log']): Promise<void> => {
     if (dnsHook !== null) {
-      // The operator's program may change one file for all names.
+      // One name at a time, because the DNS hook may edit the same zone file for all of them.
       for (const url of urls) await validate(url, log);
       return;
     }
@@ -205,14 +216,15 @@ export function acmeClient(options: AcmeOptions) {
   };
 
   const obtain = async (order: AcmeOrder): Promise<string> => {
-    await open();
+    await openAccount();
     const url = await placeOrder(order);
-    const { authorizations } = await get<Order>(url);
+    const { authorizations } = await postAsGet<Order>(url);
     await validateAll(authorizations, order.log);
-    const readyOrder = await awaitSettled<Order>(url, ['pending']);
-    if (readyOrder.status === 'ready') {
+    // An order goes from pending to ready, processing and valid. A resumed one may be past `ready` already.
+    const authorizedOrder = await awaitSettled<Order>(url, ['pending']);
+    if (authorizedOrder.status === 'ready') {
       const csr = await serverRequest(order.key, order.names, scratch);
-      await post(readyOrder.finalize, { csr: csr.toString('base64url') });
+      await post(authorizedOrder.finalize, { csr: csr.toString('base64url') });
     }
     const { error, certificate } = await awaitSettled<Order>(url, ['ready', 'processing']);
     if (certificate === undefined) throw new AcmeProblem(error ?? {});
@@ -223,10 +235,10 @@ export function acmeClient(options: AcmeOptions) {
     /** The new certificate with its chain, in PEM. @throws AcmeProblem if the ACME server refuses */
     obtain,
     /** When the ACME server wants a certificate to be renewed; null if it does not say (RFC 9773). */
-    renewal: async (certificate: string): Promise<SuggestedRenewal | null> => {
+    renewal: async (certificateId: string): Promise<SuggestedRenewal | null> => {
       const { renewalInfo } = await directory();
       if (renewalInfo === undefined) return null;
-      const answer = await ask('GET', `${renewalInfo}/${certificate}`);
+      const answer = await ask('GET', `${renewalInfo}/${certificateId}`);
       if (answer.status !== 200) throw problemOf(answer);
       const window = renewalWindow(answer.text);
       return window && { ...window, askAgainMs: retryAfter(answer, Date.now()) };
@@ -235,7 +247,7 @@ export function acmeClient(options: AcmeOptions) {
 }
 
 export interface SuggestedRenewal extends RenewalWindow {
-  /** Milliseconds since the epoch; null if the ACME server does not say. */
+  /** When to ask for the window again, in milliseconds since the epoch; null if the ACME server does not say. */
   readonly askAgainMs: number | null;
 }
 

@@ -18,7 +18,7 @@ interface ChallengeTargets {
   readonly thumbprint: string;
 }
 
-/** Asks each node by each name, as an ACME server would. */
+/** Sends an http-01 challenge with a random token to each node, for each domain name, as an ACME server would. */
 export async function checkChallenges({
   nodes,
   port,
@@ -31,8 +31,9 @@ export async function checkChallenges({
       const answers = await Promise.all(
         names.map((name) => askChallenge(ip, port, name, token).catch(messageOf)),
       );
-      const at = answers.findIndex((answer) => typeof answer === 'string');
-      if (at >= 0) return { silent: `${ip} does not answer on port ${port} (${answers[at]})` };
+      const silentIndex = answers.findIndex((answer) => typeof answer === 'string');
+      if (silentIndex >= 0)
+        return { silent: `${ip} does not answer on port ${port} (${answers[silentIndex]})` };
       const failingName = names.find((_, index) => {
         const answer = answers[index] as Awaited<ReturnType<typeof askChallenge>>;
         return answer.status !== 200 || answer.text.trim() !== `${token}.${thumbprint}`;

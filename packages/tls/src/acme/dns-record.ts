@@ -25,7 +25,7 @@ export async function withDnsRecord<T>(
   work: () => Promise<T>,
 ): Promise<T> {
   const name = followsCname ? await followCnames(challengeName) : challengeName;
-  // The agent renews. A hook that works in `init` must not depend on the operator's shell.
+  // Use the agent's environment even in `init`: a hook that needs the operator's shell would fail at the renewal.
   const environment = { ...(await unitEnvironment(agentUnit)), ...hookEnvironment };
   const options = { timeoutMs: hookTimeoutMs, environment, isolated: true };
   const call = (action: string) => runCommand([program, action, `${name}.`, value], options);
@@ -78,7 +78,7 @@ async function untilVisible(name: string, value: string): Promise<void> {
 
 /** The addresses of the name servers of the closest zone; empty if there is no answer. */
 async function serversOf(name: string): Promise<readonly string[]> {
-  // The target of a CNAME may be a zone of its own.
+  // Skip the label "_acme-challenge". The target of a CNAME keeps all labels, because it may be a zone of its own.
   const labels = name.split('.').slice(Number(name.startsWith('_acme-challenge.')));
   for (; labels.length > 1; labels.shift()) {
     const names = await dns.resolveNs(labels.join('.')).catch(() => []);

@@ -46,9 +46,7 @@ export interface OrderOptions {
   readonly waitedMs?: number;
 }
 
-/**
- * Asks for the renewal window (ARI). It picks a random time in it only if the window has changed.
- */
+/** Asks for the renewal window (ARI). It picks a random time in it only if the window has changed. */
 export async function fetchRenewalSuggestion(
   acme: AcmeContext,
   served: ServedCertificate,

@@ -54,7 +54,7 @@ export async function isAcmeDue(ports: AcmePorts): Promise<boolean> {
   return acme !== null && isDue(acme, ports.clock.now());
 }
 
-/** The outcome if nothing is to be done now; otherwise null. */
+/** `valid` or `later` if there is nothing to do now. Null if an order, or a query for the renewal window, is due. */
 function outcomeIfIdle(
   acme: AcmeContext | null,
   { clock }: AcmePorts,

@@ -9,12 +9,12 @@ const authorityKeyIdentifier = Buffer.from([0x06, 0x03, 0x55, 0x1d, 0x23, 0x04])
  */
 export function certificateId(pem: string): string | null {
   const { raw, serialNumber } = new X509Certificate(pem);
-  const at = raw.indexOf(authorityKeyIdentifier);
-  // Then the lengths of two containers, and the key identifier with its own length.
-  const identifier = at + authorityKeyIdentifier.length + 3;
-  if (at < 0 || raw[identifier] !== 0x80) return null;
-  const length = raw[identifier + 1] ?? 0;
-  const key = raw.subarray(identifier + 2, identifier + 2 + length);
+  const extensionOffset = raw.indexOf(authorityKeyIdentifier);
+  // Skip 3 bytes: the OCTET STRING's length, and the SEQUENCE's tag and length. Tag 0x80 is the keyIdentifier.
+  const keyIdOffset = extensionOffset + authorityKeyIdentifier.length + 3;
+  if (extensionOffset < 0 || raw[keyIdOffset] !== 0x80) return null;
+  const length = raw[keyIdOffset + 1] ?? 0;
+  const key = raw.subarray(keyIdOffset + 2, keyIdOffset + 2 + length);
   const digits = serialNumber.length % 2 === 0 ? serialNumber : `0${serialNumber}`;
   // A DER integer with a high first bit would be negative.
   const serial = Buffer.from(/^[89a-f]/i.test(digits) ? `00${digits}` : digits, 'hex');

@@ -29,7 +29,7 @@ const leastOrderPauseMs = 6 * hourMs;
 /**
  * The latest renewal if an issuer expires before the certificate: when a third of the chain's lifetime is
  * left. So orders come sooner and sooner while the issuer stays, but never in a loop.
- * @param plannedMs the renewal so far. It may be sooner than the pause allows, because that has begun earlier
+ * @param plannedMs the renewal time so far. It may be less than a full pause away, because its pause began earlier
  */
 export function renewalForIssuer(
   { notBeforeMs, issuerNotAfterMs }: Lifetime,

@@ -37,9 +37,9 @@ export function compareCertificates(
   if (inUse === null) return 'better';
   const [[leaf], [leafInUse]] = [candidate, inUse];
   const [rank, rankInUse] = [rankOf(candidate, ownCa), rankOf(inUse, ownCa)];
-  const at = rank.findIndex((value, index) => value !== rankInUse[index]);
-  if (at === -1) return 'same';
-  const isHigher = (rank[at] ?? 0) > (rankInUse[at] ?? 0);
+  const decidingIndex = rank.findIndex((value, index) => value !== rankInUse[index]);
+  if (decidingIndex === -1) return 'same';
+  const isHigher = (rank[decidingIndex] ?? 0) > (rankInUse[decidingIndex] ?? 0);
   const isSameLeaf = leaf.fingerprint256 === leafInUse.fingerprint256;
   // A certificate without its chain seems to last longer. It never replaces one that has a chain.
   if (hasIntermediate(inUse) && !hasIntermediate(candidate) && (isHigher || isSameLeaf))
@@ -47,17 +47,19 @@ export function compareCertificates(
   if (isHigher || (isSameLeaf && hasIntermediate(candidate) && !hasIntermediate(inUse)))
     return 'better';
   if (leaf.validFromDate <= leafInUse.validFromDate) return 'older';
-  return { worse: at === 0 ? lowerOrigin : endsEarlier(candidate, inUse) };
+  const hasLowerIssuerRank = decidingIndex === 0;
+  return { worse: hasLowerIssuerRank ? lowerOrigin : endsEarlier(candidate, inUse) };
 }
 
-/** The first difference decides. The start counts less, because TLS CAs backdate it. */
+/** The criteria, most important first; higher is better. The start date counts little, because TLS CAs backdate it. */
 function rankOf(chain: CertificateChain, ownCa: X509Certificate | undefined): readonly number[] {
   const [leaf] = chain;
   const dates = [firstToExpire(chain).validToDate, leaf.validToDate, leaf.validFromDate];
-  return [originOf(leaf, ownCa), ...dates.map(Number), chain.length];
+  return [issuerRank(leaf, ownCa), ...dates.map(Number), chain.length];
 }
 
-function originOf(leaf: X509Certificate, ownCa: X509Certificate | undefined): number {
+/** 2: from a public TLS CA. 1: from another private one. 0: self-signed, or from the cluster's own TLS CA. */
+function issuerRank(leaf: X509Certificate, ownCa: X509Certificate | undefined): number {
   if (isSelfSigned(leaf) || (ownCa !== undefined && hasIssued(ownCa, leaf))) return 0;
   return isPublic(leaf) ? 2 : 1;
 }

@@ -35,24 +35,24 @@ interface ClientSituation extends ClientView {
 /**
  * A client's verdict on the certificates that a server presents. It leaves out the validity period,
  * which callers judge by their own rules.
- * @param show connects to a server, or to a pair that is not served yet
+ * @param shakeHands connects to a server, or to a pair that is not served yet
  * @throws Error if there is no handshake
  */
 export async function judgeAsClient(
-  show: (view: ClientView) => Promise<HandshakeResult>,
+  shakeHands: (view: ClientView) => Promise<HandshakeResult>,
   { name, trust, served, judgeEnd = describeEnd }: ClientSituation,
 ): Promise<ClientVerdict> {
   const refused = (because: string) => ({ fault: `would be refused by clients: ${because}` });
-  const { fault, certificates } = await show({ name, trust });
+  const { fault, certificates } = await shakeHands({ name, trust });
   const [leaf, ...others] = certificates;
   if (leaf === undefined) return refused('the server shows none');
   const names = certificateNames(leaf);
   if (!covers(names, name)) return refused(`it is not for ${name}, but for ${names.join(', ')}`);
   if (!isCurrent(leaf) || fault === null || fault === nameMismatchCode) return {};
-  // A client that trusts the last certificate finds all faults before it.
+  // Retry while trusting the top of the chain. If that passes, the only fault is an unknown or missing issuer.
   const top = issuersOf(leaf, others).at(-1) ?? leaf;
   const lastTrusted = createSecureContext({ ca: top.toString(), allowPartialTrustChain: true });
-  const secondResult = await show({ name, trust: lastTrusted });
+  const secondResult = await shakeHands({ name, trust: lastTrusted });
   return secondResult.fault === null || secondResult.fault === nameMismatchCode
     ? judgeEnd(endOfChain(certificates, served))
     : refused(explain(secondResult.fault, certificates));

@@ -12,7 +12,7 @@ import {
   verifyServer,
 } from './judge-as-client.ts';
 
-/** A pair that is not served yet. */
+/** A certificate chain with its private key, before NGINX serves it. */
 export interface StagedPair {
   /** In the order of their file. */
   readonly certificates: CertificateChain;
@@ -34,7 +34,7 @@ const isOfServer = (each: X509Certificate, { certificates, key }: StagedPair): b
   each.checkPrivateKey(key) && (each === certificates[0] || !each.ca);
 
 /**
- * Judges a pair as a client of these domains does. Each sentence continues the name of its file.
+ * Checks a pair as a TLS client of these domains does. Each message lacks its subject: callers put the file name first.
  * @param served certificates that clients get today
  */
 export async function judgePair(

@@ -103,7 +103,7 @@ async function makeRequest({ dir }: Scratch, key: string, commonName: string): P
   return readFile(join(dir, 'request'), 'utf8');
 }
 
-/** @param subject replaces that of the request, whose failure is then reported by the caller */
+/** @param subject openssl options that override the request's subject. If given, the caller must detect a failure */
 async function signRequest(
   { dir, nowMs }: Scratch,
   tlsCa: KeyPair | null,
@@ -166,7 +166,7 @@ export function nodeCertificates(scratch = writableTmpfs) {
   const within = <T>(work: (at: Scratch) => Promise<T>) => inScratch(scratch, Date.now(), work);
   return {
     newKey: newServerKey,
-    /** A key for GlusterFS. Its certificate is valid whatever a clock says: peers list it. */
+    /** For GlusterFS, whose peers pin the certificate. Valid for 100 years from 2000, so no clock matters. */
     selfSigned: (): Promise<KeyPair> =>
       inScratch(scratch, Date.UTC(2000, 0), (at) => {
         const request = { commonName: `Krill Manager ${randomUUID()}`, extensions: selfExtensions };

@@ -20,8 +20,8 @@ const notIssued = (what: string): Fault => fault('certificate-not-issued', what,
 const maxAddressChanges = 4;
 
 /**
- * Until the DNS leads to the cluster, every order fails, and the pause grows to hours.
- * @returns whether a name has an address that it did not have at an earlier call
+ * Until DNS points to the cluster, every order fails, and the back-off grows to hours. A DNS change ends that wait.
+ * @returns a test for whether a name has an address that it did not have at an earlier call
  */
 export function namesWatch(resolve: OrderPorts['network']['resolve']) {
   let knownAddresses: ReadonlySet<string> | null = null;
@@ -31,10 +31,10 @@ export function namesWatch(resolve: OrderPorts['network']['resolve']) {
       (await resolve(name).catch(() => [])).map((address) => `${name} ${address}`),
     );
     const addresses = new Set((await Promise.all(answers)).flat());
-    const isNew = knownAddresses !== null && !addresses.isSubsetOf(knownAddresses);
+    const hasGainedAddress = knownAddresses !== null && !addresses.isSubsetOf(knownAddresses);
     knownAddresses = addresses.union(knownAddresses ?? addresses);
-    addressChanges += Number(isNew);
-    return isNew && addressChanges <= maxAddressChanges;
+    addressChanges += Number(hasGainedAddress);
+    return hasGainedAddress && addressChanges <= maxAddressChanges;
   };
 }
 
