@@ -48,8 +48,8 @@ export async function startOfLast(file: FileHandle, end: number, count: number) 
 }
 
 /**
- * The start of the first line at or after this time. The log must be sorted by time.
- * @param begin the start of the first line that may be meant
+ * A binary search for the offset of the first line at or after this time. The log must be sorted by time.
+ * @param begin the offset of the line at which the search starts
  */
 export async function startOfTime(
   file: FileHandle,
@@ -67,8 +67,8 @@ export async function startOfTime(
     const read = block.subarray(0, bytesRead);
     const start = middle === blockAt ? 0 : read.lastIndexOf(newline, middle - blockAt - 1) + 1;
     const end = read.indexOf(newline, middle - blockAt);
-    const isLate = end < 0 || (lineTime(read.toString('latin1', start, end)) ?? '') >= time;
-    if (isLate) to = blockAt + start;
+    const isAtOrAfter = end < 0 || (lineTime(read.toString('latin1', start, end)) ?? '') >= time;
+    if (isAtOrAfter) to = blockAt + start;
     else from = blockAt + end + 1;
   }
   return to;
@@ -148,12 +148,12 @@ export function fileLog({ directory, name, clock, signal }: FileLogOptions) {
   }
 
   async function* entries(part: Part): LogStream {
-    let last = '';
+    let lastTime = '';
     for await (const lines of linesOf(part)) {
       yield lines.map((line) => {
         // A line without a time continues the previous one.
-        last = lineTime(line) ?? last;
-        return { at: last, error: false, line };
+        lastTime = lineTime(line) ?? lastTime;
+        return { at: lastTime, error: false, line };
       });
     }
   }

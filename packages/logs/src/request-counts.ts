@@ -2,7 +2,7 @@ import { accessLogOf, type Clock, krillTlsName, type Metric, paths } from '@kril
 import { sharedAnswer } from '@krillmanager/peers/limit-answers';
 import { fileLog } from './log-file.ts';
 
-/** The values of each label are few, whatever clients send. */
+/** The labels of the metrics. Each has few possible values, whatever clients send. */
 interface RequestKind {
   readonly transport: 'https' | 'rsync';
   readonly file: string;
@@ -53,11 +53,11 @@ function newLines(
 ): () => AsyncGenerator<readonly Request[]> {
   const name = accessLogOf(service) ?? '';
   const log = fileLog({ directory, name, clock, signal: new AbortController().signal });
-  let isKnown = false;
+  let hasSkippedOld = false;
   return async function* read() {
-    // Older requests may have been counted by an earlier agent.
-    if (!isKnown) for await (const _ of log.past({ tail: 0, since: null, until: null }));
-    isKnown = true;
+    // The first call only moves to the end of the log: an earlier agent may have counted the older requests.
+    if (!hasSkippedOld) for await (const _ of log.past({ tail: 0, since: null, until: null }));
+    hasSkippedOld = true;
     for await (const lines of log.newLines()) yield parse(lines);
   };
 }

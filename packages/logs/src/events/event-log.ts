@@ -61,18 +61,19 @@ export function eventLog(local: HostFiles, clock: Pick<Clock, 'now'>) {
     const savedIds = usesDisk ? await listSaved() : [];
     const firstIds = [...new Set([...savedIds, ...inMemory.keys()])].toSorted((a, b) => a - b);
     const beginMs = savedIds.length >= maxSegments ? (savedIds[0] ?? 0) : 0;
-    const gap = beginMs > Math.max(sinceMs, afterId) && {
+    const gapNotice = beginMs > Math.max(sinceMs, afterId) && {
       problem: `its event log is full, and begins at ${new Date(beginMs).toISOString()}`,
     };
     const events: NodeEvent[] = [];
+    // Ids are times in ms. A segment ends where the next begins, so skip those that end before the query's start.
     for (const firstId of firstIds.filter(
       (_, at) => (firstIds[at + 1] ?? Infinity) > Math.max(sinceMs, afterId),
     )) {
-      if (events.length >= pageSize) return { events, hasMore: true, ...gap };
+      if (events.length >= pageSize) return { events, hasMore: true, ...gapNotice };
       const text = inMemory.get(firstId)?.text ?? (await local.read(pathOf(firstId)));
       events.push(...eventsIn(text).filter(({ id, atMs }) => id > afterId && atMs >= sinceMs));
     }
-    return { events, hasMore: false, ...gap };
+    return { events, hasMore: false, ...gapNotice };
   };
 
   /** @param problem why the disk is not read */
@@ -109,6 +110,7 @@ export function eventLog(local: HostFiles, clock: Pick<Clock, 'now'>) {
       for (let [segment] = unsaved; segment !== undefined; [segment] = unsaved) {
         const { firstId, text } = segment;
         await local.write(pathOf(firstId), text, rootOnly);
+        // A segment that got another event during the write stays unsaved.
         if (segment.text === text) unsaved = unsaved.filter((each) => each.firstId !== firstId);
         for (const id of (await listSaved()).slice(0, -maxSegments)) await local.remove(pathOf(id));
       }

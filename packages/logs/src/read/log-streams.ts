@@ -5,11 +5,11 @@ export async function* lastOf<T>(
   read: () => AsyncIterable<readonly T[]>,
   count: number,
 ): AsyncGenerator<readonly T[]> {
-  let leftOut = -count;
-  for await (const lines of read()) leftOut += lines.length;
+  let linesToSkip = -count;
+  for await (const lines of read()) linesToSkip += lines.length;
   for await (const lines of read()) {
-    if (leftOut < lines.length) yield lines.slice(Math.max(0, leftOut));
-    leftOut -= lines.length;
+    if (linesToSkip < lines.length) yield lines.slice(Math.max(0, linesToSkip));
+    linesToSkip -= lines.length;
   }
 }
 
@@ -33,7 +33,7 @@ export async function* keepLast<T>(
   }
 }
 
-/** Leaves out the lines before or after the requested time. */
+/** Drops the lines outside the requested time. Times compare as text: '' sorts before all, and 'Z' after all. */
 export function withinTime(
   log: LogStream,
   { since, until }: Pick<LogQuery, 'since' | 'until'>,
@@ -43,8 +43,8 @@ export function withinTime(
 
 async function* filtered(log: LogStream, since: string, until: string): LogStream {
   for await (const entries of log) {
-    const wanted = entries.filter(({ at }) => at >= since && at < until);
-    if (wanted.length > 0) yield wanted;
+    const inRange = entries.filter(({ at }) => at >= since && at < until);
+    if (inRange.length > 0) yield inRange;
   }
 }
 
@@ -54,6 +54,7 @@ export async function* gather<T>(
 ): AsyncGenerator<T> {
   const waiting: { readonly item: T; readonly taken: () => void }[] = [];
   let wake = Promise.withResolvers<void>();
+  // `written`: the writers have finished. `left`: the reader has stopped, so further items are dropped.
   let state: 'open' | 'written' | 'left' = 'open';
   const give = (item: T): Promise<void> =>
     new Promise((taken) => {

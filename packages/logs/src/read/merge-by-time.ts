@@ -1,6 +1,6 @@
 import { within } from '@krillmanager/host';
 
-/** The last entries from one source, and how many of them were read. */
+/** A lane buffers one source's latest batch. `next` is its first unread entry; `open` is false once the source ends. */
 interface Lane<T> {
   entries: readonly T[];
   next: number;
@@ -82,8 +82,8 @@ function takeOldest<T extends { readonly at: string }>(
     const oldest = oldestOf(lanes);
     const entry = oldest?.entries[oldest.next];
     if (oldest === null || entry === undefined) break;
-    const isWaitedFor = lanes.some(({ open, entries, next }) => open && next >= entries.length);
-    if (isWaitedFor && oldest.arrivedAt > lateAt) break;
+    const isAnyLaneEmpty = lanes.some(({ open, entries, next }) => open && next >= entries.length);
+    if (isAnyLaneEmpty && oldest.arrivedAt > lateAt) break;
     taken.push(entry);
     oldest.next += 1;
     if (oldest.next === oldest.entries.length) oldest.resume();

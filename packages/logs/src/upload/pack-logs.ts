@@ -47,12 +47,12 @@ export interface Packing {
 export async function packLogs(packing: Packing, maxBytes: number): Promise<number> {
   let { state } = packing;
   let bytes = 0;
-  const current: Record<string, number> = {};
+  const packedOfExisting: Record<string, number> = {};
   for (const name of accessLogs) {
     await using log = await openLogFiles(packing.from, name);
     for (const file of log.files) {
       const [firstLine = ''] = (await textAt(file.file, 0)).split('\n');
-      // Lines that are not complete yet wait.
+      // `end` is the end of the last complete line. An unfinished line waits for the next run.
       const { start: end } = await startOfLast(file.file, file.size, 0);
       let at = state.packed[firstLine] ?? 0;
       while (at < end && bytes < maxBytes) {
@@ -63,11 +63,11 @@ export async function packLogs(packing: Packing, maxBytes: number): Promise<numb
         state = { next, packed: { ...state.packed, [firstLine]: at } };
         await packing.save(state);
       }
-      if (at > 0) current[firstLine] = at;
+      if (at > 0) packedOfExisting[firstLine] = at;
     }
   }
   // Deleted log files are forgotten.
-  if (bytes > 0) await packing.save({ ...state, packed: current });
+  if (bytes > 0) await packing.save({ ...state, packed: packedOfExisting });
   return bytes;
 }
 
