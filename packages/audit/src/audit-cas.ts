@@ -50,9 +50,7 @@ export interface AuditInput {
   readonly progress?: (done: number, total: number) => void;
 }
 
-/**
- * How long a change may take to appear in our repository, and in others. RIRs publish in batches.
- */
+/** How long a change may take to appear in our repository, and in others. RIRs publish in batches. */
 const maxPublicationDelayMs = { own: 2 * minuteMs, other: hourMs };
 
 /**

@@ -1,7 +1,4 @@
-/**
- * The audit's jobs. A job is heavy work that the agent runs in a child process, to keep its own
- * memory small.
- */
+/** The audit's jobs. A job is heavy work that the agent runs in a child process, to keep its own memory small. */
 
 import { type HoldReview, hourMs, messageOf, minuteMs } from '@krillmanager/core';
 import { loadSettings } from '@krillmanager/host';
@@ -9,10 +6,7 @@ import type { Job } from '@krillmanager/tasks';
 import type { RrdpResult } from './follow/follow-rrdp.ts';
 import type { AuditContext } from './run-audit.ts';
 
-/**
- * Checks that relying parties get what Krill has configured. It stores the result or failure on the
- * volume.
- */
+/** Checks that relying parties get what Krill has configured. It stores the result or failure on the volume. */
 export const auditJob: Job<undefined, { readonly failure: string | null }, AuditContext> = {
   name: 'audit',
   timeoutMs: hourMs,

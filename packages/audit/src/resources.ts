@@ -1,7 +1,4 @@
-/**
- * Parses the IP and AS resources of a certificate (RFC 3779), and tests whether they contain
- * others.
- */
+/** Parses the IP and AS resources of a certificate (RFC 3779), and tests whether they contain others. */
 
 import {
   allChildren,
@@ -74,9 +71,7 @@ export const prefixRange = (first: bigint, length: number, bits: number): Range 
   first | ((1n << BigInt(Math.max(0, bits - length))) - 1n),
 ];
 
-/**
- * A binary search: a certificate's ranges are sorted, and no two are adjacent (RFC 3779, 2.2.3.6).
- */
+/** A binary search: a certificate's ranges are sorted, and no two are adjacent (RFC 3779, 2.2.3.6). */
 export function containsRange(resources: Resources, bits: number, [first, last]: Range): boolean {
   const ranges = resources.get(bits);
   if (ranges === undefined) return false;

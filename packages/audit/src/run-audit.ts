@@ -38,14 +38,10 @@ export type AuditContext = JobContext<
     }
 >;
 
-/**
- * @param isScheduled a scheduled audit may use cached files of other repositories; a manual one
- *   does not
- */
+/** @param isScheduled a scheduled audit may use cached files of other repositories; a manual one does not */
 export async function runAudit({ machine, log }: AuditContext, isScheduled = false) {
   const { files, clock } = machine;
-  // The audit's CPU time decides when the next one runs. Earlier work of this process must not
-  // count.
+  // The audit's CPU time decides when the next one runs. Earlier work of this process must not count.
   const cpuAtStart = process.cpuUsage();
   const settings = await loadSettings(machine.local);
   const triedAtMs = clock.now();

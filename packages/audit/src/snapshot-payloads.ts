@@ -110,8 +110,7 @@ export function validityTest({ objects, manifestEndsMs }: Snapshot, context: Val
     const publishedIssuerCert = publishedCertById.get(issuerId);
     if (publishedIssuerCert)
       return containsAll(publishedIssuerCert.resources, resources) && isValid(publishedIssuerCert);
-    // The issuer's certificate is not in the snapshot. If it belongs in this repository, it was
-    // withdrawn.
+    // The issuer's certificate is not in the snapshot. If it belongs in this repository, it was withdrawn.
     const isIssuerWithdrawn = issuerUri?.startsWith(context.uri);
     return !isIssuerWithdrawn && !hasPassed(latestIssuerCert?.notAfterMs);
   };

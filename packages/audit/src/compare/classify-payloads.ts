@@ -22,13 +22,9 @@ export type Ca = CaConfiguration & {
 };
 
 export interface ComparisonContext {
-  /**
-   * What was fetched for each key. `krillCert` is Krill's copy, and `publishedCert` the parent's.
-   */
+  /** What was fetched for each key. `krillCert` is Krill's copy, and `publishedCert` the parent's. */
   readonly submitted: ReadonlyMap<CertifiedKey, SubmittedKey>;
-  /**
-   * The validation result: why the whole key is rejected, or each payload's rejection (null: none).
-   */
+  /** The validation result: why the whole key is rejected, or each payload's rejection (null: none). */
   readonly resultOf: (key: CertifiedKey) => KeyResult;
   readonly isPending: (key: CertifiedKey, reason: AuditReason, changedAtMs?: number) => boolean;
   readonly canSign: (keyId: string) => boolean;

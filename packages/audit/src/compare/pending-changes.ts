@@ -19,9 +19,7 @@ interface ChangeContext {
   readonly resultOf: (key: CertifiedKey) => KeyResult;
   /** When the key's CA last got a new key or certificate, or was restored from a backup. */
   readonly keyChangedAtMs: (key: CertifiedKey) => number;
-  /**
-   * Whether the repository of this URI may still be publishing a change that was made at that time.
-   */
+  /** Whether the repository of this URI may still be publishing a change that was made at that time. */
   readonly isRecent: (atMs: number, uri: string) => boolean;
 }
 

@@ -2,10 +2,7 @@ import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { deserialize, serialize } from 'node:v8';
 import type { Answers } from './published-files.ts';
 
-/**
- * Caches the files that the audit fetches from other repositories, so that it rarely contacts an
- * RIR.
- */
+/** Caches the files that the audit fetches from other repositories, so that it rarely contacts an RIR. */
 export interface FetchCache {
   readonly file: string;
   /** Answers from before this time are not used. */

@@ -29,9 +29,7 @@ export interface PublishedFiles {
 /** By URI: the content, null if there is no such file, or why the server does not answer. */
 export type Answers = Map<string, Buffer | null | string>;
 
-/**
- * The audit cannot tell whether something is valid, usually because a repository is unreachable.
- */
+/** The audit cannot tell whether something is valid, usually because a repository is unreachable. */
 export class Unverifiable extends Error {}
 
 /** The cluster's own repository, as this node serves it. */
@@ -47,10 +45,7 @@ export interface OwnRepository {
   readonly serialMs?: number;
 }
 
-/**
- * URIs come from untrusted certificates. This allows no "..", and no metacharacter of a shell or
- * rsync.
- */
+/** URIs come from untrusted certificates. This allows no "..", and no metacharacter of a shell or rsync. */
 const plainUri =
   /^rsync:\/\/(?:[\w.-]+|\[[\da-f:]+\])(?::\d+)?(?:\/(?!\.\.?(?:\/|$))[\w.~+=@%,-]+)+\/?$/i;
 
@@ -122,9 +117,7 @@ function readOwn(uri: string, own: OwnRepository): Buffer | null {
   return readRegularFile(join(own.tree, uri.slice(own.uri.length)));
 }
 
-/**
- * Synchronous, because that is faster for thousands of small files. It does not follow a symlink.
- */
+/** Synchronous, because that is faster for thousands of small files. It does not follow a symlink. */
 function readRegularFile(path: string): Buffer | null {
   let file: number;
   try {

@@ -35,10 +35,7 @@ export interface RrdpResult {
   readonly problem: string | null;
   /** Set for the problems that have their own remedy. */
   readonly problemCode?: 'content-refused' | 'other-serial';
-  /**
-   * Why it fell back from deltas to the snapshot. Null if the deltas worked; absent if it tried
-   * none.
-   */
+  /** Why it fell back from deltas to the snapshot. Null if the deltas worked; absent if it tried none. */
   readonly deltaProblem?: string | null;
   /** The URIs of some objects that it has fetched. */
   readonly objects: readonly string[];
@@ -163,19 +160,14 @@ const linesWithPrefix = (prefix: string, output: string): readonly string[] =>
     .filter((line) => line.startsWith(`${prefix} `))
     .map((line) => line.slice(prefix.length + 1));
 
-/**
- * The log without progress lines, the expected error about the anchor's manifest, and cache paths.
- */
+/** The log without progress lines, the expected error about the anchor's manifest, and cache paths. */
 const extractErrors = (log: readonly string[]): string =>
   log
     .filter((line) => !progressPattern.test(line) && !line.includes(absentManifest))
     .map((line) => line.replaceAll(/\.rrdp\/\w+(: |\/)/g, ''))
     .join('; ');
 
-/**
- * rpki-client reports success after a stale response or a small rollback, so its serial is
- * compared.
- */
+/** rpki-client reports success after a stale response or a small rollback, so its serial is compared. */
 function describeLag(output: string, served: RepositoryVersion): string | null {
   const [, session, serial] = /^state .*?([\da-f-]{36}) (\d+)/im.exec(output) ?? [];
   if (session === undefined) throw new Error('rpki-client has not recorded its serial');

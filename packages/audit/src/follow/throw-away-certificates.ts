@@ -1,6 +1,4 @@
-/**
- * Makes short-lived certificates for the probe in which rpki-client fetches this node's repository.
- */
+/** Makes short-lived certificates for the probe in which rpki-client fetches this node's repository. */
 
 import { X509Certificate } from 'node:crypto';
 import { minuteMs } from '@krillmanager/core';

@@ -25,17 +25,11 @@ import { awaitTree } from './await-tree.ts';
 import { rsyncContainer, validatorContainer } from './containers.ts';
 
 interface AuditOptions extends Pick<AuditInput, 'progress' | 'restoredAtMs'> {
-  /**
-   * Read Krill's data from this server's GlusterFS brick, which is much faster than the mounted
-   * volume.
-   */
+  /** Read Krill's data from this server's GlusterFS brick, which is much faster than the mounted volume. */
   readonly fromOwnBrick: boolean;
   /** Files that were fetched from other repositories since this time are taken from the cache. */
   readonly cachedSinceMs: number;
-  /**
-   * Audit this copy of Krill's data directory instead, against the rsync tree that Krill wrote into
-   * it.
-   */
+  /** Audit this copy of Krill's data directory instead, against the rsync tree that Krill wrote into it. */
   readonly copy?: string;
 }
 
@@ -91,8 +85,7 @@ async function locateOwnRepository(
     served.rsync,
     systemClock,
   );
-  // Resolve the link once. Its target stays unchanged for some minutes, even if a new serial
-  // arrives.
+  // Resolve the link once. Its target stays unchanged for some minutes, even if a new serial arrives.
   const linkTarget = await orWhenMissing(null, realpath(join(paths.publish, 'rsync/current')));
   // Use only the base name, because a compromised krillsync could point the link anywhere.
   const treePath =

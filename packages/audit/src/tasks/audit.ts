@@ -86,10 +86,7 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
     run: async () => void (await jobs.run(auditJob, undefined)),
   };
 
-  /**
-   * Only a recent, successful audit counts. An older one may describe the keys from before a
-   * restore.
-   */
+  /** Only a recent, successful audit counts. An older one may describe the keys from before a restore. */
   const casWithChangedResources = (): readonly string[] =>
     record.failure === null && isFresh(clock.now() - record.triedAtMs, auditEveryMs)
       ? (record.summary?.resourcesChanged ?? [])
@@ -113,8 +110,7 @@ export function auditTasks(ports: AuditPorts): readonly Task[] {
       }
       return {};
     },
-    // This is only a note, because other faults already report an unreachable Krill and invalid
-    // ROAs.
+    // This is only a note, because other faults already report an unreachable Krill and invalid ROAs.
     explain: ({ error }) => ({
       notes: [`Krill cannot be told that a parent has changed its resources: ${messageOf(error)}`],
     }),

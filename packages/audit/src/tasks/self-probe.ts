@@ -4,15 +4,10 @@ import type { RrdpResult } from '../follow/follow-rrdp.ts';
 import { probeSelfJob } from '../jobs.ts';
 import type { AuditTaskPorts } from './ports.ts';
 
-/**
- * The probe is skipped during these faults. It would only duplicate them, and clear later than they
- * do.
- */
+/** The probe is skipped during these faults. It would only duplicate them, and clear later than they do. */
 const rootCauseCodes = ['nginx-fails', 'rsyncd-fails', 'rsyncd-full', 'rsync-behind', 'disk-full'];
 
-/**
- * A shorter failure is not reported: a service may be restarting, or rsync catching up with RRDP.
- */
+/** A shorter failure is not reported: a service may be restarting, or rsync catching up with RRDP. */
 const graceMs = 2 * minuteMs;
 
 class NotServed extends Error {

@@ -148,9 +148,7 @@ function assertCertificateValid(
   }
 }
 
-/**
- * @param isChainValid if false, rpki-client rejects everything, so its verdicts are ignored
- */
+/** @param isChainValid if false, rpki-client rejects everything, so its verdicts are ignored */
 function evaluatePayloads({ point }: SubmittedKey, isChainValid: boolean) {
   const { manifest, files } = orThrow(point);
   const whyRejected = ({ verdict, flaw }: typeof manifest, what: string): string | null => {

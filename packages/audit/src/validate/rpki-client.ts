@@ -61,10 +61,7 @@ export function openValidator(shell: Shell) {
       write(uri.slice('rsync://'.length), der);
     },
 
-    /**
-     * @param uri must be the issuer URI in its children, because rpki-client 9 finds it only by
-     *   that
-     */
+    /** @param uri must be the issuer URI in its children, because rpki-client 9 finds it only by that */
     addTrustAnchor(uri: string, der: Buffer, key: Buffer): Submit {
       const fileList: string[] = [];
       const anchorIndex = fileListByAnchor.push(fileList) - 1;
