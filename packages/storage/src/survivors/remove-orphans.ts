@@ -55,7 +55,9 @@ export function findStrandedMarks(
 ): readonly MarkChange[] {
   return [...directories].flatMap(([path, { gfid, marks }]) => {
     const set = otherIds.filter((id) => strandedMark.test(marks[id] ?? ''));
-    return set.length === 0 ? [] : [{ entry: { path, gfid, isDirectory: true }, set, clear: {} }];
+    // A full heal would delete a key that only this brick has lost. `renewFullHeals` clears that mark.
+    if (set.length === 0 || isKey(path)) return [];
+    return [{ entry: { path, gfid, isDirectory: true }, set, clear: {} }];
   });
 }
 

@@ -364,10 +364,11 @@ testOnBrick('copies are synchronous if Krill needs that', async () => {
   expect(await synchronousDirectories(join(b, 'krill/cas')).isSet()).toBe(true);
 });
 
-test('a mark for a full heal is stranded once no name is pending', () => {
+test('a mark for a full heal is stranded once no name is pending, but is never renewed for the keys', () => {
   const entries = new Map(
     Object.entries({
       stranded: { 'id-c': '000000010000000000000000' },
+      [onVolume.krillKeys]: { 'id-c': '000000010000000000000000' },
       pending: { 'id-c': '000000010000000000000001' },
       seed: { 'id-a': '000000010000000000000000' },
       changing: { dirty: '000000010000000000000000' },
