@@ -1,11 +1,17 @@
+import { globSync, readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
-import { fault } from '@krillmanager/core';
+import { fault, supervisorReports } from '@krillmanager/core';
 import { krillPathsBelow } from '@krillmanager/supervisor/paths';
 import { reportFaults } from '@krillmanager/supervisor/records';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
-import { hasFreshTroubles, readCaReport, readKrillTroubles } from './supervisor-reports.ts';
+import {
+  hasFreshTroubles,
+  readCaReport,
+  readKrillTroubles,
+  readSupervisorActions,
+} from './supervisor-reports.ts';
 
 let directory: string;
 const file = () => join(directory, 'troubles.json');
@@ -83,3 +89,18 @@ test.each(['{"problems":["x"', '{"problems":["x"]}', 'null', '{"problems":"x","a
     expect(await read(0)).toEqual(nothing);
   },
 );
+
+test('each action that the supervisor records is read, and no action of the agent', async () => {
+  const sources = globSync(join(import.meta.dirname, '../../../supervisor/src/**/*.ts'));
+  const text = sources.map((source) => readFileSync(source, 'utf8')).join('');
+  const codes = [...new Set(text.match(/(?<=\.record\(\s*')[a-z-]+/g))];
+  const actions = [...codes, 'swarm-reset'].map((code, number) => ({
+    number,
+    atMs: 0,
+    code,
+    text: '',
+  }));
+  await writeFile(join(directory, supervisorReports.actions), JSON.stringify({ actions }));
+  expect(codes).toContain('task-postpone');
+  expect((await readSupervisorActions(directory)).map(({ code }) => code)).toEqual(codes);
+});

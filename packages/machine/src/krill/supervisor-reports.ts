@@ -91,7 +91,7 @@ export async function readCaReport(nowMs: number, directory: string = paths.supe
 
 /** Krill's container is untrusted. It may report only these actions, so it cannot use up the rate limits of others. */
 const supervisorCodes =
-  /^(krill-(fence|kill|exit|freeze|repair)|object-remove|session-reset|reissue|republish|child-repair)$/;
+  /^(krill-(fence|kill|exit|freeze|repair)|object-remove|session-reset|reissue|republish|child-repair|task-postpone)$/;
 
 export async function readSupervisorActions(
   directory: string = paths.supervisor,
