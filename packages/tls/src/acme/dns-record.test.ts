@@ -1,9 +1,9 @@
 import { createSocket } from 'node:dgram';
-import { setServers } from 'node:dns/promises';
+import dns, { setServers } from 'node:dns/promises';
 import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { type DnsHook, withDnsRecord } from './dns-record.ts';
 
@@ -77,4 +77,14 @@ test('the hook gets nothing from the shell of its caller', async () => {
   expect(lines).toEqual(expect.arrayContaining(wanted));
   expect(process.env).toHaveProperty('JEST_WORKER_ID');
   expect(lines.join()).not.toContain('JEST_WORKER_ID');
+});
+
+test('a name server that has only an IPv6 address is asked for the record', async () => {
+  jest.spyOn(dns, 'resolveNs').mockResolvedValue(['ns.lab']);
+  jest.spyOn(dns, 'resolve6').mockResolvedValue(['::1'] as never);
+  const asked = jest.spyOn(dns.Resolver.prototype, 'setServers');
+  jest.spyOn(dns.Resolver.prototype, 'resolveTxt').mockResolvedValue([['v']]);
+  await calls({});
+  expect(asked.mock.calls).toEqual([[['::1']]]);
+  jest.restoreAllMocks();
 });

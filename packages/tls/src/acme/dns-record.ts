@@ -82,8 +82,15 @@ async function serversOf(name: string): Promise<readonly string[]> {
   const labels = name.split('.').slice(Number(name.startsWith('_acme-challenge.')));
   for (; labels.length > 1; labels.shift()) {
     const names = await dns.resolveNs(labels.join('.')).catch(() => []);
-    const addresses = await Promise.all(names.map((each) => dns.resolve4(each).catch(() => [])));
+    const addresses = await Promise.all(names.map(addressesOf));
     if (addresses.length > 0) return addresses.flat();
   }
   return [];
 }
+
+/** IPv4 comes first, because this server may have no route for IPv6. */
+const addressesOf = (name: string): Promise<readonly string[]> =>
+  dns
+    .resolve4(name)
+    .catch(() => dns.resolve6(name))
+    .catch(() => []);
