@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import type { CommandMachine } from '@krillmanager/cli';
 import { initMaster } from '@krillmanager/cli/init/init-master';
 import { contextOf } from '@krillmanager/cli/run/context';
 import { minuteMs, readSettings, UserError } from '@krillmanager/core';
@@ -50,9 +51,9 @@ test("the wizard takes the remote of a backup, but not a variable's in its place
 
 test('a server without its rclone.conf takes the key, and says what it lacks', async () => {
   const world = await formedWorld(1);
-  const replace = () => ({
+  const replace = ({ offSite }: CommandMachine) => ({
     environment: { KRILLMANAGER_BACKUP_REMOTE: remote },
-    cleartextOf: () => Promise.reject(new UserError('rclone is missing')),
+    offSite: { ...offSite, cleartextOf: () => Promise.reject(new UserError('rclone is missing')) },
   });
   const { code, stderr } = await krillmanager(world, h1, 'init', { replace });
   expect([code, stderr]).toEqual([0, expect.stringContaining('store:krill: rclone is missing')]);

@@ -12,7 +12,7 @@ test('runs from below node_modules, where npm puts the sources', () => {
   mkdirSync(join(installed, 'packages'), { recursive: true });
   for (const part of ['bin', 'package.json'])
     cpSync(part, join(installed, part), { recursive: true });
-  for (const name of ['core', 'krillsync']) {
+  for (const name of ['core', 'rrdp', 'krillsync']) {
     const from = `packages/${name}`;
     const filter = (path: string) => !path.startsWith(`${from}/node_modules`);
     cpSync(from, join(installed, from), { recursive: true, filter });

@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { SourceError } from '@krillmanager/rrdp/source-error';
 import { RrdpRepository } from '@krillmanager/testkit';
 import type { Barrier } from '../barrier/barrier.ts';
 import { badUris, good, object } from '../testing/bad-elements.ts';
@@ -83,10 +84,9 @@ describe('a snapshot whose place', () => {
     const uri = `https://rrdp.example.net/rrdp/${path}`;
     const text = repository.notification().replace(/<delta .*/, '');
     repository.writeNotification(text.replace(/(<snapshot uri=)"[^"]*"/, `$1"${uri}"`));
-    await expect(node.update()).rejects.toMatchObject({
-      fault: 'source',
-      message: expect.stringContaining(JSON.stringify(uri)),
-    });
+    const update = node.update();
+    await expect(update).rejects.toThrow(SourceError);
+    await expect(update).rejects.toThrow(JSON.stringify(uri));
     expect(node.notification().serial).toBe(1);
     expect(node.rsyncView()).toEqual(new Map([['good.roa', 'good']]));
     rmSync(scene.sourceDir, { recursive: true });

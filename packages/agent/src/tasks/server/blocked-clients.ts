@@ -81,8 +81,11 @@ function judgeFirewalls(firewalls: ForeignFirewalls, settings: ClusterSettings):
     faults: isRrdpClosed ? closedTexts.map((what) => fault('clients-blocked', what, remedy)) : [],
     notes: [
       ...warnings.map((what) => `${what}; ${remedy}`),
-      ...describePorts('unclear', (ports) =>
-        `may keep clients from ${ports}, but its rules are not understood; run "krillmanager probe URL" on a machine outside`),
+      ...describePorts(
+        'unclear',
+        (ports) =>
+          `may keep clients from ${ports}, but its rules are not understood; run "krillmanager probe URL" on a machine outside`,
+      ),
     ],
   };
 }
