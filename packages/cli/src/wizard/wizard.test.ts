@@ -38,7 +38,7 @@ test(
     await terminal.answer('e-mail address', 'noc@example.net');
     await terminal.answer('Who may');
     await terminal.answer('Their addresses');
-    await terminal.answer('outage of:');
+    await terminal.answer('is down for:');
     expect(await terminal.end()).toBe(0);
     expect(terminal.text).toMatchSnapshot();
     const [pages = ''] = terminal.text.split('others:');
@@ -89,7 +89,7 @@ test(
     await terminal.answer('', `${eraseLine}/cert.key`);
     await terminal.answer('Who may');
     await terminal.answer('Their addresses', '192.0.2.0/24, 2001:db8::/32');
-    await choose('outage of:', 1);
+    await choose('is down for:', 1);
     expect(await terminal.end()).toBe(0);
     expect(terminal.text).toMatchSnapshot();
   },
@@ -115,7 +115,7 @@ test(
       'for rsync',
       'Who may',
       'Their addresses',
-      'outage of:',
+      'is down for:',
     ])
       await terminal.answer(page);
     expect(await terminal.end()).toBe(0);
@@ -263,7 +263,7 @@ test.each([
       'Who may',
     ])
       await terminal.answer(page);
-    if (down !== null) await choose('outage of:', down);
+    if (down !== null) await choose('is down for:', down);
     expect(await terminal.end()).toBe(0);
     expect(/timing_publish_\w+: \d+/.exec(terminal.text)?.[0] ?? null).toBe(kept);
     expect(terminal.text).toContain('roa_aggregate_threshold: 95');
@@ -294,7 +294,7 @@ test(
     await terminal.answer('Their addresses');
     expect(await terminal.end()).toBe(0);
     expect(terminal.text).toContain('mode: repository');
-    expect(terminal.text).not.toMatch(/Name of your CA|outage of| ca:/);
+    expect(terminal.text).not.toMatch(/Name of your CA|is down for| ca:/);
   },
   timeoutMs,
 );

@@ -63,7 +63,7 @@ async function answerPages(
   await shown.answer('Who may');
   await shown.shows('only through an SSH tunnel');
   await shown.answer('Their addresses');
-  await shown.shows('outage of:');
+  await shown.shows('is down for:');
   shown.press('down');
   shown.press('enter');
   for (const [question, line] of secrets) await shown.answer(question, line);
