@@ -86,7 +86,7 @@ export function roaChange(target: ApplyTarget, file: RoaFile): FileChange<Roa, R
       rows: file.rows.map((roa) => ({
         ca: roa.ca,
         text: roaText(roa),
-        isHeld: () => observed.get(roa.ca)?.holds(roa.prefix) === true,
+        hasResource: () => observed.get(roa.ca)?.holds(roa.prefix) === true,
       })),
       current: (ca) => observed.get(ca)?.current.map(roaText) ?? [],
       replacedBy: (added) => {
@@ -125,7 +125,7 @@ export function aspaChange(target: ApplyTarget, file: AspaFile): FileChange<CaAs
       rows: file.aspas.map((aspa) => ({
         ca: aspa.ca,
         text: textOf(aspa),
-        isHeld: () => observed.get(aspa.ca)?.holds(`AS${aspa.customer}`) === true,
+        hasResource: () => observed.get(aspa.ca)?.holds(`AS${aspa.customer}`) === true,
       })),
       current: (ca) => observed.get(ca)?.current.map(textOf) ?? [],
       replacedBy: (added) => {

@@ -23,11 +23,11 @@ export interface Served {
 export interface WantedPayloads {
   readonly noun: 'ROA' | 'ASPA';
   readonly cas: ReadonlyMap<string, CaInfo>;
-  /** Krill publishes a row only while the CA holds its resource. */
+  /** Krill publishes a row only while the CA has its resource. */
   readonly rows: readonly {
     readonly ca: string;
     readonly text: string;
-    readonly isHeld: () => boolean;
+    readonly hasResource: () => boolean;
   }[];
   /** What Krill has configured. */
   readonly current: (ca: string) => readonly string[];
@@ -46,7 +46,10 @@ export const publicationPoints = ({ resource_classes }: CaInfo) =>
       notification: rpki_notify,
     }));
 
-/** Krill's configuration would not do: after an interrupted run it equals the file, while the removal is still held. */
+/**
+ * Finds the missing and the surplus payloads, and whether their removal would be held. It compares with what is served,
+ * because after an interrupted run Krill's configuration already equals the file, while the removal is still held.
+ */
 export function compareServed(wanted: WantedPayloads, { caAt, payloads }: Served, hold: HoldRule) {
   const { noun, rows } = wanted;
   const localCas = new Set(caAt.values());
@@ -56,7 +59,7 @@ export function compareServed(wanted: WantedPayloads, { caAt, payloads }: Served
       ca: kind === noun ? caAt.get(directory) : undefined,
       text,
     })),
-    // CAs that publish elsewhere count too: there is no hold there, so a truncated file would do even more harm.
+    // CAs that publish elsewhere have no hold. They count, so that a truncated file still needs --allow-removal.
     ...elsewhere.flatMap((ca) => wanted.current(ca).map((text) => ({ ca, text }))),
   ];
   const publishedTexts = new Set(published.map(({ text }) => text));
@@ -65,8 +68,8 @@ export function compareServed(wanted: WantedPayloads, { caAt, payloads }: Served
     ...published.flatMap(({ ca, text }) => (ca ? [] : [text])), // Of another CA or kind.
   ]);
   const surplus = publishedTexts.difference(keptTexts);
-  const missing = rows.flatMap(({ text, isHeld }) =>
-    !publishedTexts.has(text) && isHeld() ? text : [],
+  const missing = rows.flatMap(({ text, hasResource }) =>
+    !publishedTexts.has(text) && hasResource() ? text : [],
   );
   const isReplaced = wanted.replacedBy(missing);
   const lostTexts = new Set([...surplus].filter((text) => !isReplaced(text)));

@@ -264,7 +264,7 @@ export const configurationSchema = z.strictObject({
     .describe('number of Swarm managers; if not set, 3, or 5 with seven nodes or more'),
   krill: krill.prefault({ mode: 'own' }),
   publication: publication.prefault({ mode: 'files' }),
-  // Not in `publication`: every release takes stored settings with that section for a mirror's.
+  // Not in `publication`: every release treats stored settings that have that section as those of a mirror.
   serving: z
     .strictObject({
       stayCurrent: z

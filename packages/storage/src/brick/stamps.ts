@@ -1,4 +1,7 @@
-/** What a brick stores to detect a revert. `reverts/judge-stamps.ts` explains them. */
+/**
+ * Stamps reveal that a brick's disk was reverted to an older state, as by a VM snapshot. A brick stores two for each
+ * peer: its `own`, which only rises, and the peer's as last `seen`. An `own` below the peer's `seen` proves a revert.
+ */
 import { field, schemaOf } from '@krillmanager/core';
 
 export type Stamps = Readonly<Record<'own' | 'seen', number>>;
