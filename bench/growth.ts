@@ -1,5 +1,5 @@
 /**
- * The time in which `init` grows one server with 100 CAs to three, and the floor: a tar pipe of its brick.
+ * The time in which `init` grows one server with 100 CAs to three, its long steps, and the floor: a tar pipe of its brick.
  *
  * Usage, as root after scripts/build: node bench/growth.ts [COMMANDS]   (of history; default: 6000)
  */
@@ -21,7 +21,9 @@ for (const host of slaves) await lab.sh(host, 'open-cluster-ports');
 const files = await lab.sh('h1', `find ${paths.brick}/krill -type f | wc -l`);
 
 const seconds = await secondsOf(async () => {
-  await lab.exec('h1', cluster.initArgv(slaves, ['--yes']), patient);
+  const { code, stderr } = await lab.tryExec('h1', cluster.initArgv(slaves, ['--yes']), patient);
+  if (code !== 0) throw new Error(stderr);
+  console.log(stderr.match(/^.*✓.*\((\d{2,}\.\d s|\d+ min.*)\)$/gm)?.join('\n'));
   await awaitWhole();
 });
 const floor = await timeOfTarPipe();
