@@ -24,7 +24,7 @@ import {
 } from '@krillmanager/core';
 import { localStore, readHeldUpdate, readSmallFile } from '@krillmanager/host';
 import { recordKrillc } from '../events/record-command.ts';
-import { writeText } from '../render/write-text.ts';
+import { tickerUntilOutput } from '../render/ticker.ts';
 import type { Context } from '../run/context.ts';
 import { requireRole } from '../run/require-role.ts';
 import { ownStatus } from '../status/cluster-status.ts';
@@ -63,7 +63,11 @@ export async function krillcCommand(context: Context, ...argv: readonly string[]
     waitSeconds: waitForKrillSeconds(settings),
   };
   const logOnce = onChange(log);
-  const onWait = () => logOnce('Waiting for Krill: it answers on no node at the moment');
+  const ticker = tickerUntilOutput(machine.stderr);
+  const onWait = async () => {
+    await ticker.end();
+    logOnce('Waiting for Krill: it answers on no node at the moment');
+  };
   const proxy = await openKrillProxy({
     socket: `${paths.run}/krillc-${process.pid}.sock`,
     find: () => krillNode(settings.nodes, search, onWait),
@@ -82,9 +86,10 @@ export async function krillcCommand(context: Context, ...argv: readonly string[]
     const spec = krillcSpec(release, proxy.socket, words, { directory, files });
     const code = await machine.containers.runOnce(spec, {
       stdin: process.stdin.isTTY ? null : process.stdin,
-      stdout: (chunk) => writeText(machine.stdout, chunk),
-      stderr: (chunk) => writeText(machine.stderr, chunk),
+      stdout: ticker.passTo(machine.stdout),
+      stderr: ticker.passTo(machine.stderr),
     });
+    await ticker.end();
     if (code === killedCode) log(killedMessage);
     const [file, ...otherFiles] = files;
     const isRequestRefused = code !== 0 && argv.join(' ').includes('publishers add');
@@ -95,6 +100,7 @@ export async function krillcCommand(context: Context, ...argv: readonly string[]
     await warnOfHold(context, settings);
     return code;
   } finally {
+    await ticker.end();
     proxy.close();
     await rm(copyDir, { recursive: true, force: true });
   }

@@ -8,7 +8,7 @@ import { waitUntil } from '@krillmanager/testkit/until';
 import { runProgram } from '../program.ts';
 import { contextOf } from '../run/context.ts';
 import { openCommandMachine } from '../run/machine.ts';
-import { withTicker } from './ticker.ts';
+import { tickerUntilOutput, withTicker } from './ticker.ts';
 
 function openTerminal() {
   const file = join(temporaryDirectory(), 'terminal');
@@ -63,4 +63,14 @@ test('a terminal shows progress while the event loop is blocked, but not during 
     .split('\n')
     .map((line) => line.split('\r\u001b[K').at(-1));
   expect(visibleLines).toEqual(['done', '']);
+});
+
+test("progress ends with a child's first output, and never erases a part of that", async () => {
+  const { fd, stderr, shown } = openTerminal();
+  const ticker = tickerUntilOutput(stderr);
+  await waitUntil(async () => shown().includes('working'), 'progress is shown');
+  for (const text of ['half ', 'a line']) await ticker.passTo(stderr)(Buffer.from(text));
+  await ticker.end();
+  expect(shown().split('\r\u001b[K').at(-1)).toBe('half a line');
+  closeSync(fd);
 });

@@ -2,6 +2,7 @@ import { Writable } from 'node:stream';
 import { type Context, contextOf } from '../run/context.ts';
 import type { Stream } from '../run/machine.ts';
 import { statusLine } from './status-line.ts';
+import { writeText } from './write-text.ts';
 
 const working = '  working';
 
@@ -35,4 +36,17 @@ export async function withTicker<T>(
   } finally {
     await status.end();
   }
+}
+
+/** Shows the status line until a child's first output. That may stop within a line, so the status cannot return. */
+export function tickerUntilOutput(terminal: Stream) {
+  const status = statusLine(terminal);
+  status?.show(working);
+  let ending: Promise<void> | undefined;
+  const end = () => (ending ??= status?.end());
+  const passTo = (stream: Stream) => async (chunk: Uint8Array) => {
+    await end();
+    await writeText(stream, chunk);
+  };
+  return { passTo, end };
 }
