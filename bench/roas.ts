@@ -55,6 +55,12 @@ await shell(`${onNode('apply large.csv --yes --allow-removal')} >output
   { cat large.csv; echo benchmark-0,64512,10.0.0.255/32,32; } >one-more.csv
   ${onNode('export')} >all.csv`);
 
+// The agents' audit and backups of the new data would share the cores with the commands.
+for (const host of ['h1', 'h2', 'h3'] as const)
+  await lab.sh(host, "while pgrep -f 'krillmanager jo[b]'; do sleep 1; done", {
+    timeoutMs: 10 * minuteMs,
+  });
+
 console.log(`${runs} runs: median and least seconds, median CPU seconds of the command, load`);
 await compare({
   'history of a prefix that each past change covers': onNode('history 10.0.0.7/32'),
