@@ -2,7 +2,7 @@
  * Starts the components of the agent, and runs its loop.
  *
  * Invariant: each component gets only those above it. What an earlier one needs from a later one is a
- * field of `state`.
+ * field of `state`, or is handed to it here: `trustWhile`, `portFaults` and the routes of the link.
  */
 import { agentPort, type Fault, krillSpec, paths, type ServiceName } from '@krillmanager/core';
 import { noteRevert } from '@krillmanager/health/witnesses/krill-seen';

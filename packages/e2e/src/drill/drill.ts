@@ -42,9 +42,9 @@ interface Setup {
 export interface Round {
   readonly faults: readonly string[];
   /** From the end of the faults until `status` was healthy on all nodes. */
-  readonly wellAfterMs: number;
+  readonly healthyAfterMs: number;
   /** The commands that `status` has named, and that were run. */
-  readonly cures: readonly string[];
+  readonly remedies: readonly string[];
   /** Only after a lasting fault. */
   readonly waits?: Waits;
 }
@@ -188,7 +188,7 @@ export class Drill {
         stops.push(stop);
       }
       const problems = await awaitRecovery(recovery, aftermaths, stage.layout);
-      const wellAfterMs = Date.now() - repairedAtMs;
+      const healthyAfterMs = Date.now() - repairedAtMs;
       await Promise.all(stops.map((stop) => stop()));
       this.history.record({ kind: 'settled', problems });
       if (problems.length === 0) await this.#compare();
@@ -196,8 +196,8 @@ export class Drill {
       const waits = lasting && waitsIn(this.history.entries).at(-faults.length);
       return {
         faults: faults.map(({ name }) => name),
-        wellAfterMs,
-        cures: remedies,
+        healthyAfterMs,
+        remedies,
         ...(waits && { waits }),
       };
     } finally {

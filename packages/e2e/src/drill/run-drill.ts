@@ -81,7 +81,7 @@ export async function runDrill(drill: Drill, plan: DrillPlan) {
       absence: {
         host: absent,
         /** Rounds in which the product has left the repair to the operator. */
-        decisions: rounds.filter(({ cures }) => cures.some(isDecision)).length,
+        decisions: rounds.filter(({ remedies }) => remedies.some(isDecision)).length,
         repairs: drill.history.entries.filter(({ kind }) => kind === 'survivor-repair').length,
       },
     }),
@@ -92,13 +92,13 @@ export async function runDrill(drill: Drill, plan: DrillPlan) {
 
 function describeRound(
   faults: readonly DrillFault[],
-  { wellAfterMs, cures, waits }: Round,
+  { healthyAfterMs, remedies, waits }: Round,
 ): string {
   const names = faults.map(
     ({ name, isSequel }, at) => `${isSequel ? ', then ' : at > 0 ? ' + ' : ''}${name}`,
   );
-  const remedyText = cures.map((line) => `, by "${line}"`).join('');
-  return `${names.join('')}: ${Math.round(wellAfterMs / 1000)} s${remedyText}${waits ? `; ${describeWaits(waits)}` : ''}`;
+  const remedyText = remedies.map((line) => `, by "${line}"`).join('');
+  return `${names.join('')}: ${Math.round(healthyAfterMs / 1000)} s${remedyText}${waits ? `; ${describeWaits(waits)}` : ''}`;
 }
 
 export function describeDrill(result: DrillResult): string {

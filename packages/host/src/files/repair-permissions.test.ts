@@ -10,13 +10,12 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { afterEach, beforeEach, expect, jest } from '@jest/globals';
 import { krillsyncUid, krillUid, onVolume, ownedPaths, paths } from '@krillmanager/core';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
+import { testIfRoot } from '@krillmanager/testkit/test-if-root';
 import { inspectPaths } from '../facts/inspect-paths.ts';
 import { repairPermissions } from './repair-permissions.ts';
-
-const testIfRoot = process.getuid?.() === 0 ? test : test.skip;
 
 let prefix: string;
 const at = (path: string): string => join(prefix, path);
