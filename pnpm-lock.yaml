@@ -9,8 +9,8 @@ importers:
   .:
     dependencies:
       '@inquirer/prompts':
-        specifier: 10.1.0
-        version: 10.1.0(@types/node@26.6.13)
+        specifier: 10.2.0
+        version: 10.2.0(@types/node@26.6.13)
       commander:
         specifier: 15.1.0
         version: 15.1.0
@@ -67,8 +67,8 @@ importers:
         specifier: 0.8.3
         version: 0.8.3(jest@30.5.2(@types/node@26.6.13)(supports-color@8.1.1))
       knip:
-        specifier: 6.60.0
-        version: 6.60.0
+        specifier: 6.63.0
+        version: 6.63.0
       typescript:
         specifier: 7.1.2
         version: 7.1.2
@@ -202,8 +202,8 @@ importers:
   packages/cli:
     dependencies:
       '@inquirer/prompts':
-        specifier: 10.1.0
-        version: 10.1.0(@types/node@26.6.13)
+        specifier: 10.2.0
+        version: 10.2.0(@types/node@26.6.13)
       '@krillmanager/agent':
         specifier: workspace:*
         version: link:../agent
@@ -1307,8 +1307,8 @@ packages:
     resolution: {integrity: sha512-eaoeTfNA/fm/klDWxmIj4ceK4UzAZVi4q+lSF7sD+w6FuFoyaqptG5S/McsVVFmFFkPkaYQKwg8NdIEopfrOIw==}
     engines: {node: ^22.22.2 || ^24.15.0 || >=26.0.0}
 
-  '@inquirer/checkbox@7.2.0':
-    resolution: {integrity: sha512-KPuT1WgeG7L6q7bLep40tkUBZC2wI3lw9K7CTz23yvXcmGODCj7BRCDwofsYyXZeIHXfVope3I8lmkcluMrTEA==}
+  '@inquirer/checkbox@7.3.0':
+    resolution: {integrity: sha512-ngiECTTu0qaXjOe2W9mmcENh8JUNE8xXnhb1rFu1z3X4Zroq8I3nQjB4UT6MynHn8V5VO1I6PCdErakzu76RvQ==}
     engines: {node: ^22.22.2 || ^24.15.0 || >=26.0.0}
     peerDependencies:
       '@types/node': '>=18'
@@ -1316,8 +1316,8 @@ packages:
       '@types/node':
         optional: true
 
-  '@inquirer/confirm@8.1.0':
-    resolution: {integrity: sha512-lH2k1sozFciGa0JUoipDwNTzDAFsCsti3Spg9zUZcnS1q/iy+oSjLRDMUXJKjYcfEF2C1L2R1mDmjskaVX7zCg==}
+  '@inquirer/confirm@8.2.0':
+    resolution: {integrity: sha512-CMcv7ijQ1V2/5s7sX2rayMR8oTY0imyJmHx7MQeKbjgYobmm93HimLyKlTiICxXCCJQemwXGDwFfj5uAVe0Tpw==}
     engines: {node: ^22.22.2 || ^24.15.0 || >=26.0.0}
     peerDependencies:
       '@types/node': '>=18'
@@ -1325,8 +1325,8 @@ packages:
       '@types/node':
         optional: true
 
-  '@inquirer/core@14.2.0':
-    resolution: {integrity: sha512-PUZUJaKFb2h7CWQClEhzi1EXPVQowR0megKKV5u/8n49ZOC8Fw5cChp0vH+bINRyugnykLInRamyO1jyjWzKHg==}
+  '@inquirer/core@14.3.0':
+    resolution: {integrity: sha512-gOqvxUI4o4KoKvu6NB/rRoe6N66wNlyMRPbRBucoSW56hkh2ewNBux899O7EA4WQ7hXSn5NFv0xiL7D44cAAig==}
     engines: {node: ^22.22.2 || ^24.15.0 || >=26.0.0}
     peerDependencies:
       '@types/node': '>=18'
@@ -1334,8 +1334,8 @@ packages:
       '@types/node':
         optional: true
 
-  '@inquirer/editor@7.1.0':
-    resolution: {integrity: sha512-oTJ2P5/GELnDVnKq0bGg7lP5v3ERgs49pNroZkPiKwxzKGCdZCF2KEt7mQZKQToQ/5kmgvy5SXJ6h/7yv2O0NQ==}
+  '@inquirer/editor@7.1.1':
+    resolution: {integrity: sha512-pBsxLmMBoP196rLilBNruB5txfTGg8WFaLZ93Pa/Xg45VOk98h9HrfkefmeGQXh/o8Kg6q/HZcSqwlD8tozjHg==}
     engines: {node: ^22.22.2 || ^24.15.0 || >=26.0.0}
     peerDependencies:
       '@types/node': '>=18'
@@ -1343,8 +1343,8 @@ packages:
       '@types/node':
         optional: true
 
-  '@inquirer/expand@7.1.0':
-    resolution: {integrity: sha512-GQGrPaYf/gB1rFBFe2yD2EFPPUFDn2Bfm+zdpExvZ6Zkx2ENH52jAtKqv8EMMkVqPtDZWW3t42tmrJQ6UA9P+w==}
+  '@inquirer/expand@7.1.1':
+    resolution: {integrity: sha512-UssrZoC31WippBdJo8fg0+OiMqUvzVMHWgwYi/b6GvBTbDVRZtfENW75390OiBkktJK4SFCkKXUwzZCSu/oJww==}
     engines: {node: ^22.22.2 || ^24.15.0 || >=26.0.0}
     peerDependencies:
       '@types/node': '>=18'
@@ -1352,8 +1352,8 @@ packages:
       '@types/node':
         optional: true
 
-  '@inquirer/external-editor@5.0.2':
-    resolution: {integrity: sha512-uM9vZxHmJ7mfOdfu4gf049DJzBOkKqheic8tc+91Te5+g2JAfOguswvPqusG7pasmLZdPIJgYBJEFczrq7Z3IA==}
+  '@inquirer/external-editor@5.1.0':
+    resolution: {integrity: sha512-dmSD0p+1YfNio+E57Q4sL3zCzM3dkgf2L/BJXwVpwcS+6wqOXQtH6q6QAXoTCcnSHq9yNU/pjiZ4IP/wFNeDaw==}
     engines: {node: ^22.22.2 || ^24.15.0 || >=26.0.0}
     peerDependencies:
       '@types/node': '>=18'
@@ -1361,21 +1361,12 @@ packages:
       '@types/node':
         optional: true
 
-  '@inquirer/figures@3.0.1':
-    resolution: {integrity: sha512-RxwkUHEGbVqyzwwUj3TJAZKtCkE1bLb+uh9iBIJpQMxcT2a0cS5Z5dD1IZRROHApCJbDAq3Nj6bdjcNIXHvzqQ==}
+  '@inquirer/figures@3.1.0':
+    resolution: {integrity: sha512-sjZajgczdSJtmcaEzf/n+s1tN1MUEOJ+bIdppeNWyns3bsZBSpNvpK70Mu8dedpdf8hqDX0U9SS8W4oOKqwNdg==}
     engines: {node: ^22.22.2 || ^24.15.0 || >=26.0.0}
 
-  '@inquirer/input@7.1.0':
-    resolution: {integrity: sha512-zJQOVCUhpb6OB68q06R9n9EhGQnBFKkA9V6QuQ614nd3U0yRn6q2FQS7n9yIKyl2T5zihfjERa0CZx4PPMuGng==}
-    engines: {node: ^22.22.2 || ^24.15.0 || >=26.0.0}
-    peerDependencies:
-      '@types/node': '>=18'
-    peerDependenciesMeta:
-      '@types/node':
-        optional: true
-
-  '@inquirer/number@6.1.0':
-    resolution: {integrity: sha512-hJ9pA12XURmXbzhxQ3iWR3jM9bnEG4ANPVT/t6cbVi5fD7EEEZIOtf4hvWWZ8P1gf/Wj+JGO3qH0J3t3Jy5yig==}
+  '@inquirer/input@7.1.1':
+    resolution: {integrity: sha512-lVW4otX5VzOnks+PTxp3irG8gusNk28S68a5I2+f07LCQaWNNps4s/kDkTVtcKFYWtL9WT9aNsolIebIOoutwA==}
     engines: {node: ^22.22.2 || ^24.15.0 || >=26.0.0}
     peerDependencies:
       '@types/node': '>=18'
@@ -1383,8 +1374,8 @@ packages:
       '@types/node':
         optional: true
 
-  '@inquirer/password@7.1.0':
-    resolution: {integrity: sha512-4we5mffmhhGrlldDEzihFko3sRMu58olwOG4vq/nUURPHEwXr1OF3z2MkyrlukV9uI9Et/tfi8pWkttVbcu3IQ==}
+  '@inquirer/number@6.1.1':
+    resolution: {integrity: sha512-b84JrscbPB8X+ll0wbpooCGlT3+2rhbtHr0rmS6mfJhsQXbRNUWfL+osxRHxmlWOUJoTyLf0taZnBAr8PSb95g==}
     engines: {node: ^22.22.2 || ^24.15.0 || >=26.0.0}
     peerDependencies:
       '@types/node': '>=18'
@@ -1392,8 +1383,8 @@ packages:
       '@types/node':
         optional: true
 
-  '@inquirer/prompts@10.1.0':
-    resolution: {integrity: sha512-ZCy36hcEGidbT41q6RSpLUOKn1aNtOXnk3047snPEJmfMTPt0BqkB6XQhZQ3e/SSjKY6GzxzYj7OBXa3OsTNoA==}
+  '@inquirer/password@7.1.1':
+    resolution: {integrity: sha512-y/ZDFiyp86ycUMmz4cWytv3eAVXHj4+CLBwEKCy+oaZnaDb8UgzepHbnINHuvFp8+yBoOekg/CPT/3/HUqG5qA==}
     engines: {node: ^22.22.2 || ^24.15.0 || >=26.0.0}
     peerDependencies:
       '@types/node': '>=18'
@@ -1401,8 +1392,8 @@ packages:
       '@types/node':
         optional: true
 
-  '@inquirer/rawlist@7.1.0':
-    resolution: {integrity: sha512-Ai5ArpBa8nKXYt5QFgbxNCRSOxoQlPj01LKBknHIvsjAazuFMHR3qgXxyUYjoS5i79Lr87wTHybU6n3gk32DUg==}
+  '@inquirer/prompts@10.2.0':
+    resolution: {integrity: sha512-bDU7uaQfkPhg6zzlOKDewWIdnUt4WBl9qApNUhIrmTez3NS5vnBo+CvloDbM7IMoUcg22ZoE8Tj3BLbLLRfkjA==}
     engines: {node: ^22.22.2 || ^24.15.0 || >=26.0.0}
     peerDependencies:
       '@types/node': '>=18'
@@ -1410,8 +1401,8 @@ packages:
       '@types/node':
         optional: true
 
-  '@inquirer/search@6.2.0':
-    resolution: {integrity: sha512-Bwfc8TnMnpeQLbElutte3/kghWw1LWdkOCWY1vNiWSKg9JjBBxYeF1iQOS8vOD41wWDU7gwy2pzmiY1xP5tebw==}
+  '@inquirer/rawlist@7.2.0':
+    resolution: {integrity: sha512-1vTIpeJhy+3VB7dWC9Vop72gA7gNWsP9kzCMqwdQhpuxzHojjoL4Me8YbCpDWtwIBnrMticCQ9VhXZAvk/Jtbw==}
     engines: {node: ^22.22.2 || ^24.15.0 || >=26.0.0}
     peerDependencies:
       '@types/node': '>=18'
@@ -1419,8 +1410,17 @@ packages:
       '@types/node':
         optional: true
 
-  '@inquirer/select@7.2.0':
-    resolution: {integrity: sha512-BhQ5vZFaVz+ecj7ELcENOVOid3lUXLDO67s+WH1maz4+sJpPOdKMn1shGnBEuSIe5Jvnu9cC3Zr6iXYaqHhSBQ==}
+  '@inquirer/search@6.3.0':
+    resolution: {integrity: sha512-rsjOwIDm6DwSq82Zfdk+7PBa0CaT97Op7I41s3sQYBvyYZ/4lrahNHec2wzpMo11OK22rPfYre6K+O3s35sX+A==}
+    engines: {node: ^22.22.2 || ^24.15.0 || >=26.0.0}
+    peerDependencies:
+      '@types/node': '>=18'
+    peerDependenciesMeta:
+      '@types/node':
+        optional: true
+
+  '@inquirer/select@7.3.0':
+    resolution: {integrity: sha512-J9AKQpounPM7dqnnFEU+Lx0B+3KiGLb0/By1wtpI+oG/8L6HYfCHR6H+JWOg0A3gWX+zc/mSBOOF0UGzPrJtbg==}
     engines: {node: ^22.22.2 || ^24.15.0 || >=26.0.0}
     peerDependencies:
       '@types/node': '>=18'
@@ -2536,10 +2536,6 @@ packages:
   cjs-module-lexer@2.3.0:
     resolution: {integrity: sha512-lmNyBzi6iYiqyrExTctfmjd8tInx+dHu9PBomTfH5RXS53c27JMFJgzNv5TyAnm3PgGf+MLy0+Ws41/HlVxdKQ==}
 
-  cli-width@4.1.0:
-    resolution: {integrity: sha512-ouuZd4/dm2Sw5Gmqy6bGyNNNe1qt9RpmxveLSO7KcgsTnU7RXfsw+/bukWGo1abgBiMAic068rclZsO4IWmmxQ==}
-    engines: {node: '>= 12'}
-
   cliui@8.0.1:
     resolution: {integrity: sha512-BSeNnyus75C4//NQ9gQt1/csTXyo/8Sb+afLAkzAptFuMsod9HFokGNudZpi/oQV73hnVK+sR+5PVRMd+Dr7YQ==}
     engines: {node: '>=12'}
@@ -2781,8 +2777,8 @@ packages:
     resolution: {integrity: sha512-gIXjKqtFuWEgzFRJA9WCQeSJLZDjgJUOMCMzxtvFq/37KojM1BFGufqsCy0r4qSQmYLsZYMeyRqzIWOMup03sw==}
     engines: {node: '>=14'}
 
-  formatly@0.14.1:
-    resolution: {integrity: sha512-4JWAuOhSHsXsmi+GSDjXmCzefEdX7uW2VwIcbREqalZYeVeOSwoE+ZkTyWzXHQnFdUt6muOlcrrRhUCUYeaCXA==}
+  formatly@0.16.2:
+    resolution: {integrity: sha512-poF6pXbu+AbfESddnMrxOdcJwWBO9f0r/u18JMwhn5wCMUcQyYpIssT+jWaYzcqDOGdLaHkJX2GtGWM3cVkfPA==}
     engines: {node: ^20.12.0 || >=22}
     hasBin: true
 
@@ -3100,8 +3096,8 @@ packages:
     resolution: {integrity: sha512-iYSchDJ+liQ8iwbSI2QqsQOvqv58eJCEanyJPJi+Khyu8smkcKSFUCbPwzFcL7YVtZ6eONjqRX/38caJ7QjRAQ==}
     engines: {node: '>= 0.6'}
 
-  knip@6.60.0:
-    resolution: {integrity: sha512-L9R7MqoDETYnHIJl9FhhFvpxb9yMFGi+vIkEHdpNWFBuAIcKEI7M6HqdC917cfT1OQHSAckcc5C1NUBPP0wPkw==}
+  knip@6.63.0:
+    resolution: {integrity: sha512-k88UGRaR/6XxL5h9f4WA58Dy7wGnaVWRjHygHgxU7bCpRHk8rdUNNaagf3S0d3fXlb7ZJMrXSrQROqBWL8ZsRw==}
     engines: {node: ^20.19.0 || >=22.12.0}
     hasBin: true
 
@@ -3303,8 +3299,8 @@ packages:
     resolution: {integrity: sha512-TXfryirbmq34y8QBwgqCVLi+8oA3oWx2eAnSn62ITyEhEYaWRlVZ2DvMM9eZbMs/RfxPu/PK/aBLyGj4IrqMHw==}
     engines: {node: '>=18'}
 
-  parse-standard-args@0.6.0:
-    resolution: {integrity: sha512-2fFKoQGwUKj78wdv8hIR3xGXVMqDW6hwdLts7rZXn5dcpmFu1VAYAqDYOYutcDyRR6EFhFWk51UpZJ1PiO6U/A==}
+  parse-standard-args@0.7.0:
+    resolution: {integrity: sha512-I5UrmrRg3xjvHrQDGlDM8iwV8+azmQYOK4+Bx5Kw8TRLHb1KBR8hTRWdhb2yk3qk3uHTVebQKvulvN+GN8U3qA==}
     engines: {node: '>=18.7.0'}
 
   parseurl@1.3.3:
@@ -4152,112 +4148,111 @@ snapshots:
 
   '@inquirer/ansi@3.0.1': {}
 
-  '@inquirer/checkbox@7.2.0(@types/node@26.6.13)':
+  '@inquirer/checkbox@7.3.0(@types/node@26.6.13)':
     dependencies:
       '@inquirer/ansi': 3.0.1
-      '@inquirer/core': 14.2.0(@types/node@26.6.13)
-      '@inquirer/figures': 3.0.1
+      '@inquirer/core': 14.3.0(@types/node@26.6.13)
+      '@inquirer/figures': 3.1.0
       '@inquirer/type': 5.2.0(@types/node@26.6.13)
     optionalDependencies:
       '@types/node': 26.6.13
 
-  '@inquirer/confirm@8.1.0(@types/node@26.6.13)':
+  '@inquirer/confirm@8.2.0(@types/node@26.6.13)':
     dependencies:
-      '@inquirer/core': 14.2.0(@types/node@26.6.13)
+      '@inquirer/core': 14.3.0(@types/node@26.6.13)
       '@inquirer/type': 5.2.0(@types/node@26.6.13)
     optionalDependencies:
       '@types/node': 26.6.13
 
-  '@inquirer/core@14.2.0(@types/node@26.6.13)':
+  '@inquirer/core@14.3.0(@types/node@26.6.13)':
     dependencies:
       '@inquirer/ansi': 3.0.1
-      '@inquirer/figures': 3.0.1
+      '@inquirer/figures': 3.1.0
       '@inquirer/type': 5.2.0(@types/node@26.6.13)
-      cli-width: 4.1.0
       fast-string-width: 3.0.2
       mute-stream: 4.0.0
       signal-exit: 4.1.0
     optionalDependencies:
       '@types/node': 26.6.13
 
-  '@inquirer/editor@7.1.0(@types/node@26.6.13)':
+  '@inquirer/editor@7.1.1(@types/node@26.6.13)':
     dependencies:
-      '@inquirer/core': 14.2.0(@types/node@26.6.13)
-      '@inquirer/external-editor': 5.0.2(@types/node@26.6.13)
+      '@inquirer/core': 14.3.0(@types/node@26.6.13)
+      '@inquirer/external-editor': 5.1.0(@types/node@26.6.13)
       '@inquirer/type': 5.2.0(@types/node@26.6.13)
     optionalDependencies:
       '@types/node': 26.6.13
 
-  '@inquirer/expand@7.1.0(@types/node@26.6.13)':
+  '@inquirer/expand@7.1.1(@types/node@26.6.13)':
     dependencies:
-      '@inquirer/core': 14.2.0(@types/node@26.6.13)
+      '@inquirer/core': 14.3.0(@types/node@26.6.13)
       '@inquirer/type': 5.2.0(@types/node@26.6.13)
     optionalDependencies:
       '@types/node': 26.6.13
 
-  '@inquirer/external-editor@5.0.2(@types/node@26.6.13)':
+  '@inquirer/external-editor@5.1.0(@types/node@26.6.13)':
     optionalDependencies:
       '@types/node': 26.6.13
 
-  '@inquirer/figures@3.0.1': {}
+  '@inquirer/figures@3.1.0': {}
 
-  '@inquirer/input@7.1.0(@types/node@26.6.13)':
+  '@inquirer/input@7.1.1(@types/node@26.6.13)':
     dependencies:
-      '@inquirer/core': 14.2.0(@types/node@26.6.13)
+      '@inquirer/core': 14.3.0(@types/node@26.6.13)
       '@inquirer/type': 5.2.0(@types/node@26.6.13)
     optionalDependencies:
       '@types/node': 26.6.13
 
-  '@inquirer/number@6.1.0(@types/node@26.6.13)':
+  '@inquirer/number@6.1.1(@types/node@26.6.13)':
     dependencies:
-      '@inquirer/core': 14.2.0(@types/node@26.6.13)
+      '@inquirer/core': 14.3.0(@types/node@26.6.13)
       '@inquirer/type': 5.2.0(@types/node@26.6.13)
     optionalDependencies:
       '@types/node': 26.6.13
 
-  '@inquirer/password@7.1.0(@types/node@26.6.13)':
+  '@inquirer/password@7.1.1(@types/node@26.6.13)':
     dependencies:
       '@inquirer/ansi': 3.0.1
-      '@inquirer/core': 14.2.0(@types/node@26.6.13)
+      '@inquirer/core': 14.3.0(@types/node@26.6.13)
       '@inquirer/type': 5.2.0(@types/node@26.6.13)
     optionalDependencies:
       '@types/node': 26.6.13
 
-  '@inquirer/prompts@10.1.0(@types/node@26.6.13)':
+  '@inquirer/prompts@10.2.0(@types/node@26.6.13)':
     dependencies:
-      '@inquirer/checkbox': 7.2.0(@types/node@26.6.13)
-      '@inquirer/confirm': 8.1.0(@types/node@26.6.13)
-      '@inquirer/editor': 7.1.0(@types/node@26.6.13)
-      '@inquirer/expand': 7.1.0(@types/node@26.6.13)
-      '@inquirer/input': 7.1.0(@types/node@26.6.13)
-      '@inquirer/number': 6.1.0(@types/node@26.6.13)
-      '@inquirer/password': 7.1.0(@types/node@26.6.13)
-      '@inquirer/rawlist': 7.1.0(@types/node@26.6.13)
-      '@inquirer/search': 6.2.0(@types/node@26.6.13)
-      '@inquirer/select': 7.2.0(@types/node@26.6.13)
+      '@inquirer/checkbox': 7.3.0(@types/node@26.6.13)
+      '@inquirer/confirm': 8.2.0(@types/node@26.6.13)
+      '@inquirer/editor': 7.1.1(@types/node@26.6.13)
+      '@inquirer/expand': 7.1.1(@types/node@26.6.13)
+      '@inquirer/input': 7.1.1(@types/node@26.6.13)
+      '@inquirer/number': 6.1.1(@types/node@26.6.13)
+      '@inquirer/password': 7.1.1(@types/node@26.6.13)
+      '@inquirer/rawlist': 7.2.0(@types/node@26.6.13)
+      '@inquirer/search': 6.3.0(@types/node@26.6.13)
+      '@inquirer/select': 7.3.0(@types/node@26.6.13)
     optionalDependencies:
       '@types/node': 26.6.13
 
-  '@inquirer/rawlist@7.1.0(@types/node@26.6.13)':
+  '@inquirer/rawlist@7.2.0(@types/node@26.6.13)':
     dependencies:
-      '@inquirer/core': 14.2.0(@types/node@26.6.13)
+      '@inquirer/core': 14.3.0(@types/node@26.6.13)
       '@inquirer/type': 5.2.0(@types/node@26.6.13)
     optionalDependencies:
       '@types/node': 26.6.13
 
-  '@inquirer/search@6.2.0(@types/node@26.6.13)':
+  '@inquirer/search@6.3.0(@types/node@26.6.13)':
     dependencies:
-      '@inquirer/core': 14.2.0(@types/node@26.6.13)
-      '@inquirer/figures': 3.0.1
+      '@inquirer/core': 14.3.0(@types/node@26.6.13)
+      '@inquirer/figures': 3.1.0
       '@inquirer/type': 5.2.0(@types/node@26.6.13)
     optionalDependencies:
       '@types/node': 26.6.13
 
-  '@inquirer/select@7.2.0(@types/node@26.6.13)':
+  '@inquirer/select@7.3.0(@types/node@26.6.13)':
     dependencies:
       '@inquirer/ansi': 3.0.1
-      '@inquirer/core': 14.2.0(@types/node@26.6.13)
-      '@inquirer/figures': 3.0.1
+      '@inquirer/core': 14.3.0(@types/node@26.6.13)
+      '@inquirer/figures': 3.1.0
       '@inquirer/type': 5.2.0(@types/node@26.6.13)
     optionalDependencies:
       '@types/node': 26.6.13
@@ -5273,8 +5268,6 @@ snapshots:
 
   cjs-module-lexer@2.3.0: {}
 
-  cli-width@4.1.0: {}
-
   cliui@8.0.1:
     dependencies:
       string-width: 4.2.3
@@ -5538,11 +5531,11 @@ snapshots:
       cross-spawn: 7.1.2
       signal-exit: 4.1.0
 
-  formatly@0.14.1:
+  formatly@0.16.2:
     dependencies:
       fd-package-json: 2.0.0
       package-manager-detector: 1.11.0
-      parse-standard-args: 0.6.0
+      parse-standard-args: 0.7.0
       tinyexec: 1.6.0
       zod: 4.7.3
 
@@ -6127,9 +6120,9 @@ snapshots:
     dependencies:
       tsscmp: 1.0.6
 
-  knip@6.60.0:
+  knip@6.63.0:
     dependencies:
-      formatly: 0.14.1
+      formatly: 0.16.2
       get-tsconfig: 4.14.8
       globster: 1.2.0
       jiti: 2.7.0
@@ -6361,7 +6354,7 @@ snapshots:
 
   parse-ms@4.0.0: {}
 
-  parse-standard-args@0.6.0:
+  parse-standard-args@0.7.0:
     dependencies:
       '@standard-schema/spec': 1.1.0
 
