@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { blocksOf } from '../harness/manual.ts';
-import { previousRelease } from '../upgrade/previous-release.ts';
+import { previousCommit, previousRelease } from '../upgrade/previous-release.ts';
 import { inNewDebian, root, runScript } from './run-script.ts';
 
 jest.setTimeout(15 * minuteMs);
@@ -34,12 +34,14 @@ beforeAll(async () => {
   process.env['GNUPGHOME'] = temporaryDirectory();
   for (const name of [key, 'stranger@example.net'])
     sh(`gpg --batch --passphrase '' --quick-generate-key ${name} ed25519 sign never`);
-  // apt needs a lower version. Nothing runs its Krill, so it need not be optimised.
+  // The previous release, packaged by its own scripts. Nothing runs its Krill, so it need not be optimised.
   sh(`tar -xzf ${await previousRelease()}
     sed -i 's/"trial": true/"trial": false/' krillmanager-*/images.json
-    tar -cf - krillmanager-* | gzip -1 >former.tar.gz`);
-  const former = (await runScript('scripts/package', `${dir}/former.tar.gz`)).replaceAll('\n', ' ');
-  sh(`mkdir -p apt/pool; cd ${root}; mv ${former} ${dir}/apt/pool`);
+    tar -cf - krillmanager-* | gzip -1 >former.tar.gz
+    git -C ${root} archive ${previousCommit} scripts | tar -x
+    ln -s ${root}node_modules .
+    SOURCE_DATE_EPOCH=$(git -C ${root} log -1 --format=%ct ${previousCommit}) scripts/package former.tar.gz
+    mkdir -p apt/pool; mv dist/*.deb apt/pool`);
   await release();
   await once(server.listen(0, '127.0.0.1'), 'listening');
 });

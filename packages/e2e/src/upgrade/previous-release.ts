@@ -3,15 +3,15 @@ import { fileURLToPath } from 'node:url';
 import { runProgram } from '@krillmanager/testkit/run-program';
 
 /** 1.6.0. A rolling upgrade from it, and a rollback to it, have to work. scripts/test.d/suites.yaml names it, too. */
-const commit = '82ac80ef';
+export const previousCommit = '82ac80ef';
 const root = fileURLToPath(new URL('../../../..', import.meta.url));
 
 /** Returns the path of its archive. */
 export async function previousRelease(): Promise<string> {
   const options = { env: process.env, timeoutMs: 15 * 60_000 };
   const program = `${root}/scripts/earlier-release`;
-  const { code, stdout, stderr } = await runProgram(program, ['--trial', commit], options);
-  if (code !== 0) throw new Error(`release ${commit} cannot be built: ${stderr}`);
+  const { code, stdout, stderr } = await runProgram(program, ['--trial', previousCommit], options);
+  if (code !== 0) throw new Error(`release ${previousCommit} cannot be built: ${stderr}`);
   return stdout.trim();
 }
 
