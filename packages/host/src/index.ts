@@ -31,7 +31,7 @@ export * from './files/repair-permissions.ts';
 export { viewWithoutLinks, withoutLinks } from './files/without-links.ts';
 export { removeAbandonedWork, removeTree, withWorkDirectory } from './files/work-directory.ts';
 export { type Archive, timeInName, writeArchive, writeArchivePart } from './files/write-archive.ts';
-export { writeDurably } from './files/write-durably.ts';
+export { createAnew, writeDurably } from './files/write-durably.ts';
 export { admitNodes } from './firewall/admit-nodes.ts';
 export * from './firewall/firewall-record.ts';
 export { type ClientAccess, clientAccess } from './firewall/foreign/client-access.ts';

@@ -1,4 +1,4 @@
-import { readdir, readFile, rename, rm } from 'node:fs/promises';
+import { link, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { snapshotPath } from '@krillmanager/core';
@@ -64,6 +64,19 @@ async function expectAllServed(): Promise<void> {
   expect(await krill.process.reaches(hasAll)).toBe(true);
   expect((await served()).toSorted()).toEqual(accepted.toSorted());
 }
+
+test('a notification that still has its temporary name as a second link is replaced', async () => {
+  await startCopy(0);
+  await krill.rests();
+  const inRrdp = (name: string) => join(krill.data, 'repo/rrdp', name);
+  const former = await readFile(inRrdp('notification.xml'), 'utf8');
+  await link(inRrdp('notification.xml'), inRrdp('new-notification.xml'));
+  await link(inRrdp('notification.xml'), join(krill.root, 'former.xml'));
+  await publish(1);
+  await expectAllServed();
+  expect(await readFile(join(krill.root, 'former.xml'), 'utf8')).toBe(former);
+  expect(await readdir(inRrdp('.'))).not.toContain('new-notification.xml');
+});
 
 describe('with an interval between serials', () => {
   /** The store into which each file is renamed. In a cluster, the rsync tree is not on the volume. */

@@ -1,9 +1,18 @@
-import { open, rename, writeFile } from 'node:fs/promises';
+import { type FileHandle, open, rename, rm, writeFile } from 'node:fs/promises';
 
 interface DurableWriteOptions {
   readonly mode: number;
   /** If aborted in time, the file at the path stays unchanged. */
   readonly signal: AbortSignal;
+}
+
+/**
+ * Opens a new file under a temporary name that is used again and again. GlusterFS can heal an interrupted
+ * rename into two links to one file. A write to the leftover would then change the file in use.
+ */
+export async function createAnew(path: string, mode: number): Promise<FileHandle> {
+  await rm(path, { force: true });
+  return open(path, 'wx', mode);
 }
 
 /**
@@ -17,7 +26,7 @@ export async function writeDurably(
   { mode, signal }: DurableWriteOptions,
 ): Promise<void> {
   const temporary = `${path}.new`;
-  const file = await open(temporary, 'w', mode);
+  const file = await createAnew(temporary, mode);
   try {
     await file.chmod(mode);
     await writeFile(file, content);

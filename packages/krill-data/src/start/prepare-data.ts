@@ -3,6 +3,7 @@ import { askForSerial, takeUpTasks } from './take-up-tasks.ts';
 import {
   dropEmptyEntities,
   dropEmptyPublication,
+  dropNewNotification,
   findLeftovers,
   forgetContacts,
   type OnRepair,
@@ -24,6 +25,7 @@ export async function prepareData(data: string, next: NextKrill, signal: AbortSi
   const hasLostTasks = await takeUpTasks(data, Date.now(), next.onRepair);
   if (next.publishes) {
     await dropEmptyPublication(data, next.onRepair);
+    await dropNewNotification(data);
     await askForSerial(data, signal);
   }
   // This only saves time, so its failure must not stop the start.

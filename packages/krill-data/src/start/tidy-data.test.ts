@@ -1,4 +1,4 @@
-import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
+import { link, mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
@@ -7,6 +7,7 @@ import { prepareData } from './prepare-data.ts';
 import {
   dropEmptyEntities,
   dropEmptyPublication,
+  dropNewNotification,
   findLeftovers,
   forgetContacts,
 } from './tidy-data.ts';
@@ -61,6 +62,15 @@ test.each([
   await writeFile(join(rrdp, 'notification.xml'), notification);
   await dropEmptyPublication(data);
   expect((await readdir(rrdp)).toSorted()).toEqual(left);
+});
+
+test('the temporary name of the notification is removed', async () => {
+  const rrdp = join(data, 'repo/rrdp');
+  await mkdir(rrdp, { recursive: true });
+  await writeFile(join(rrdp, 'notification.xml'), named);
+  await link(join(rrdp, 'notification.xml'), join(rrdp, 'new-notification.xml'));
+  await dropNewNotification(data);
+  expect(await readdir(rrdp)).toEqual(['notification.xml']);
 });
 
 test('only an entity without any file is removed', async () => {

@@ -88,3 +88,10 @@ export async function dropEmptyPublication(data: string, onRepair?: OnRepair): P
   await rm(notification);
   onRepair?.('empty RRDP files');
 }
+
+/**
+ * After an interrupted rename, this may be a second link to the notification. An unpatched Krill would then
+ * overwrite that in place for good. Call it only with the locks held, before Krill starts.
+ */
+export const dropNewNotification = (data: string): Promise<void> =>
+  rm(join(data, layout.rrdp, 'new-notification.xml'), { force: true });

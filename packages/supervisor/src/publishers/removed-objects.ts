@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
-import { mkdir, open, readdir, rename, rm, stat } from 'node:fs/promises';
+import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { dayMs, field, mebibyte, type RecordOf, recordOf } from '@krillmanager/core';
-import { orWhenMissing, readText, writeDurably } from '@krillmanager/host';
+import { createAnew, orWhenMissing, readText, writeDurably } from '@krillmanager/host';
 import type { RepositoryStats } from '@krillmanager/krill-api';
 import type { OpenSnapshot } from '@krillmanager/krill-data';
 import type { RefusedObjects } from './find-refused.ts';
@@ -44,7 +44,7 @@ export async function keepCopy(
   await mkdir(publisherDirectory, { recursive: true });
   const temporaryPath = join(publisherDirectory, 'copy.new');
   const hash = createHash('sha256');
-  await using file = await open(temporaryPath, 'w', 0o644);
+  await using file = await createAnew(temporaryPath, 0o644);
   // Each write waits for all bricks, so they are few and large.
   let chunks: Buffer[] = [];
   let bytes = 0;
