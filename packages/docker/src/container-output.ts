@@ -4,7 +4,7 @@ import { type OnceStreams, UserError } from '@krillmanager/core';
 import type Dockerode from 'dockerode';
 import type { Container } from 'dockerode';
 import { type DockerSocket, dockerFailure, Engine, statusOf } from './engine.ts';
-import { linesAfter } from './log-files.ts';
+import { isDamaged, linesAfter } from './log-files.ts';
 
 /** A piece of a container's output. Docker starts a new frame with each line. */
 export interface Frame {
@@ -95,26 +95,39 @@ async function logPath(engine: Engine, id: string): Promise<string | null> {
   return container?.HostConfig?.LogConfig?.Type === 'json-file' ? container.LogPath || null : null;
 }
 
-/** dockerd's answer, and then the lines that it has left out. There may be more than `tail`. */
+const timeOf = ({ bytes }: Frame): string => bytes.toString('latin1', 0, bytes.indexOf(0x20));
+
+/** dockerd's answer, with the lines that it leaves out of a damaged log. There may be more than `tail`. */
 async function* completeFromFiles(
   answer: AsyncIterable<readonly Frame[]>,
   path: string,
   { since }: LogRequest,
 ): AsyncGenerator<readonly Frame[]> {
   let latest = since ?? '';
+  async function* fromFiles(): AsyncGenerator<readonly Frame[]> {
+    for await (const { at, error, text } of linesAfter(path, latest)) {
+      if (at > latest) latest = at;
+      yield [{ error, bytes: Buffer.from(`${at} ${text}`) }];
+    }
+  }
+  let sentUntil = '';
+  if (await isDamaged(path)) {
+    yield* fromFiles();
+    sentUntil = latest;
+  }
   try {
     for await (const frames of answer) {
-      for (const { bytes } of frames) {
-        const at = bytes.toString('latin1', 0, bytes.indexOf(0x20));
+      const newFrames = frames.filter((frame) => {
+        const at = timeOf(frame);
         if (at > latest) latest = at;
-      }
-      yield frames;
+        return at > sentUntil;
+      });
+      if (newFrames.length > 0) yield newFrames;
     }
   } catch (error) {
     if (!(error instanceof UnreadableLog)) throw error;
   }
-  for await (const { at, error, text } of linesAfter(path, latest))
-    yield [{ error, bytes: Buffer.from(`${at} ${text}`) }];
+  yield* fromFiles();
 }
 
 /** dockerode's own `logs` collects the whole log in memory unless `follow` is set. */

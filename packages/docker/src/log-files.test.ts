@@ -12,7 +12,7 @@ const line = (second: number): string =>
 const frame = (stream: number, text: string): string =>
   String.fromCharCode(stream, 0, 0, 0, 0, 0, 0, text.length) + text;
 
-/** Reads from a dockerd that sends only the first line. @param files the newest first */
+/** Reads from a dockerd that sends the first line, and then `ending`. @param files the newest first */
 async function read(files: readonly string[], ending = '', Type = 'json-file'): Promise<string> {
   const directory = temporaryDirectory();
   const [socketPath, LogPath] = [join(directory, 'docker.sock'), join(directory, 'json.log')];
@@ -49,6 +49,16 @@ test.each([
 ])('a log with %s is read to its end', async (_what, files, expected) => {
   expect(await read(files)).toBe(expected);
   expect(await read(files, failure)).toBe(expected);
+});
+
+test.each([
+  ['zeros', zeros],
+  ['a torn line', line(2).slice(0, 20)],
+  ['a line that is no JSON', '?\n'],
+])('the lines that dockerd skips after %s are not left out', async (_what, damage) => {
+  const file = line(1) + damage + line(2) + line(3) + line(4);
+  const later = [4, 5].map((second) => frame(1, `${time(second)}00000000Z ${second}\n`));
+  expect(await read([file], later.join(''))).toBe('1 damaged 2 3 4 5');
 });
 
 test("with another log driver, Docker's failure is passed on", async () => {

@@ -1,10 +1,10 @@
 /*
- * dockerd stops reading a log at the first line that is no JSON, such as the zeros that a power cut leaves.
- * It does not always report that. So its answer is complete only if it reaches the last line of the file.
+ * At a line that is no JSON, such as the zeros that a power cut leaves, dockerd stops reading a log, or skips
+ * the intact lines that follow. It does not always report that. So a damaged log is read from its files.
  * Times are RFC 3339 with nine digits, and compare as text.
  */
 import { createReadStream } from 'node:fs';
-import { stat } from 'node:fs/promises';
+import { readFile, stat } from 'node:fs/promises';
 import { createInterface } from 'node:readline';
 import { logMaxFiles } from './policy.ts';
 
@@ -19,12 +19,26 @@ const tailBytes = 128 * 1024;
 const lineStart = '{"log":';
 const gapText = '[krillmanager: this log is damaged here, and lines may be missing]\n';
 
+/** A line that does not begin as dockerd's lines do, or that has such a beginning in its middle. */
+const damagedLine = /^(?!\{"log":).+\n|[^\n]\{"log":/m;
+
+const fileOf = (path: string, age: number): string => (age === 0 ? path : `${path}.${age}`);
+
+/** Parses no line, so it takes a fraction of the time of `linesAfter`. Docker limits each file to `logMaxSize`. */
+export async function isDamaged(path: string): Promise<boolean> {
+  for (let age = 0; age < Number(logMaxFiles); age += 1) {
+    const text = await readFile(fileOf(path, age), 'latin1').catch(() => '');
+    if (damagedLine.test(text)) return true;
+  }
+  return false;
+}
+
 /** The lines after this time, from the files of the driver json-file. A line marks each gap. */
 export async function* linesAfter(path: string, after: string): AsyncGenerator<LogLine> {
   const files: string[] = [];
   // Collects the rotated files, newest first, until one ends at or before `after`.
   for (let age = 0; age < Number(logMaxFiles); age += 1) {
-    const file = age === 0 ? path : `${path}.${age}`;
+    const file = fileOf(path, age);
     let last: LogLine | undefined;
     for await (const line of readLines(file, tailBytes)) last = line;
     if (last !== undefined && last.at <= after) break;
