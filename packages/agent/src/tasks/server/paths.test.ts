@@ -30,6 +30,7 @@ async function openServer() {
       },
     },
   });
+  Object.assign(tried.ports.state.storage, { health: 'ok', allRun: true });
   const pass = async (ms: number) => {
     for (let minute = 0; minute < ms / minuteMs; minute += 1) await tried.after(minuteMs);
   };
@@ -103,4 +104,16 @@ test('a brick that is being filled is left out', async () => {
   Object.assign(server, { wrong: 'row', isComplete: false });
   await pass(minuteMs);
   expect(walks).toEqual([{ hasBrick: false, mayRepair: true }]);
+});
+
+test.each([
+  ['heals', { health: 'healing', allRun: true }, false],
+  ['has just been down', { health: 'down', allRun: false }, false],
+  ['only waits for an absent one', { health: 'healing', allRun: false }, true],
+] as const)('a brick that %s', async (_what, storage, hasBrick) => {
+  const { server, walks, tried, pass } = await openServer();
+  Object.assign(tried.ports.state.storage, storage);
+  server.wrong = 'row';
+  await pass(minuteMs);
+  expect(walks).toEqual([{ hasBrick, mayRepair: true }]);
 });

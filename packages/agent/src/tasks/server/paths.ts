@@ -38,9 +38,14 @@ export function keepPaths(ports: TaskPorts): Task {
   let lastWalk: { atMs: number; inputs: string; report: PermissionReport } | null = null;
   let lastRepair: { atMs: number; tally: Tally } | null = null;
 
-  /** A brick that is being filled has files whose owner is not set yet. */
-  const hasBrick = async ({ role, mount }: NodeView): Promise<boolean> =>
-    role === 'member' && mount.answering && (await ports.brick.report())?.complete === true;
+  /** A brick that is being filled or healed has files whose owner is not set yet. */
+  const hasBrick = async ({ role, mount }: NodeView): Promise<boolean> => {
+    const { health, allRun } = ports.state.storage;
+    // Beside an absent brick, a heal is pending until that one returns.
+    const isSettled = health === 'ok' || (health === 'healing' && !allRun);
+    if (role !== 'member' || !mount.answering || !isSettled) return false;
+    return (await ports.brick.report())?.complete === true;
+  };
 
   const isWalkDue = (hasWrongRow: boolean, inputs: string): boolean => {
     const hasSymptom = ports.state.nodeFaults.some(({ code }) =>
