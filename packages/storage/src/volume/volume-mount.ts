@@ -22,7 +22,7 @@ const lastProbeMs = 1000;
 /** The loss of another server stalls the volume for 5 to 6 s: no reason to mount it again. */
 const stallTimeoutMs = 15_000;
 /** A killed process normally exits within a second, on a very busy machine within half a minute. */
-const releaseMs = 45_000;
+const maxExitMs = 45_000;
 /** Longer than the unit's TimeoutSec, so that systemd ends the attempt first and reports why. */
 const unitTimeoutMs = 60_000;
 
@@ -36,7 +36,7 @@ const abortArgv = (path: string): Argv => ['umount', '--force', '--lazy', path];
 const notMountedCode = 32;
 
 /** The volume at its mount point, through the systemd mount unit of the release. */
-export function volumeMount(): VolumeMount {
+export function volumeMount(releaseMs = maxExitMs): VolumeMount {
   const path = paths.volume;
   const probe = mountProbe(path);
   const probeBricks = connectedBricksProbe(path);
