@@ -89,8 +89,8 @@ const awaitStatus = (node: LabHost, pattern: RegExp) =>
 
 async function awaitProbes(): Promise<void> {
   await eventually(
-    async () => JSON.parse(await lab.sh('h2', 'krillmanager probe-self')),
-    ({ problem }) => problem === null,
+    async () => JSON.parse(await lab.sh('h2', 'krillmanager job probe-self', { stdin: '{}' })),
+    ({ output }) => output?.problem === null,
     timeoutMs,
   );
   // In the lab, the names point only to the host that asks. `probe` expects all nodes in the DNS.
