@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdir, writeFile } from 'node:fs/promises';
+import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { type ClusterSettings, defaultsVersion, usualSettings } from '@krillmanager/core';
@@ -44,6 +44,8 @@ export async function startLocalKrill(settings: ClusterSettings, dir: string, mo
   const users = Object(keys['unix_users']);
   const unix_users = { ...users, [userInfo().username]: users.root };
   await mkdir(paths.data, { recursive: true });
+  // A Krill that was killed may have left it, and the next one would never replace its rsync tree. A container has a new tmpfs there.
+  await rm(join(paths.data, 'repo/rsync/old'), { recursive: true, force: true });
   await writeFile(
     join(dir, 'krill.conf'),
     stringify({ ...keys, unix_users, ip: '127.0.0.1', port: 0, ...more }),
