@@ -17,7 +17,7 @@ import { unpacked } from '@krillmanager/testkit/unpacked';
 import { eventually } from '@krillmanager/testkit/until';
 import { krillPathsBelow } from './paths.ts';
 import { hangCheckEveryMs } from './policy.ts';
-import { settingsWith, startLocalKrill, useRealKrill } from './testing/local-krill.ts';
+import { awaitIdle, settingsWith, startLocalKrill, useRealKrill } from './testing/local-krill.ts';
 import { dryRunKrill } from './trial/dry-run-krill.ts';
 import { tryKrill } from './trial/try-krill.ts';
 import { dumpWatch } from './watch/watch-dump.ts';
@@ -274,6 +274,8 @@ test('deltas stay for four hours, and within the size of the snapshot', async ()
   };
   /** Krill records the time of each delta. */
   const age = async (ms: number): Promise<void> => {
+    // An unfinished task of the test bed would make one more serial after the start.
+    await awaitIdle(krill.data);
     await krill.stop();
     for (const file of globSync(`${krill.data}/pubd_objects/0/*.json`)) {
       const earlier = (_: string, time: string) =>

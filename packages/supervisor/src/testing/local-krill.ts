@@ -2,9 +2,12 @@ import { execFileSync } from 'node:child_process';
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
-import { type ClusterSettings, defaultsVersion, usualSettings } from '@krillmanager/core';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type ClusterSettings, defaultsVersion, minuteMs, usualSettings } from '@krillmanager/core';
 import { krillApi, overSocket } from '@krillmanager/krill-api';
+import { readPending, readRunningTasks } from '@krillmanager/krill-data';
 import { quickKeys } from '@krillmanager/testkit/quick-keys/quick-keys';
+import { waitUntil } from '@krillmanager/testkit/until';
 import { stringify } from 'smol-toml';
 import { awaitAnswer } from '../initialise.ts';
 import { krillEnvironment, krillKeys } from '../krill/krill-configuration.ts';
@@ -28,6 +31,19 @@ export const settingsWith = (krill: Partial<ClusterSettings['krill']>): ClusterS
   release: 'r1',
   nodes: [],
 });
+
+/** Waits until no task runs or is due. */
+export function awaitIdle(data: string): Promise<void> {
+  // A task is in neither directory while it moves, and Krill puts some off by a second.
+  const isIdle = async (): Promise<boolean> => {
+    for (let polls = 0; polls < 3; polls++, await sleep(50)) {
+      const tasks = [...(await readPending(data)), ...(await readRunningTasks(data))];
+      if (tasks.some(({ dueMs }) => dueMs < Date.now() + 2000)) return false;
+    }
+    return true;
+  };
+  return waitUntil(isIdle, 'an idle Krill', 6 * minuteMs);
+}
 
 /**
  * Starts a real Krill with the supervisor's configuration. It answers on its socket only.

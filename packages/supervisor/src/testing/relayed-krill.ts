@@ -1,7 +1,6 @@
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { expect } from '@jest/globals';
 import {
@@ -12,21 +11,15 @@ import {
   sessionAndSerial,
 } from '@krillmanager/core';
 import { krillApi, overSocket } from '@krillmanager/krill-api';
-import {
-  openSnapshot,
-  prepareData,
-  readNotification,
-  readPending,
-  readRunningTasks,
-} from '@krillmanager/krill-data';
-import { eventually, waitUntil } from '@krillmanager/testkit/until';
+import { openSnapshot, prepareData, readNotification } from '@krillmanager/krill-data';
+import { eventually } from '@krillmanager/testkit/until';
 import { oldKeyRevoker } from '../exchanges/revoke-old-keys.ts';
 import { krillCapabilities } from '../krill/krill-capabilities.ts';
 import { serviceUriOf } from '../krill/krill-configuration.ts';
 import { krillPathsBelow } from '../paths.ts';
 import { lateChecks } from '../policy.ts';
 import { checkup } from '../watch/checkup.ts';
-import { settingsWith, startLocalKrill, useRealKrill } from './local-krill.ts';
+import { awaitIdle, settingsWith, startLocalKrill, useRealKrill } from './local-krill.ts';
 import { startRelay } from './relay.ts';
 
 export const passesSoon = (check: () => Promise<void>) =>
@@ -82,18 +75,10 @@ export async function startRelayedKrill(ends: AsyncDisposableStack, options: Opt
     { ...supervised, repository: repositoryUris(settings).rsync },
     () => nowMs,
   );
-  /** A task is in neither directory while it moves, and Krill puts some off by a second. */
-  const isIdle = async (): Promise<boolean> => {
-    for (let polls = 0; polls < 3; polls++, await sleep(50)) {
-      const tasks = [...(await readPending(data)), ...(await readRunningTasks(data))];
-      if (tasks.some(({ dueMs }) => dueMs < Date.now() + 2000)) return false;
-    }
-    return true;
-  };
   return {
     anchorFile: krill.anchorFile,
     relay: () => startRelay(socket, ends),
-    settle: () => waitUntil(isIdle, 'an idle Krill', 6 * minuteMs),
+    settle: () => awaitIdle(data),
     written,
     /** Two checks of the supervisor, a minute apart. By default, the node serves Krill's files. */
     superviseOldKeys: async (served?: RepositoryVersion): Promise<string> => {
