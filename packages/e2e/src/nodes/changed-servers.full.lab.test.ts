@@ -80,7 +80,7 @@ describe('one server', () => {
     expect(await sh(`cat ${paths.volume}/${onVolume.restore}`)).toContain('session.await');
     expect((await awaitHealthy()).nodes[0]?.session).not.toBe(nodes[0]?.session);
     expect(await sh(`find ${paths.state} -type d -name keys -not -path '${paths.volume}/*'`)).toBe(
-      '',
+      `${paths.keyStore}\n`,
     );
     await sh(`test ! -e ${paths.volume}/${onVolume.krillRestored}`);
   });
