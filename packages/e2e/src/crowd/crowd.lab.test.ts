@@ -98,9 +98,10 @@ test("downloads from a mirror's disk are as small", async () => {
 });
 
 test('rsyncd holds its 200 slow transfers within its memory', async () => {
-  const file = `${paths.publish}/rsync/current/large`;
+  // Not in the module "repo": krillsync replaces a tree that has a file too many.
+  const file = `${paths.serving}/ta/large`;
   await lab.sh(node, `umask 022; truncate -s ${snapshotBytes} ${file}`);
-  const stop = await startSlowRsync(cluster.ip(node), 'repo/large', 200);
+  const stop = await startSlowRsync(cluster.ip(node), 'ta/large', 200);
   const bytes = await settledMemory(node, 'rsyncd').finally(stop);
   await lab.sh(node, `rm -f ${file}`);
   console.log(`${Math.round(bytes / 200 / 1000)} kB for each transfer`);
