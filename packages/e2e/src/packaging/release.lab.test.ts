@@ -316,8 +316,11 @@ describe('an image', () => {
 });
 
 test('the executable carries no path of the machine that built it', async () => {
-  const executable = readFileSync(`${root}dist/krillmanager`);
-  for (const path of [root, `${homedir()}/`]) expect(executable.includes(path)).toBe(false);
+  // A message names this file of each server. It would match if root builds the release.
+  const ownAdvice = 'Add this section to /root/.config/rclone/rclone.conf on each node';
+  const executable = readFileSync(`${root}dist/krillmanager`, 'latin1').replaceAll(ownAdvice, '');
+  for (const path of [root, `${homedir()}/`])
+    expect(executable.includes(Buffer.from(path).toString('latin1'))).toBe(false);
 });
 
 const h1 = (script: string): Promise<string> => lab.sh('h1', script);
