@@ -34,7 +34,8 @@ test("the arbiter's brick has no content, and a backup on that node has it", asy
 });
 
 test('compare-copies finds bit rot, and blames neither brick with data', async () => {
-  await lab.sh(behind, `cp ${inBrick} /root/intact; truncate -s +1 ${inBrick}`);
+  // It stays valid JSON. Otherwise its content would show which brick is wrong.
+  await lab.sh(behind, `cp ${inBrick} /root/intact; printf ' ' >>${inBrick}`);
   const report = await lab.sh(arbiter, 'krillmanager compare-copies --dry-run --json || true');
   await lab.sh(behind, `cat /root/intact >${inBrick}; sync ${inBrick}`);
   expect(JSON.parse(report).differing).toEqual([{ path, node: null }]);
