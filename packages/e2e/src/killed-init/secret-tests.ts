@@ -81,7 +81,7 @@ export function secretProofs(cluster: OwnCluster, formed: () => Formation): void
     });
 
     test("of Krill's CAs can be read by Krill's user alone", async () => {
-      const script = `cd /srv/krillmanager/brick/krill; find data/keys -type f -printf '%m %u\\n' | sort -u
+      const script = `cd /srv/krillmanager/brick/krill; find data/keys -type f -printf '%m %U\\n' | sort -u
         stat -c '%a %u' guard data/ssl`;
       expect((await lab.sh('h2', script)).trim().split('\n')).toEqual([
         '600 1012',
