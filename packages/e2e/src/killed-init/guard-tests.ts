@@ -26,8 +26,9 @@ const situations: readonly Situation[] = [
   },
   {
     name: 'its data is gone, and it was initialised',
-    spoil: `mkdir ${krill}/kept; mv ${krill}/data/cas ${krill}/data/pubd ${krill}/data/keys ${krill}/kept/`,
-    mend: `mv ${krill}/kept/* ${krill}/data/; rmdir ${krill}/kept`,
+    // The agents put back each key that is in use. So the keys go last, and return first.
+    spoil: `cd ${krill}; mkdir kept; mv data/cas data/pubd data/signers data/keys kept/`,
+    mend: `cd ${krill}; mv kept/keys data/; mv kept/* data/; rmdir kept`,
     says: 'it was initialised, but its data directory is empty',
     todo: 'restore',
   },
