@@ -57,14 +57,16 @@ const isSettled = ({ ok, nodes }: StatusJson): boolean =>
 
 /**
  * Names, modes and owners. Of Krill's own data it lists only the top level, and of each marker only
- * the node. The supervisor writes the list of publishers after some time, through a temporary file.
+ * the node. So it does for the files of commands, of which a node has one for each day.
+ * The supervisor writes the list of publishers after some time, through a temporary file.
  * The script fails without that list: two clusters that both lack it would be equal.
  */
 const volumeScript = `cd /var/lib/krillmanager/volume
   for _ in $(seq 90); do test -e krill/guard/publishers.json || sleep 1; done
   ls krill/guard/publishers.json >/dev/null
-  find . -path './krill/data/*/*' -prune -o -path ./status -prune -o -name '*publishers.json?*' -o -printf '%P %m %U:%G\\n' |
+  find . -path './krill/data/*/*' -prune -o -path ./status -prune -o -path './config/commands/*' -o -name '*publishers.json?*' -o -printf '%P %m %U:%G\\n' |
     sed -E 's|^(barrier/[^-]+)-[^ ]+|\\1|' | sort
+  find config/commands -mindepth 1 -printf '%p %m %U:%G\\n' | sed -E 's|/[0-9-]+_|/|' | sort -u
   cat krill/guard/state.json`;
 
 /** The history and the probe's cache come after some time. A task writes compared.json within seconds. */
