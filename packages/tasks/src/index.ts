@@ -3,7 +3,7 @@ export { answerJob, childJobs, type Job, type JobContext, type Jobs, jobRunner }
 export { heartbeatTimeoutMs, type SeenByHeartbeats } from './link.ts';
 export * from './node-view.ts';
 export { scheduler } from './scheduler.ts';
-export { staggeredStartMs } from './stagger.ts';
+export { staggeredProbeMs, staggeredStartMs } from './stagger.ts';
 export { type BrickCounts, newSharedState, type SharedState, type Writes } from './state.ts';
 export type { Subject } from './subject.ts';
 export { backOff, type Findings, failsAfter, failsAs, seeLog, type Task } from './task.ts';

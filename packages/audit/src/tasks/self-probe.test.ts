@@ -1,6 +1,6 @@
-import { expect, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
 import { fault, minuteMs } from '@krillmanager/core';
-import { settledView } from '@krillmanager/tasks/testing/settled-view';
+import { h1, h2, settledView } from '@krillmanager/tasks/testing/settled-view';
 import { jobDoes, tryTasks } from '@krillmanager/tasks/testing/try-tasks';
 import { probeSelfJob } from '../jobs.ts';
 import { checkServing } from './self-probe.ts';
@@ -18,7 +18,7 @@ function failingNode() {
   });
   const codesAfter = async (minutes: number, view: object = {}) => {
     for (let at = 0; at < minutes; at += 1)
-      await tried.after(minuteMs, { ...running('nginx', 'rsyncd'), ...view });
+      await tried.after(minuteMs, { ...running('nginx', 'rsyncd'), addresses: [h1], ...view });
     return tried.faults.map(({ code }) => code);
   };
   return { scene, tried, codesAfter };
@@ -30,6 +30,19 @@ test('the third failure in a row is a fault, and one success ends it', async () 
   expect(await codesAfter(1)).toEqual(['not-served']);
   scene.probe = async () => ({ problem: null });
   expect(await codesAfter(1)).toEqual([]);
+});
+
+test('nodes that start together probe one after the other', async () => {
+  const firstProbeMs = async (address: string): Promise<number> => {
+    const { scene, tried } = failingNode();
+    const probe = jest.fn(scene.probe);
+    scene.probe = probe;
+    let ms = -10_000;
+    for (; probe.mock.calls.length === 0; ms += 10_000)
+      await tried.after(10_000, { ...running('nginx', 'rsyncd'), addresses: [address] });
+    return ms;
+  };
+  expect(await Promise.all([h1, h2].map(firstProbeMs))).toEqual([60_000, 80_000]);
 });
 
 test.each([

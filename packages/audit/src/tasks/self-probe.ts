@@ -1,5 +1,10 @@
 import { allRoles, fault, minuteMs, notificationName } from '@krillmanager/core';
-import { failsAfter, isRunning as isMeantToServe, type Task } from '@krillmanager/tasks';
+import {
+  failsAfter,
+  isRunning as isMeantToServe,
+  staggeredProbeMs,
+  type Task,
+} from '@krillmanager/tasks';
 import type { RrdpResult } from '../follow/follow-rrdp.ts';
 import { probeSelfJob } from '../jobs.ts';
 import type { AuditTaskPorts } from './ports.ts';
@@ -31,7 +36,7 @@ export function checkServing({ jobs, served, state }: AuditTaskPorts): Task {
   return {
     name: 'self-probe',
     roles: allRoles,
-    firstAfterMs: minuteMs,
+    firstAfterMs: (_runs, view) => staggeredProbeMs(view),
     everyMs: 5 * minuteMs,
     retryMs: minuteMs,
     timeoutMs: 25 * minuteMs,
