@@ -125,6 +125,19 @@ test.each([
   },
 );
 
+test('numbers that a reissue has raised during the copy are followed', async () => {
+  await put('old');
+  await raise();
+  const number = 2 * hourMs;
+  const keys = { type: 'current', current_set: { revision: { ...revision, number } } };
+  await put('present', { 'ca_objects/ca.json': { classes: { 0: { keys } } } });
+  await outdateChanged(join(root, 'old'), join(root, 'present'), Date.now());
+  expect(await revisionOf('ca.json')).toMatchObject({ number });
+  expect((await read('old/ta_signer/ta/command-1.json')).objects.revision).toMatchObject({
+    number,
+  });
+});
+
 test('all objects of a repository of several megabytes are found', async () => {
   const uris = Array.from({ length: 2000 }, (_, at) => `rsync://s.test/repo/ca/0/${at}.roa`);
   const objects = Object.fromEntries(uris.map((uri) => [uri, 'MI+/'.repeat(600)]));

@@ -85,17 +85,30 @@ export async function checkManifests(data: string): Promise<void> {
 }
 
 /**
- * Lets Krill issue manifests of the CAs that issued one while the data was copied.
+ * Lets Krill issue manifests of the CAs that issued one while the data was copied. A reissue in that
+ * time has made their numbers jump past those of `raiseManifests`.
  * @param current Krill's data; Krill has stopped
  */
 export async function outdateChanged(data: string, current: string, sinceMs: number) {
   const restored = await filesIn(data, layout.caObjects);
+  let highestJump = 0;
   for (const file of await filesIn(current, layout.caObjects).catch(() => [])) {
     const changedMs = (await stat(join(current, file)).catch(() => null))?.mtimeMs ?? sinceMs;
     if (changedMs < sinceMs - maxClockSkewMs || !restored.includes(file)) continue;
     const { revisions, content } = await readCa(data, file);
+    const latest = await currentRevisions(current, file);
+    const served = Math.max(0, ...numbersOf(latest));
+    if (revisions.some(({ number }) => number < served))
+      highestJump = Math.max(highestJump, served);
     setNextUpdate(revisions, sinceMs);
-    followDates(revisions, await currentRevisions(current, file));
+    raiseTo(revisions, served);
+    followDates(revisions, latest);
+    await writeFile(join(data, file), content(), { flush: true });
+  }
+  if (highestJump === 0) return;
+  // A reissue raises the number of a test bed's trust anchor before those of the CAs.
+  for await (const { file, revisions, content } of manifestsOfAnchor(data)) {
+    raiseTo(revisions, highestJump);
     await writeFile(join(data, file), content(), { flush: true });
   }
 }
