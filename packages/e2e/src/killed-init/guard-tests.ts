@@ -10,7 +10,7 @@ const krill = `${volume}/krill`;
 interface Situation {
   readonly name: string;
   readonly spoil: string;
-  readonly mend: string;
+  readonly repair: string;
   readonly says: string;
   readonly todo: string;
 }
@@ -20,7 +20,7 @@ const situations: readonly Situation[] = [
   {
     name: 'the sentinel is of another cluster',
     spoil: `cp -p ${krill}/guard/cluster.json /root/sentinel; sed -i 's/"id":"[^"]*"/"id":"other"/' ${krill}/guard/cluster.json`,
-    mend: `cp -p /root/sentinel ${krill}/guard/cluster.json`,
+    repair: `cp -p /root/sentinel ${krill}/guard/cluster.json`,
     says: 'the volume belongs to cluster other, not ',
     todo: 'mount that of this cluster',
   },
@@ -28,7 +28,7 @@ const situations: readonly Situation[] = [
     name: 'its data is gone, and it was initialised',
     // The agents put back each key that is in use. So the keys go last, and return first.
     spoil: `cd ${krill}; mkdir kept; mv data/cas data/pubd data/signers data/keys kept/`,
-    mend: `cd ${krill}; mv kept/keys data/; mv kept/* data/; rmdir kept`,
+    repair: `cd ${krill}; mv kept/keys data/; mv kept/* data/; rmdir kept`,
     says: 'it was initialised, but its data directory is empty',
     todo: 'restore',
   },
@@ -54,7 +54,7 @@ export function guardProofs(cluster: OwnCluster): void {
   });
 
   describe('Krill does not start, and status says why, when', () => {
-    test.each(situations)('$name', async ({ spoil, mend, says, todo }) => {
+    test.each(situations)('$name', async ({ spoil, repair, says, todo }) => {
       await lab.sh('h1', spoil);
       const before = await lab.sh('h1', untouched);
       const began = Date.now();
@@ -69,7 +69,7 @@ export function guardProofs(cluster: OwnCluster): void {
       expect(nodes.flatMap(({ problems }) => problems).join()).toContain(says);
       expect(await krills()).toEqual(none);
       expect(await lab.sh('h1', untouched)).toBe(before);
-      await lab.sh('h1', mend);
+      await lab.sh('h1', repair);
     });
   });
 
