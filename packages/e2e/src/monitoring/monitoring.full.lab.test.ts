@@ -99,7 +99,7 @@ async function alertsEnd(): Promise<void> {
 /** Strikes the host that runs Krill. @returns what ends the fault */
 async function strike(fault: DrillFault) {
   const krill = cluster.hostOf((await cluster.awaitHealthy('h1', 4 * minute)).krill.node ?? '');
-  const mend = await fault.strike({
+  const repair = await fault.strike({
     cluster,
     krill,
     hosts: [krill, ...hosts.filter((host) => host !== krill)],
@@ -110,18 +110,18 @@ async function strike(fault: DrillFault) {
     change: async () => undefined,
     command: async () => false,
   });
-  return async () => mend?.();
+  return async () => repair?.();
 }
 
 const lasting = faultsNamed('power-one', 'cable');
 
 testIfFull.each(lasting)('$name: an alert comes if that lasts, and ends with it', async (fault) => {
-  const mend = await strike(fault);
+  const repair = await strike(fault);
   const firing = await eventually(
     () => prometheus.fired(15),
     (found) => found.length > 0,
     4 * minute,
-  ).finally(mend);
+  ).finally(repair);
   expect(firing).toEqual(['KrillManagerNodeDown']);
   await alertsEnd();
 });
@@ -136,12 +136,12 @@ const shortFaults = faultsNamed(
   'freeze-host',
 ).slice(0, isFull ? undefined : 1);
 
-test.each(shortFaults)('$name: the cluster mends it, and no alert is critical', async (fault) => {
+test.each(shortFaults)('$name: the cluster repairs it, and no alert is critical', async (fault) => {
   const began = Date.now();
-  const mend = await strike(fault);
+  const repair = await strike(fault);
   // Prometheus looks every 10 s.
   await pause(20_000);
-  await mend();
+  await repair();
   await alertsEnd();
   expect(await prometheus.fired(secondsSince(began), 'critical')).toEqual([]);
 });
