@@ -5,8 +5,11 @@ import { rootCertificates, setDefaultCACertificates } from 'node:tls';
 import { takeCoverage } from 'node:v8';
 import { addEventHandler } from 'jest-circus';
 
-/** Long enough for a busy machine. It only finds what hangs: a test of a deadline asserts its own. */
-const usualTimeoutMs = 120_000;
+/**
+ * It only finds what hangs: a test of a deadline asserts its own. Beside a cluster that starts, a
+ * test can take ten times as long as it does alone.
+ */
+const usualTimeoutMs = 600_000;
 const environment = { ...process.env };
 // If the fast tier's rule overlooks a program, the test fails on each machine.
 if (environment['KRILLMANAGER_FAST'] === '1') environment['PATH'] = '/nonexistent';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { beforeEach, describe, expect, test } from '@jest/globals';
 import { counts } from '@krillmanager/testkit/counts';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { tryLock } from './lock-holder.ts';
@@ -12,8 +12,6 @@ const stopSignal = new AbortController().signal;
 const renewals = counts.lockRenewals;
 let directory: string;
 let files: readonly [string, string];
-
-jest.setTimeout(300_000);
 
 beforeEach(() => {
   directory = temporaryDirectory();

@@ -203,7 +203,7 @@ describe('upgrade beside a dead node', () => {
         expect(await labelledNodes(world)).toEqual([h1, h2]);
       },
     });
-  }, 600_000);
+  });
 });
 
 test.each([h1, h3])('an interrupted upgrade still rolls back if %s fails with it', async (ip) => {

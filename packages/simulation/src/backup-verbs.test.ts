@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { copyFile, mkdir, readdir, truncate, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { findBackupsIn } from '@krillmanager/backup/inventory/node-backups';
 import type { Ip, KrillKey } from '@krillmanager/core';
 import { RemoteServer, remoteKinds } from '@krillmanager/testkit/remote-server';
@@ -10,8 +10,6 @@ import { addresses, formedWorld, freshWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { initWith, krillmanager } from './run-command.ts';
 import { snapshot } from './snapshot.ts';
-
-jest.setTimeout(120_000);
 
 const nodes = addresses(3);
 const [h1, h2, h3] = nodes as unknown as [Ip, Ip, Ip];

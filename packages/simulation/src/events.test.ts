@@ -6,8 +6,6 @@ import type { FakeWorld } from './fake-world.ts';
 import { krillmanager } from './run-command.ts';
 import type { Conditions } from './simulated-machine.ts';
 
-jest.setTimeout(5 * minuteMs);
-
 const [h1, h2, h3] = addresses(3) as unknown as [Ip, Ip, Ip];
 
 const pausedOn = (world: FakeWorld) =>

@@ -115,7 +115,6 @@ describe('another list of nodes', () => {
         expect(await swarmAddresses(world)).toEqual([h1, h2, h5]);
       }
     },
-    60_000,
   );
 
   test('is completed while a server that stays is down, whether one comes or goes', async () => {

@@ -185,4 +185,4 @@ test('it can die anywhere, and the next init keeps the settings', async () => {
     },
   });
   expect(changes).toBeGreaterThan(20);
-}, 600_000);
+});

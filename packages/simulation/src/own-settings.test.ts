@@ -170,7 +170,7 @@ describe('secret settings', () => {
       },
     });
     expect(changes).toBeGreaterThan(10);
-  }, 600_000);
+  });
 });
 
 test('upgrade --rollback names the settings that the earlier release would ignore', async () => {

@@ -69,7 +69,7 @@ describe('recover', () => {
       check: (world) => expectRecovered(world, [h1, h4]),
     });
     expect(changes).toBeGreaterThan(20);
-  }, 600_000);
+  });
 });
 
 test('a server that was lost and boots again stops serving, and says why', async () => {

@@ -138,7 +138,7 @@ test('it can die anywhere', async () => {
     check: requireRestored,
   });
   expect(changes).toBeGreaterThan(20);
-}, 600_000);
+});
 
 test('a Krill with other URIs needs a cluster with these, and the refusal names the keys', async () => {
   const uris = { rrdpPath: '/', rrdpPort: 3000, rsyncModule: 'rpki' };

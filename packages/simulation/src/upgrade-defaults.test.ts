@@ -154,7 +154,7 @@ describe('upgrade --defaults', () => {
       },
     });
     expect(changes).toBeGreaterThan(15);
-  }, 600_000);
+  });
 
   test('stores nothing but a version that 1.6.0 knows', async () => {
     const world = await oldestWorld();

@@ -163,4 +163,4 @@ test('it can die anywhere', async () => {
     },
   });
   expect(changes).toBeGreaterThan(10);
-}, 600_000);
+});

@@ -201,7 +201,7 @@ test('Krill starts after a removal, wherever the command dies', async () => {
     },
   });
   expect(changes).toBeGreaterThan(2);
-}, 300_000);
+});
 
 test('a restore gives a new cluster the users, and brings back no removed user or token', async () => {
   const [world, newWorld] = [await cluster(), await cluster()];

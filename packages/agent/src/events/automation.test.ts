@@ -87,36 +87,32 @@ test('damaged files and a clock that goes back hide no later event', async () =>
   expect(await textsOf(await start())).toEqual(['first', 'second ']);
 });
 
-test(
-  '90 days are kept, and a flood stays within 8 MiB',
-  async () => {
-    const { node, local, start } = newNode();
-    const actions = await start();
-    for (let age = 120; age > 0; age--) {
-      actions.record('hold', String(age));
-      await actions.save();
-      node.nowMs += dayMs;
-    }
-    await actions.removeExpired();
-    expect((await textsOf(actions))[0]).toBe('90');
-    expect(await textsOf(actions, node.nowMs - 3 * dayMs)).toEqual(['3', '2', '1']);
-    const problemSince = async (sinceMs: number) =>
-      (await actions.read({ sinceMs, afterId: 0 })).problem;
-    expect(await problemSince(0)).toBeUndefined();
-    for (let count = 1; count <= 6000; count++) {
-      actions.record('hold', `${count} ${'€'.repeat(600)}`);
-      if (count % 100 === 0) await actions.save();
-    }
-    expect(
-      [...local.files.values()].reduce((sum, { bytes }) => sum + bytes.length, 0),
-    ).toBeLessThan(8 * mebibyte);
-    const counts = (await textsOf(actions)).map((text) => Number.parseInt(text, 10));
-    expect([counts[0], counts.at(-1)]).toEqual([6001 - counts.length, 6000]);
-    expect(await problemSince(0)).toContain('begins at 2027-03-31T12:00');
-    expect(await problemSince(node.nowMs + minuteMs)).toBeUndefined();
-  },
-  5 * minuteMs,
-);
+test('90 days are kept, and a flood stays within 8 MiB', async () => {
+  const { node, local, start } = newNode();
+  const actions = await start();
+  for (let age = 120; age > 0; age--) {
+    actions.record('hold', String(age));
+    await actions.save();
+    node.nowMs += dayMs;
+  }
+  await actions.removeExpired();
+  expect((await textsOf(actions))[0]).toBe('90');
+  expect(await textsOf(actions, node.nowMs - 3 * dayMs)).toEqual(['3', '2', '1']);
+  const problemSince = async (sinceMs: number) =>
+    (await actions.read({ sinceMs, afterId: 0 })).problem;
+  expect(await problemSince(0)).toBeUndefined();
+  for (let count = 1; count <= 6000; count++) {
+    actions.record('hold', `${count} ${'€'.repeat(600)}`);
+    if (count % 100 === 0) await actions.save();
+  }
+  expect([...local.files.values()].reduce((sum, { bytes }) => sum + bytes.length, 0)).toBeLessThan(
+    8 * mebibyte,
+  );
+  const counts = (await textsOf(actions)).map((text) => Number.parseInt(text, 10));
+  expect([counts[0], counts.at(-1)]).toEqual([6001 - counts.length, 6000]);
+  expect(await problemSince(0)).toContain('begins at 2027-03-31T12:00');
+  expect(await problemSince(node.nowMs + minuteMs)).toBeUndefined();
+});
 
 test("each of the supervisor's actions is counted once, and it cannot record the agent's", async () => {
   const { local, clock, start } = newNode();
@@ -143,65 +139,61 @@ test("each of the supervisor's actions is counted once, and it cannot record the
   expect(await textsOf(await start())).toEqual(['first', 'second']);
 });
 
-test(
-  "with restarts, boots and pauses, Raft's state is deleted just when pause and budget allow",
-  async () => {
-    const manager = { manager: true, volume: true, seenMs: 0, skewMs: 0 };
-    const view = { containers: null, localState: { settings: { nodes: ['a', 'b', 'c'] } } };
-    const step = fc.tuple(
-      fc.constantFrom('wait', 'restart', 'boot', 'pause', 'resume'),
-      fc.integer({ min: 1, max: 25 }),
-    );
-    const holds = fc.property(fc.array(step, { minLength: 15, maxLength: 25 }), async (steps) => {
-      const { node, local, clock, start, order } = newNode();
-      const deletedAtMs: number[] = [];
-      const startAgent = async () => {
-        const actions = await start();
-        const { poll } = tryTasks(repairSwarmState, {
-          actions,
-          clock,
-          docker: {
-            raftState: {
-              hasCrashed: async () => true,
-              restart: async () => void deletedAtMs.push(node.nowMs),
-            },
+test("with restarts, boots and pauses, Raft's state is deleted just when pause and budget allow", async () => {
+  const manager = { manager: true, volume: true, seenMs: 0, skewMs: 0 };
+  const view = { containers: null, localState: { settings: { nodes: ['a', 'b', 'c'] } } };
+  const step = fc.tuple(
+    fc.constantFrom('wait', 'restart', 'boot', 'pause', 'resume'),
+    fc.integer({ min: 1, max: 25 }),
+  );
+  const holds = fc.property(fc.array(step, { minLength: 15, maxLength: 25 }), async (steps) => {
+    const { node, local, clock, start, order } = newNode();
+    const deletedAtMs: number[] = [];
+    const startAgent = async () => {
+      const actions = await start();
+      const { poll } = tryTasks(repairSwarmState, {
+        actions,
+        clock,
+        docker: {
+          raftState: {
+            hasCrashed: async () => true,
+            restart: async () => void deletedAtMs.push(node.nowMs),
           },
-          link: { seen: () => ({ majority: true, nodes: { b: manager, c: manager } }) },
-        });
-        await poll(view);
-        return { actions, poll };
-      };
-      let agent = await startAgent();
-      let pause = order(null);
-      const restart = async () => {
-        agent = await startAgent();
-      };
-      const give = (ms: number | null) => {
-        pause = order(ms);
-        return agent.actions.offerPause(pause);
-      };
-      const effects = {
-        wait: () => undefined,
-        restart,
-        boot: () => local.remove(paths.run).then(restart),
-        pause: () => give(30 * minuteMs),
-        resume: () => give(null),
-      };
-      for (const [effect, minutes] of steps) {
-        await effects[effect]();
-        node.nowMs += minutes * minuteMs;
-        const isPaused = node.nowMs < (pause.untilMs ?? 0);
-        const isSpent = node.nowMs - (deletedAtMs.at(-3) ?? 0) < hourMs;
-        const faults = agent.actions.faults();
-        expect(agent.actions.permits('swarm-reset', { isDue: false })).toBe(!isPaused && !isSpent);
-        expect(agent.actions.faults()).toEqual(faults);
-        await agent.poll(view);
-        await agent.actions.save();
-        expect(deletedAtMs.includes(node.nowMs)).toBe(!isPaused && !isSpent);
-        if (!isPaused) expect(agent.actions.faults()).toHaveLength(Number(isSpent));
-      }
-    });
-    await fc.assert(holds, { seed: 1, numRuns: 200 });
-  },
-  10 * minuteMs,
-);
+        },
+        link: { seen: () => ({ majority: true, nodes: { b: manager, c: manager } }) },
+      });
+      await poll(view);
+      return { actions, poll };
+    };
+    let agent = await startAgent();
+    let pause = order(null);
+    const restart = async () => {
+      agent = await startAgent();
+    };
+    const give = (ms: number | null) => {
+      pause = order(ms);
+      return agent.actions.offerPause(pause);
+    };
+    const effects = {
+      wait: () => undefined,
+      restart,
+      boot: () => local.remove(paths.run).then(restart),
+      pause: () => give(30 * minuteMs),
+      resume: () => give(null),
+    };
+    for (const [effect, minutes] of steps) {
+      await effects[effect]();
+      node.nowMs += minutes * minuteMs;
+      const isPaused = node.nowMs < (pause.untilMs ?? 0);
+      const isSpent = node.nowMs - (deletedAtMs.at(-3) ?? 0) < hourMs;
+      const faults = agent.actions.faults();
+      expect(agent.actions.permits('swarm-reset', { isDue: false })).toBe(!isPaused && !isSpent);
+      expect(agent.actions.faults()).toEqual(faults);
+      await agent.poll(view);
+      await agent.actions.save();
+      expect(deletedAtMs.includes(node.nowMs)).toBe(!isPaused && !isSpent);
+      if (!isPaused) expect(agent.actions.faults()).toHaveLength(Number(isSpent));
+    }
+  });
+  await fc.assert(holds, { seed: 1, numRuns: 200 });
+});

@@ -4,16 +4,13 @@ import { appendFile, readFile, stat, writeFile } from 'node:fs/promises';
 import { createServer, request } from 'node:http';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
 import { remoteAdvice, writeArchive } from '@krillmanager/host';
 import { RemoteServer, remoteKinds } from '@krillmanager/testkit/remote-server';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { CleartextRemote } from './cleartext-remote.ts';
 import { loadCopies } from './copies-record.ts';
 import { type CopyTarget, uploadBackups } from './off-site.ts';
-
-// rclone tries a few times before it gives up.
-jest.setTimeout(120_000);
 
 const ip = '127.0.18.11';
 const name = (day: number) => `backup-2026122${day}-010000.tgz`;

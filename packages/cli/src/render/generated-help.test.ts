@@ -46,29 +46,25 @@ describe('completion', () => {
     ['bash', ['bash', '--norc'], 'source _krillmanager'],
     ['zsh', ['zsh', '-f'], 'fpath+=($PWD); autoload compinit; compinit -Du'],
     ['zsh', ['zsh', '-f'], 'autoload compinit; compinit -Du; source ./_krillmanager'],
-  ])(
-    'works in %s, started as %j, after "%s"',
-    async (shell, argv, setup) => {
-      const directory = temporaryDirectory();
-      const log = join(directory, 'log');
-      writeFileSync(join(directory, '_krillmanager'), await outputOf('completion', shell));
-      for (const name of ['some-file', 'log']) writeFileSync(join(directory, name), '');
-      const terminal = new Terminal(argv, { columns: 200 }, { HOME: directory });
-      const lines = () => readFileSync(log, 'utf8').split('\n').slice(0, -1);
-      terminal.type(`cd; ${setup}; krillmanager() { echo "$*" >>log; }; krillmanager ready\n`);
-      for (const [at, [typed]] of completions.entries()) {
-        await waitUntil(
-          () => lines().length > at,
-          () => terminal.written,
-        );
-        terminal.type(`krillmanager ${typed}\t\n`);
-      }
-      terminal.type('exit\n');
-      await terminal.end();
-      expect(lines().slice(1)).toEqual(completions.map(([, words]) => words));
-    },
-    120_000,
-  );
+  ])('works in %s, started as %j, after "%s"', async (shell, argv, setup) => {
+    const directory = temporaryDirectory();
+    const log = join(directory, 'log');
+    writeFileSync(join(directory, '_krillmanager'), await outputOf('completion', shell));
+    for (const name of ['some-file', 'log']) writeFileSync(join(directory, name), '');
+    const terminal = new Terminal(argv, { columns: 200 }, { HOME: directory });
+    const lines = () => readFileSync(log, 'utf8').split('\n').slice(0, -1);
+    terminal.type(`cd; ${setup}; krillmanager() { echo "$*" >>log; }; krillmanager ready\n`);
+    for (const [at, [typed]] of completions.entries()) {
+      await waitUntil(
+        () => lines().length > at,
+        () => terminal.written,
+      );
+      terminal.type(`krillmanager ${typed}\t\n`);
+    }
+    terminal.type('exit\n');
+    await terminal.end();
+    expect(lines().slice(1)).toEqual(completions.map(([, words]) => words));
+  });
 
   test('for another shell is refused', async () => {
     await expect(outputOf('completion', 'fish')).rejects.toMatchObject({ exitCode: 2 });

@@ -12,7 +12,7 @@ test('npm installs all that a build needs', () => {
   const packed = new Set(files.map(({ path }: { path: string }) => path));
   const needed = listed('git', ['ls-files', ':!site', ':!.gitignore']).trim().split('\n');
   expect(needed.filter((path) => existsSync(path) && !packed.has(path))).toEqual([]);
-}, 120_000);
+});
 
 /** What npm has installed, with scripts that only record their calls. Nothing leaves its directory. */
 describe('init without a release', () => {

@@ -1,6 +1,6 @@
 import { truncate } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals';
+import { afterEach, beforeAll, describe, expect, test } from '@jest/globals';
 import {
   type ClusterSettings,
   downloadLimits,
@@ -19,8 +19,6 @@ import {
 import { SlowDownloads } from '../crowd/slow-downloads.ts';
 import { fetched } from './fetched.ts';
 import { LocalNginx } from './local-nginx.ts';
-
-jest.setTimeout(3 * minuteMs);
 
 const [ip, peer, name] = ['127.0.97.1', '127.0.97.2', 'rpki.lab'];
 // So a test can name its client.

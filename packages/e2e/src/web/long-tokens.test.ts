@@ -44,7 +44,7 @@ beforeAll(async () => {
   await once(krill.listen(krillPortOf(settings), ip), 'listening');
   nginx = new LocalNginx(ip, dir);
   await nginx.start(settings, certificates);
-}, 180_000);
+});
 afterAll(async () => {
   await nginx.stop();
   krill.close();

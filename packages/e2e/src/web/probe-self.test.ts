@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, jest, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { probeSelf } from '@krillmanager/audit/follow/probe-self';
 import { localShell, unprivilegedShell } from '@krillmanager/audit/testing/programs';
 import {
@@ -20,8 +20,6 @@ import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { eventually } from '@krillmanager/testkit/until';
 import { servingCertificates } from '@krillmanager/tls/testing/serving-certificates';
 import { LocalNginx } from './local-nginx.ts';
-
-jest.setTimeout(3 * minuteMs);
 
 const ip = '127.0.38.1';
 const certificates = servingCertificates(['rrdp.lab']);

@@ -1,14 +1,12 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
+import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { reloadNginx, withHash } from '@krillmanager/agent/logic';
-import { type ClusterSettings, minuteMs, parseIp, usualSettings } from '@krillmanager/core';
+import { type ClusterSettings, parseIp, usualSettings } from '@krillmanager/core';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { servingCertificates } from '@krillmanager/tls/testing/serving-certificates';
 import { fetched } from './fetched.ts';
 import { LocalNginx } from './local-nginx.ts';
-
-jest.setTimeout(5 * minuteMs);
 
 const ip = '127.0.17.1';
 const domains = { krill: 'krill.lab', rrdp: 'rrdp.lab', rsync: 'rsync.lab' };

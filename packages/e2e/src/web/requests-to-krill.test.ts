@@ -3,11 +3,10 @@ import type { ClientRequest, IncomingMessage, ServerResponse } from 'node:http';
 import { createServer, type RequestOptions, request, type Server } from 'node:https';
 import { join } from 'node:path';
 import { buffer, text } from 'node:stream/consumers';
-import { afterAll, afterEach, beforeAll, expect, jest, test } from '@jest/globals';
+import { afterAll, afterEach, beforeAll, expect, test } from '@jest/globals';
 import {
   type ClusterSettings,
   krillPort,
-  minuteMs,
   parseIp,
   requestLimits,
   usualSettings,
@@ -21,8 +20,6 @@ import {
 } from '@krillmanager/tls/testing/serving-certificates';
 import { fetched } from './fetched.ts';
 import { LocalNginx } from './local-nginx.ts';
-
-jest.setTimeout(3 * minuteMs);
 
 const [ip, krillIp, name] = ['127.0.82.1', '127.0.82.2', 'rpki.lab'];
 const settings: ClusterSettings = {

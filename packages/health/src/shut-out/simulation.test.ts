@@ -169,7 +169,7 @@ test('undrain readmits a repaired node at once, but not one that still stalls', 
 
 test('sequences of faults keep progress and freshness, and harm no healthy node', async () => {
   await checkSequences({ seed: 70, numRuns: 25 });
-}, 180_000);
+});
 
 const linkState = fc.oneof(
   { arbitrary: fc.constant<LinkState>('ok'), weight: 8 },

@@ -41,15 +41,11 @@ describe("ufw's own dry run takes every command", () => {
   testIfRoot.each([
     ['the world', 'world' as const],
     ['the other nodes', peers],
-  ])(
-    'that opens to %s',
-    async (_whom, scope) => {
-      for (const [, ...argv] of ufwCommands(scope, request)) {
-        expect({ argv, ...(await dryRun(argv)) }).toMatchObject({ argv, exitCode: 0 });
-      }
-    },
-    120_000,
-  );
+  ])('that opens to %s', async (_whom, scope) => {
+    for (const [, ...argv] of ufwCommands(scope, request)) {
+      expect({ argv, ...(await dryRun(argv)) }).toMatchObject({ argv, exitCode: 0 });
+    }
+  });
 
   testIfRoot('and refuses one that is wrong', async () => {
     expect(await dryRun(['allow', 'proto', 'tcp', 'from', 'nobody'])).toMatchObject({

@@ -36,4 +36,4 @@ test('a file may be larger than the 2 GiB that Node reads at once', async () => 
   const { buffer } = await file.read(Buffer.alloc(field.length), { position: 2048 * mebibyte });
   expect(String(buffer)).toMatch(/^"session": "[\da-f-]{36}"$/);
   expect(String(buffer)).not.toBe(field);
-}, 300_000);
+});

@@ -76,7 +76,7 @@ test('a listed node is waited for although its marker rests', async () => {
   await only.staged({ session, serial: 1, time: 5 }, wait);
   clearInterval(renewal);
   expect(only.report()).toMatchObject({ name: 'a', peers: 1, alone: 1 });
-}, 250_000);
+});
 
 test('a child that hangs from the start delays neither the deadline nor the end', async () => {
   const only = node('a', 1000, ['/bin/sleep', '1000']);

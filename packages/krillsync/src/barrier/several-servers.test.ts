@@ -46,7 +46,7 @@ beforeEach(async () => {
   servers = names.map((name) => start(name));
   await waitUntil(() => servers.every(({ node }) => shows(node)));
   await waitUntil(() => readdirSync(barrierDir).length === names.length);
-}, 250_000);
+});
 
 afterEach(async () => {
   for (const { stop } of servers) stop.abort();
@@ -81,7 +81,7 @@ test('show every serial, with the same time, and each serial with a later one', 
   }
   expect(shown).toEqual([...new Set(shown)].toSorted((x, y) => x - y));
   for (const { node } of servers) expectServes(node, repository);
-}, 250_000);
+});
 
 test('all take the time of a server that shows a serial late', async () => {
   const [away] = servers;
@@ -97,7 +97,7 @@ test('all take the time of a server that shows a serial late', async () => {
   servers[0] = start('a');
   await waitUntil(() => servers.every(({ node }) => shows(node)));
   expect(await agreedTime()).toBeGreaterThan(behindUntil);
-}, 250_000);
+});
 
 test('rsync does not wait for its interval if an operator waits for the version', async () => {
   const slow = start('d', '3600');
@@ -109,7 +109,7 @@ test('rsync does not wait for its interval if an operator waits for the version'
   writeFileSync(join(barrierDir, `awaited~${repository.session}~${repository.serial}`), '');
   await waitUntil(() => slow.node.rsyncView().has('ca/new.roa'));
   expectServes(slow.node, repository);
-}, 250_000);
+});
 
 test('all hold a mass removal, and publish it together after it was accepted', async () => {
   const before = repository.serial;
@@ -132,4 +132,4 @@ test('all hold a mass removal, and publish it together after it was accepted', a
   for (const { node } of servers) expectServes(node, repository);
   // The note is removed after clients get the version.
   await waitUntil(() => !servers.some(isHeld));
-}, 250_000);
+});

@@ -138,4 +138,4 @@ test('the shortcuts decide as the exact count does', async () => {
   );
   await fc.assert(property, { seed: 1, numRuns: 200, endOnFailure: true });
   expect(outcomes.size).toBe(2);
-}, 120_000);
+});

@@ -157,7 +157,6 @@ describe('the command', () => {
       }).catch(() => {});
       expect(readFileSync(`${scene.root}/code`, 'utf8')).toBe('1\n');
     },
-    30_000,
   );
 
   test('serves although its messages cannot be written', async () => {

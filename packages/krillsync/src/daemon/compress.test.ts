@@ -101,31 +101,27 @@ test.each<[string, (copy: string) => void]>([
   ['sound', () => {}],
   ['damaged', (copy) => writeFileSync(copy, readFileSync(copy).fill(0, 1000))],
   ['missing', (copy) => rmSync(copy)],
-])(
-  'a copy that is made from a %s one equals a fresh one',
-  async (_what, harm) => {
-    const [node, freshNode] = nodes as [NodeOnDisk, NodeOnDisk];
-    for (let n = 0; n < 2000; n += 1)
-      repository.publish(uri(`many/${n}.roa`), hash('sha512', `${n}`).repeat(15));
-    repository.publish(uri('longer-than-a-segment.roa'), 'x'.repeat(2_000_000)).commit();
-    const memory: Parameters<typeof compressServed>[1] = {};
-    const segmentsAfterUpdate = async () => {
-      await node.update();
-      await compressServed(node.setup(), memory);
-      return new Set(memory.previous?.segments.keys());
-    };
-    const before = await segmentsAfterUpdate();
-    harm(copies(node)[0] ?? '');
-    repository.withdraw(uri('many/1500.roa')).commit();
-    const after = await segmentsAfterUpdate();
-    // One has the serial, and one the change.
-    expect([after.size > 5, after.difference(before).size]).toEqual([true, 2]);
-    await freshNode.update();
-    await compressServed(freshNode.setup());
-    const [copy = '', freshCopy = ''] = nodes.map((each) => copies(each)[0]);
-    expect(readFileSync(copy).equals(readFileSync(freshCopy))).toBe(true);
-    const content = execFileSync('gzip', ['-dc', copy], { maxBuffer: Infinity });
-    expect(content.equals(readFileSync(copy.slice(0, -'.gz'.length)))).toBe(true);
-  },
-  60_000,
-);
+])('a copy that is made from a %s one equals a fresh one', async (_what, harm) => {
+  const [node, freshNode] = nodes as [NodeOnDisk, NodeOnDisk];
+  for (let n = 0; n < 2000; n += 1)
+    repository.publish(uri(`many/${n}.roa`), hash('sha512', `${n}`).repeat(15));
+  repository.publish(uri('longer-than-a-segment.roa'), 'x'.repeat(2_000_000)).commit();
+  const memory: Parameters<typeof compressServed>[1] = {};
+  const segmentsAfterUpdate = async () => {
+    await node.update();
+    await compressServed(node.setup(), memory);
+    return new Set(memory.previous?.segments.keys());
+  };
+  const before = await segmentsAfterUpdate();
+  harm(copies(node)[0] ?? '');
+  repository.withdraw(uri('many/1500.roa')).commit();
+  const after = await segmentsAfterUpdate();
+  // One has the serial, and one the change.
+  expect([after.size > 5, after.difference(before).size]).toEqual([true, 2]);
+  await freshNode.update();
+  await compressServed(freshNode.setup());
+  const [copy = '', freshCopy = ''] = nodes.map((each) => copies(each)[0]);
+  expect(readFileSync(copy).equals(readFileSync(freshCopy))).toBe(true);
+  const content = execFileSync('gzip', ['-dc', copy], { maxBuffer: Infinity });
+  expect(content.equals(readFileSync(copy.slice(0, -'.gz'.length)))).toBe(true);
+});

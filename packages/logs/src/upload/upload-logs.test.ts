@@ -9,8 +9,6 @@ import { testIfRoot } from '@krillmanager/testkit/test-if-root';
 import { uploadLogs } from './upload-logs.ts';
 
 const settings = { remote: 'store:bucket/logs', format: 'json', keepDays: 14 } as const;
-/** rclone tries a few times before it gives up. */
-const timeoutMs = 120_000;
 let directory: string;
 let server: RemoteServer;
 let nowMs = Date.now();
@@ -22,7 +20,7 @@ beforeAll(async () => {
   }
   server = new RemoteServer('127.0.18.12', directory);
   await server.start();
-}, timeoutMs);
+});
 afterAll(async () => {
   await server.stop();
 });
@@ -49,57 +47,45 @@ async function exchange(name: string, hoursAgo: number) {
   await utimes(path, time, time);
 }
 
-testIfRoot(
-  "Krill's messages are copied every hour, and stay here for two days",
-  async () => {
-    await exchange('1.sent', 50);
-    await exchange('2.sent', 1);
-    await upload();
-    const there = () => server.files('bucket/logs/rfc_trail').map((path) => basename(path));
-    expect(there()).toEqual(['1.sent', '2.sent']);
-    expect(await readdir(join(directory, messages))).toEqual(['2.sent']);
-    await exchange('3.sent', 0.1);
-    await upload();
-    expect(there()).toHaveLength(2);
-    nowMs += hourMs;
-    await upload();
-    expect(there()).toEqual(['1.sent', '2.sent', '3.sent']);
-  },
-  timeoutMs,
-);
+testIfRoot("Krill's messages are copied every hour, and stay here for two days", async () => {
+  await exchange('1.sent', 50);
+  await exchange('2.sent', 1);
+  await upload();
+  const there = () => server.files('bucket/logs/rfc_trail').map((path) => basename(path));
+  expect(there()).toEqual(['1.sent', '2.sent']);
+  expect(await readdir(join(directory, messages))).toEqual(['2.sent']);
+  await exchange('3.sent', 0.1);
+  await upload();
+  expect(there()).toHaveLength(2);
+  nowMs += hourMs;
+  await upload();
+  expect(there()).toEqual(['1.sent', '2.sent', '3.sent']);
+});
 
-testIfRoot(
-  'lines come once, also after a day without the server',
-  async () => {
-    await rm(join(directory, 'messages'), { recursive: true });
-    await write('01');
-    await upload();
-    await server.stop();
-    await write('02');
-    await expect(upload()).rejects.toThrow(/^rclone: .*connection refused/);
-    await write('03');
-    await expect(upload()).rejects.toThrow(/^rclone: .*connection refused/);
-    await server.start();
-    await upload();
-    await upload();
-    expect(hours()).toEqual(['01', '02', '03']);
-  },
-  timeoutMs,
-);
+testIfRoot('lines come once, also after a day without the server', async () => {
+  await rm(join(directory, 'messages'), { recursive: true });
+  await write('01');
+  await upload();
+  await server.stop();
+  await write('02');
+  await expect(upload()).rejects.toThrow(/^rclone: .*connection refused/);
+  await write('03');
+  await expect(upload()).rejects.toThrow(/^rclone: .*connection refused/);
+  await server.start();
+  await upload();
+  await upload();
+  expect(hours()).toEqual(['01', '02', '03']);
+});
 
-testIfRoot(
-  'lines come once if the server restarts before their file is recorded',
-  async () => {
-    await appendFile(join(directory, 'access/rsyncd.log'), '2026/12/23 04:00:00 [7] connect\n');
-    const dieAfterPacking = (): number => {
-      if (existsSync(join(directory, 'upload/ready'))) throw new Error('killed');
-      return nowMs;
-    };
-    await expect(upload(dieAfterPacking)).rejects.toThrow('killed');
-    // NGINX's file now gets the number that rsyncd's file had.
-    await write('05');
-    await upload();
-    expect(hours().filter((hour) => hour >= '04')).toEqual(['04', '05']);
-  },
-  timeoutMs,
-);
+testIfRoot('lines come once if the server restarts before their file is recorded', async () => {
+  await appendFile(join(directory, 'access/rsyncd.log'), '2026/12/23 04:00:00 [7] connect\n');
+  const dieAfterPacking = (): number => {
+    if (existsSync(join(directory, 'upload/ready'))) throw new Error('killed');
+    return nowMs;
+  };
+  await expect(upload(dieAfterPacking)).rejects.toThrow('killed');
+  // NGINX's file now gets the number that rsyncd's file had.
+  await write('05');
+  await upload();
+  expect(hours().filter((hour) => hour >= '04')).toEqual(['04', '05']);
+});

@@ -32,13 +32,9 @@ test.each([
   ['ENOTCONN', ["it's split"], ["it's split"]],
   ['ESTALE', ["it's split"], []],
   ['ENOTCONN', ['', ...files], []],
-])(
-  'with %s for %j, the volume refuses %j',
-  async (error, failing, refused) => {
-    expect(await refusedFiles(files, volumeWith(error, ...failing))).toEqual(refused);
-  },
-  60_000,
-);
+])('with %s for %j, the volume refuses %j', async (error, failing, refused) => {
+  expect(await refusedFiles(files, volumeWith(error, ...failing))).toEqual(refused);
+});
 
 test.each([
   ['sees no GFIDs', ''],

@@ -110,7 +110,7 @@ test('whenever a sound brick falls behind and is healed, it is not repaired', as
     expect((await compare(states)).replacements).toBe(0);
   });
   await fc.assert(holds, { seed: 1, numRuns: 2000 });
-}, 300_000);
+});
 
 test('a dry run lists the files of a brick that is behind', async () => {
   const { result } = await compare(['behind'], { isAutomatic: false, dryRun: true });

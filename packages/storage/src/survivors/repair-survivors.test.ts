@@ -8,8 +8,8 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { expect, jest, test } from '@jest/globals';
-import { type Ip, minuteMs, onVolume, paths } from '@krillmanager/core';
+import { expect, test } from '@jest/globals';
+import { type Ip, onVolume, paths } from '@krillmanager/core';
 import { cluster, settings } from '@krillmanager/core/testing/three-nodes';
 import { testWithViews } from '@krillmanager/host/testing/planted-links';
 import { newKey } from '@krillmanager/krill-data/testing/sample-keys';
@@ -25,7 +25,6 @@ import type { BrickChange } from './change-survivors.ts';
 import { findMissing, findStrandedMarks } from './remove-orphans.ts';
 import { repairSurvivors, type SurvivorContext } from './repair-survivors.ts';
 
-jest.setTimeout(3 * minuteMs);
 const testOnBrick = testWithViews;
 
 const current: Tree = {

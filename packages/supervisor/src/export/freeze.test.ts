@@ -16,4 +16,4 @@ test('a process under strace stands still before the time limit', async () => {
   } finally {
     traced.kill('SIGKILL');
   }
-}, 60_000);
+});

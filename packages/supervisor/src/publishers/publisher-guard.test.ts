@@ -141,20 +141,16 @@ test('a session past its budget is a fault, and the next supervisor begins it', 
   expect(krill.resetsAtMs).toHaveLength(4);
 });
 
-test(
-  'a removal past its budget waits',
-  async () => {
-    const { krill, publish, poll } = guardedKrill();
-    for (let times = 0; times < 35; times++) {
-      publish(true);
-      await poll();
-    }
-    expect([krill.deletions, await poll()]).toEqual([30, ['object-refused', 'action-over-budget']]);
-    await poll(10, minuteMs);
-    expect(krill.hasObject).toBe(false);
-  },
-  5 * minuteMs,
-);
+test('a removal past its budget waits', async () => {
+  const { krill, publish, poll } = guardedKrill();
+  for (let times = 0; times < 35; times++) {
+    publish(true);
+    await poll();
+  }
+  expect([krill.deletions, await poll()]).toEqual([30, ['object-refused', 'action-over-budget']]);
+  await poll(10, minuteMs);
+  expect(krill.hasObject).toBe(false);
+});
 
 test('during a pause, a refused object is only reported', async () => {
   const { krill, publish, poll, pauseFor } = guardedKrill();
@@ -180,46 +176,42 @@ test.each([
   },
 );
 
-test(
-  'in any sequence, sessions keep their budget, and none that is needed is dropped',
-  async () => {
-    const step = fc.constantFrom(
-      'publish',
-      'publish',
-      'publish',
-      'poll',
-      'poll',
-      'restart',
-      'slow',
-      'pause',
-      'resume',
-    );
-    const holds = fc.property(fc.array(step, { minLength: 20, maxLength: 40 }), async (steps) => {
-      const { krill, publish, poll, pauseFor, restart } = guardedKrill();
-      const effects = {
-        publish: () => publish(true),
-        poll: () => poll(1, minuteMs),
-        restart,
-        slow: () => Object.assign(krill, { isSlow: !krill.isSlow }),
-        pause: () => pauseFor(minuteMs),
-        resume: () => pauseFor(0),
-      };
-      for (const each of steps) {
-        await effects[each]();
-        await poll();
-      }
-      await poll(12, minuteMs);
-      const { hasRefusedDelta, resetsAtMs, deletions } = krill;
-      expect(hasRefusedDelta).toBe(false);
-      expect(resetsAtMs.length).toBeLessThanOrEqual(deletions);
-      expect(
-        resetsAtMs.filter((atMs, at) => atMs - (resetsAtMs[at - 3] ?? 0) < 10 * minuteMs),
-      ).toEqual([]);
-    });
-    await fc.assert(holds, { seed: 1, numRuns: 15 });
-  },
-  10 * minuteMs,
-);
+test('in any sequence, sessions keep their budget, and none that is needed is dropped', async () => {
+  const step = fc.constantFrom(
+    'publish',
+    'publish',
+    'publish',
+    'poll',
+    'poll',
+    'restart',
+    'slow',
+    'pause',
+    'resume',
+  );
+  const holds = fc.property(fc.array(step, { minLength: 20, maxLength: 40 }), async (steps) => {
+    const { krill, publish, poll, pauseFor, restart } = guardedKrill();
+    const effects = {
+      publish: () => publish(true),
+      poll: () => poll(1, minuteMs),
+      restart,
+      slow: () => Object.assign(krill, { isSlow: !krill.isSlow }),
+      pause: () => pauseFor(minuteMs),
+      resume: () => pauseFor(0),
+    };
+    for (const each of steps) {
+      await effects[each]();
+      await poll();
+    }
+    await poll(12, minuteMs);
+    const { hasRefusedDelta, resetsAtMs, deletions } = krill;
+    expect(hasRefusedDelta).toBe(false);
+    expect(resetsAtMs.length).toBeLessThanOrEqual(deletions);
+    expect(
+      resetsAtMs.filter((atMs, at) => atMs - (resetsAtMs[at - 3] ?? 0) < 10 * minuteMs),
+    ).toEqual([]);
+  });
+  await fc.assert(holds, { seed: 1, numRuns: 15 });
+});
 
 test("an upgraded cluster keeps the copies of a former publisher's objects", async () => {
   const { krill, paths, publish, poll } = guardedKrill(4);

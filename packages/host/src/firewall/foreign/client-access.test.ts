@@ -371,7 +371,7 @@ describeIfNetns('a real firewall', () => {
       chains: ['ip filter INPUT'],
     });
     expect(clientAccess(await load(ufw('limit 873/tcp')), 873, nodes).state).toBe('open');
-  }, 120_000);
+  });
 
   test.each([
     [['inet filter input'], `${nodeRule}; tcp dport { 80, 443, 873, 9655 } accept`],
