@@ -7,7 +7,7 @@ import { addEventHandler } from 'jest-circus';
 
 /**
  * It only finds what hangs: a test of a deadline asserts its own. Beside a cluster that starts, a
- * test can take ten times as long as it does alone.
+ * test that needs 25 s of CPU time can take more than three minutes.
  */
 const usualTimeoutMs = 600_000;
 const environment = { ...process.env };
