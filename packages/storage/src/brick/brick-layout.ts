@@ -38,3 +38,7 @@ export const damagedDirOf = (brick: string): string =>
 /** On the brick's own disk, which may be reverted without the rest of the server. */
 export const stampsFileOf = (brick: string): string =>
   join(metaDirOf(brick), 'krillmanager-stamps.json');
+
+/** This empty file exists once the brick's first heal has finished. */
+export const completeFileOf = (brick: string): string =>
+  join(metaDirOf(brick), 'krillmanager-complete');

@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
 import { onVolume, paths, type RecordSchema } from '@krillmanager/core';
 import { parseLine } from '../volume/volume-child.ts';
-import { indexOf, stampsFileOf, uuidOf } from './brick-layout.ts';
+import { completeFileOf, indexOf, stampsFileOf, uuidOf } from './brick-layout.ts';
 import {
   firstGeneration,
   type Generation,
@@ -50,6 +50,8 @@ export interface BrickTree {
    * those of `indexedDirectories`, and may be incomplete where a full heal is due.
    */
   readonly changedPaths: ReadonlySet<string>;
+  /** Its first heal had finished when the listing began. */
+  readonly isComplete: boolean;
   readonly uptimeMs: number;
   /** By that server's clock, as are the times of its entries. */
   readonly bootMs: number;
@@ -74,14 +76,15 @@ export const awaitsFullHeal = (marks: Entry['marks']): boolean =>
 /**
  * The marks are read first, so no mark is newer than the names and contents that it is compared with.
  * An entry may vanish meanwhile. Any other error leaves out the last line. The uptime is that of the
- * first process, which also holds in a container. The output has the lines "server" (clock and uptime), "stored" (a
- * record), getfattr's dump, "changed" (an indexed name), "entry" (from find), sha256sum's hashes, and "end".
+ * first process, which also holds in a container. The output has the lines "server" (clock and uptime), "complete",
+ * "stored" (a record), getfattr's dump, "changed" (an indexed name), "entry" (from find), sha256sum's hashes, and "end".
  */
 const listScript = `export LC_ALL=C
   each() { find . '(' -path './.glusterfs*' -o -name '*[\\\\
 ]*' ')' -prune -o $only "$@"; }
   only=$1
   echo "server $(date +%s) $(cut -d' ' -f1 /proc/uptime) $(sed 's/.*) //' /proc/1/stat | cut -d' ' -f20)"
+  [ ! -e ${completeFileOf('.')} ] || echo complete
   for file in ${[stampsFileOf, repairRecordFileOf, generationFileOf].map((of) => of('.')).join(' ')}; do
     echo "stored $file $(tr -d '\\n' <$file)"
   done
@@ -116,7 +119,9 @@ export async function parseTree(text: Readable): Promise<BrickTree> {
   const storedValues = new Map<string, unknown>();
   const parseAttribute = getfattrParser();
   let [line, uptimeMs, bootMs] = ['', Number.NaN, Number.NaN];
+  let isComplete = false;
   for await (line of createInterface({ input: text })) {
+    isComplete ||= line === 'complete';
     const [, now, uptime, startTicks] = /^server (\d+) ([\d.]+) (\d+)$/.exec(line) ?? [];
     if (now !== undefined) {
       uptimeMs = 1000 * (Number(uptime) - Number(startTicks) / ticksPerSecond);
@@ -154,6 +159,7 @@ export async function parseTree(text: Readable): Promise<BrickTree> {
   return {
     entries,
     changedPaths,
+    isComplete,
     uptimeMs,
     bootMs,
     stamps: stored(stampsFileOf('.'), stampsSchema, {}),

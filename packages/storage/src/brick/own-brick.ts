@@ -14,7 +14,7 @@ import {
   volumeName,
 } from '@krillmanager/core';
 import { brickState, hostFiles, orWhenMissing, readText, runCommand } from '@krillmanager/host';
-import { gfidLinkOf, indexOf, metaDirOf } from './brick-layout.ts';
+import { completeFileOf, gfidLinkOf, indexOf, metaDirOf } from './brick-layout.ts';
 import { listDirtyDirectories, refusedFiles } from './failed-writes.ts';
 import { dumpArgv } from './parse-getfattr.ts';
 import { renewFullHeals } from './renew-full-heals.ts';
@@ -30,7 +30,7 @@ const briefLead = { files: 5, ms: 30_000 };
 
 /** This server's brick. It needs neither glusterd nor the mount. */
 export function ownBrick(brick: string = paths.brick, definitions = brickDefinitions) {
-  const completeFile = join(metaDirOf(brick), 'krillmanager-complete');
+  const completeFile = completeFileOf(brick);
   /** GlusterFS's index of the marked files. It has one name for each file's id (GFID). */
   const index = indexOf(brick, 'xattrop');
   let cache = { changedMs: Number.NaN, atMs: 0, isLong: false, aheadOf: [] as readonly Ip[] };

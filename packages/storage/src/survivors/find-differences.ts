@@ -14,8 +14,6 @@ interface Identity {
   /** Its name in the marks of the others. */
   readonly id: string;
   readonly isArbiter: boolean;
-  /** Its first heal has finished. */
-  readonly isComplete: boolean;
 }
 
 export function survivorOf(tree: BrickTree, identity: Identity) {

@@ -36,13 +36,14 @@ function brick(name: string, changes: Changes = {}, more: Partial<Survivor> = {}
   const uptimeMs = more.uptimeMs ?? 50 * dayMs;
   const records = {
     changedPaths: new Set<string>(),
+    isComplete: true,
     stamps: {},
     record: noRepairRecord,
     generation: firstGeneration,
   };
   return survivorOf(
     { entries: new Map(entries), uptimeMs, bootMs: nowMs - uptimeMs, ...records },
-    { node: name as Ip, id: name, isArbiter: false, isComplete: true, ...more },
+    { node: name as Ip, id: name, isArbiter: false, ...more },
   );
 }
 

@@ -17,7 +17,7 @@ const lockFile: Entry = {
 const brick = (id: string, hasLockFile: boolean): Survivor =>
   survivorOf(
     { entries: new Map(hasLockFile ? [[onVolume.lock, lockFile]] : []) } as unknown as BrickTree,
-    { node: id as Ip, id, isArbiter: false, isComplete: true },
+    { node: id as Ip, id, isArbiter: false },
   );
 
 test.each([

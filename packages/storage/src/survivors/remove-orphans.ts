@@ -6,9 +6,9 @@
  * lost it. So a directory is an orphan only if two complete bricks lack it, or one if its writer deletes it routinely.
  */
 import { dirname } from 'node:path';
-import { type Agents, type Clock, type Ip, onVolume, ownAddress } from '@krillmanager/core';
+import { type Clock, type Ip, onVolume, ownAddress } from '@krillmanager/core';
 import type { JobContext } from '@krillmanager/tasks';
-import type { Entries, Entry } from '../brick/brick-tree.ts';
+import type { BrickTree, Entries, Entry } from '../brick/brick-tree.ts';
 import type { MarkChange } from '../brick/change-marks.ts';
 import { isExpendable, isKey } from '../brick/name-kinds.ts';
 import { settleMs } from '../brick/run-listing.ts';
@@ -16,7 +16,6 @@ import type { SurvivorPorts } from './running-bricks.ts';
 
 export type OrphanContext = JobContext<{
   readonly addresses: () => readonly Ip[];
-  readonly agents: Pick<Agents, 'status'>;
   readonly bricks: { readonly refused: (paths: readonly string[]) => Promise<unknown> };
   readonly clock: Clock;
   readonly survivors: SurvivorPorts;
@@ -25,7 +24,7 @@ export type OrphanContext = JobContext<{
 /** @returns the directories that some other brick lacks, although it has their parent */
 export function findMissing(
   ownEntries: Entries,
-  others: readonly { entries: Entries; isComplete: boolean }[],
+  others: readonly Pick<BrickTree, 'entries' | 'isComplete'>[],
 ) {
   return [...ownEntries].flatMap(([path, { gfid }]) => {
     const parent = ownEntries.get(dirname(path));
@@ -69,24 +68,18 @@ const maxLookups = 200;
  * @returns the paths of the orphans
  */
 export async function removeOrphans({ machine }: OrphanContext): Promise<readonly string[]> {
-  const { agents, survivors, clock } = machine;
+  const { survivors, clock } = machine;
   const { running, absent } = await survivors.find();
   const self = ownAddress([...running.keys()], machine.addresses());
   if (self === null || absent.size > 0 || running.size < 3) return [];
   const otherBricks = new Map([...running].filter(([node]) => node !== self));
   const survey = async () => {
     const nodes = [self, ...otherBricks.keys()];
-    // A brick that becomes complete during the listing does not count yet.
-    const statuses = await Promise.all(nodes.map((node) => agents.status(node)));
     const trees = await Promise.all(nodes.map((node) => survivors.list(node, true)));
     const ownEntries = trees[0]?.entries ?? new Map();
     const marks = findStrandedMarks(ownEntries, [...otherBricks.values()]);
     if (marks.length > 0) await survivors.change(self, { marks });
-    const bricks = trees.map(({ entries }, at) => ({
-      entries,
-      isComplete: statuses[at]?.brick?.complete === true,
-    }));
-    return findMissing(ownEntries, bricks.slice(1));
+    return findMissing(ownEntries, trees.slice(1));
   };
   const firstSurvey = new Set((await survey()).map((each) => JSON.stringify(each)));
   if (firstSurvey.size === 0) return [];

@@ -4,6 +4,7 @@ import {
   mkdirSync,
   readFileSync,
   realpathSync,
+  rmSync,
   statSync,
   writeFileSync,
 } from 'node:fs';
@@ -13,8 +14,9 @@ import { type Ip, onVolume, paths } from '@krillmanager/core';
 import { cluster, settings } from '@krillmanager/core/testing/three-nodes';
 import { testWithViews } from '@krillmanager/host/testing/planted-links';
 import { newKey } from '@krillmanager/krill-data/testing/sample-keys';
+import { busyMs } from '@krillmanager/peers/agent-answer';
 import { seeded } from '@krillmanager/testkit/random';
-import { damagedDirOf, gfidLinkOf, indexOf } from '../brick/brick-layout.ts';
+import { completeFileOf, damagedDirOf, gfidLinkOf, indexOf } from '../brick/brick-layout.ts';
 import { type Entries, listTree, parseTree } from '../brick/brick-tree.ts';
 import { findDamagedFiles } from '../brick/check-content.ts';
 import { packEntries } from '../brick/rewrite/replace-entries.ts';
@@ -51,7 +53,7 @@ function survivorsOf(treeOfA: Tree, treeOfB: Tree, { arbiter = '', copyCount = 2
   const bricks: Record<string, string> = { a: brickOnDisk(treeOfA), b: brickOnDisk(treeOfB) };
   const treeAt = (node: string) => parseTree(listTree(false, bricks[node]));
   const log: string[] = [];
-  const state = { changesLeft: Number.POSITIVE_INFINITY };
+  const state = { changesLeft: Number.POSITIVE_INFINITY, statusMs: 10_000 };
   const pack = async (node: string, names: readonly string[]) =>
     packEntries(names, bricks[node] ?? '');
   const lock = (name: string) => async () => {
@@ -59,7 +61,11 @@ function survivorsOf(treeOfA: Tree, treeOfB: Tree, { arbiter = '', copyCount = 2
     return { requireHeld: () => undefined, release: async () => void log.push(`free ${name}`) };
   };
   const machine = {
-    agents: { status: async () => ({ brick: { complete: true }, copies: Array(copyCount) }) },
+    agents: {
+      // A busy agent answers late, and leaves out its brick's report.
+      status: async (_node: string, timeoutMs = busyMs) =>
+        timeoutMs > state.statusMs ? { copies: Array(copyCount) } : null,
+    },
     clock: { now: Date.now, sleep: async () => undefined },
     files: { write: async (path: string) => void log.push(`write ${path}`) },
     local: {
@@ -274,6 +280,19 @@ testOnBrick.each(['../outside', '.glusterfs/indices', '/etc'])('%s is refused', 
   await expect(changeBrick(change, { pack }, brickOnDisk({}))).rejects.toThrow(
     'no file of the volume',
   );
+});
+
+testOnBrick('nothing is changed while an agent does not say which bricks it reaches', async () => {
+  const { log, state, repair } = survivorsOf(current, behind);
+  state.statusMs = Number.POSITIVE_INFINITY;
+  await expect(repair()).rejects.toThrow('the agent on a does not answer');
+  expect(log).toEqual([]);
+});
+
+testOnBrick('a listing says whether the first heal of its brick has finished', async () => {
+  const { b, treeAt } = survivorsOf(current, behind);
+  rmSync(completeFileOf(b));
+  expect([(await treeAt('a')).isComplete, (await treeAt('b')).isComplete]).toEqual([true, false]);
 });
 
 testOnBrick('a directory is an orphan only if no other brick has it, and no mark', async () => {

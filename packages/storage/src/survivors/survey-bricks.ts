@@ -1,4 +1,4 @@
-import { type Agents, type HostFiles, UserError } from '@krillmanager/core';
+import { type Agents, type HostFiles, type Ip, minuteMs, UserError } from '@krillmanager/core';
 import { loadMembership } from '@krillmanager/host';
 import { isBarred } from '../brick/generation.ts';
 import { type ChangeBrick, clearStaleMarks } from './change-survivors.ts';
@@ -25,16 +25,15 @@ export async function surveyBricks(
   change: ChangeBrick | null,
 ): Promise<Bricks | null> {
   const { settings } = await loadMembership(local);
-  const statuses = await Promise.all([...running.keys()].map((node) => agents.status(node)));
+  const connectionCounts = await Promise.all(
+    [...running.keys()].map((node) => countConnectedBricks(agents, node)),
+  );
   // Only a link has failed. The node that reaches all bricks heals them.
-  if (statuses.some((status) => (status?.copies?.length ?? 0) > running.size)) return null;
+  if (Math.max(...connectionCounts) > running.size) return null;
   const survivors = await Promise.all(
-    [...running].map(async ([node, id], at) => {
-      const report = statuses[at]?.brick;
-      if (!report) throw new UserError(`the agent on ${node} does not report on its brick`);
-      const tree = await ports.list(node, false);
+    [...running].map(async ([node, id]) => {
       const isArbiter = node === settings.storage.arbiter;
-      return survivorOf(tree, { node, id, isArbiter, isComplete: report.complete });
+      return survivorOf(await ports.list(node, false), { node, id, isArbiter });
     }),
   );
   if (hasBarredBrick(survivors)) return null;
@@ -47,6 +46,13 @@ export async function surveyBricks(
   const staleMarks = findStaleMarks(survivors);
   if (change !== null) await clearStaleMarks(staleMarks, change);
   return { absent, survivors: survivors.map((brick) => withoutStaleMarks(brick, staleMarks)) };
+}
+
+/** Waits as long as for a listing. Agents are busy after a failure, and one missing answer ends the whole repair. */
+async function countConnectedBricks(agents: SurveyPorts['agents'], node: Ip): Promise<number> {
+  const status = await agents.status(node, minuteMs);
+  if (status === null) throw new UserError(`the agent on ${node} does not answer`);
+  return status.copies?.length ?? 0;
 }
 
 const hasBarredBrick = (survivors: readonly Survivor[]): boolean =>

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { linkSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
-import { directoryLinkTarget, gfidLinkOf, indexOf } from '../brick/brick-layout.ts';
+import { completeFileOf, directoryLinkTarget, gfidLinkOf, indexOf } from '../brick/brick-layout.ts';
 
 /** Entries without `content` are directories. Parents come first. */
 export type Tree = Readonly<
@@ -12,10 +12,11 @@ export type Tree = Readonly<
 export const gfidOf = (id: number): string =>
   `${id.toString(16).padStart(8, '0')}-0000-0000-0000-000000000001`;
 
-/** A directory with the layout of a brick. Setting its attributes needs root. */
+/** A directory with the layout of a complete brick. Setting its attributes needs root. */
 export function brickOnDisk(tree: Tree): string {
   const brick = temporaryDirectory();
   mkdirSync(indexOf(brick, 'xattrop'), { recursive: true });
+  writeFileSync(completeFileOf(brick), '');
   const entries: Tree = { '.': { id: 0 }, ...tree };
   const linkedIds = new Set<number>();
   let dump = '';

@@ -65,7 +65,7 @@ export async function runRepair(
   const lock = async () => ({ requireHeld: () => undefined, release: async () => undefined });
   let changeCount = 0;
   const machine = {
-    agents: { status: async () => ({ brick: { complete: true }, copies: running }) },
+    agents: { status: async () => ({ copies: running }) },
     clock: { now: () => cluster.nowMs, sleep: async () => undefined },
     files: {
       write: async (path: string) => {
@@ -91,6 +91,7 @@ export async function runRepair(
         return {
           entries: new Map(entries),
           changedPaths,
+          isComplete: true,
           bootMs,
           uptimeMs,
           stamps,
