@@ -212,6 +212,13 @@ test('a few missed writes neither begin nor end a heal', () => {
   expect(lines.map((line) => line.includes('heal'))).toEqual([false, true, false, true]);
 });
 
+test('a disk that does not answer in time neither begins nor ends a heal', () => {
+  const late = { storage: 'healing', brick: undefined } as unknown as NodeStatus;
+  const ahead = { ...late, brick: { complete: true, aheadOf: [third] } };
+  const lines = timelineOf(late, ahead, late, ahead, {});
+  expect(lines.map((line) => line.includes('heal'))).toEqual([false, true, false, false, true]);
+});
+
 test('a heal does not end while its state is unknown, or its node is degraded', () => {
   const behind = {
     storage: 'healing',

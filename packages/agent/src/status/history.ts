@@ -202,13 +202,15 @@ function statesOf(
  * is `healing` on the source of a heal, too. A lag of a few files for some seconds (`isLeadBrief`) is ignored.
  */
 function bricksBehind(self: Ip, { storage, brick }: NodeStatus): readonly Ip[] {
-  if (storage !== 'healing' || (brick?.complete && brick.isLeadBrief)) return [];
-  return brick?.complete ? (brick.aheadOf ?? []) : [self];
+  if (storage !== 'healing' || brick === undefined) return [];
+  if (!brick?.complete) return [self];
+  return brick.isLeadBrief ? [] : (brick.aheadOf ?? []);
 }
 
 /** Whether an open `healing` period continues without a report: those come and go while a node is degraded. */
 const mayBeBehind = (node: Ip, status: NodeStatus): boolean =>
   status.storage === 'down' ||
+  (status.storage === 'healing' && status.brick === undefined) ||
   status.brick?.aheadOf === null ||
   (status.brick?.isLeadBrief && status.brick.aheadOf.includes(node)) ||
   status.faults.some(({ about }) => about?.includes(node));
