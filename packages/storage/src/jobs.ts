@@ -35,11 +35,11 @@ export const repairSurvivorsJob: Job<
 };
 
 /** The job checks its input, which comes from another node. */
-export const changeBrickJob: Job<unknown, void, SurvivorContext> = {
-  name: 'change-brick',
+export const replaceOnBrickJob: Job<unknown, void, SurvivorContext> = {
+  name: 'replace-on-brick',
   timeoutMs: hourMs,
-  run: async (change, { machine }) =>
-    (await import('./survivors/change-brick.ts')).changeBrick(change, machine.survivors),
+  run: async (order, { machine }) =>
+    (await import('./survivors/change-brick.ts')).replaceOnBrick(order, machine.survivors),
 };
 
 export const findDamagedFilesJob: Job<readonly string[], readonly string[], unknown> = {

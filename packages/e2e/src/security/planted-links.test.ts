@@ -39,7 +39,7 @@ import { keyPorts } from '@krillmanager/storage/keys/key-ports';
 import { keyStore } from '@krillmanager/storage/keys/key-store';
 import { linkInBrick } from '@krillmanager/storage/restore/link-in-brick';
 import { brickSeed } from '@krillmanager/storage/seed/brick-seed';
-import { changeBrick } from '@krillmanager/storage/survivors/change-brick';
+import { replaceOnBrick } from '@krillmanager/storage/survivors/change-brick';
 import { FakeHostFiles } from '@krillmanager/testkit/fakes/fake-host-files';
 
 /** It is the brick, too. */
@@ -156,7 +156,7 @@ testWithViews('the repair of a brick removes no file behind a link', async () =>
   execFileSync('setfattr', ['-n', 'trusted.gfid', '-v', `0x${id}`, join(outside, 'secret')]);
   const before = listOutside();
   const replacements = [{ path: 'krill/a/secret', found: uuidOf(id), wanted: null }];
-  await changeBrick({ replacements, source: '10.0.0.1', isForArbiter: false }, Object(), volume);
+  await replaceOnBrick({ replacements, source: '10.0.0.1', isForArbiter: false }, Object(), volume);
   expect(listOutside()).toBe(before);
 });
 

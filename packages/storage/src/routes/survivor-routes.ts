@@ -7,7 +7,8 @@ import type { Jobs } from '@krillmanager/tasks';
 import { requireOnVolume } from '../brick/brick-files.ts';
 import { listTree } from '../brick/brick-tree.ts';
 import { packEntries } from '../brick/rewrite/replace-entries.ts';
-import { changeBrickJob } from '../jobs.ts';
+import { replaceOnBrickJob } from '../jobs.ts';
+import { changeBrick } from '../survivors/change-brick.ts';
 
 /** The routes on the cluster port with which another node repairs this brick while one is absent. */
 export function survivorRoutes(
@@ -29,7 +30,9 @@ export function survivorRoutes(
     },
     'POST /change-brick': async (_query, response) => {
       const request = await json(response.req);
-      await enqueueChange(() => jobs.run(changeBrickJob, request));
+      await enqueueChange(() =>
+        changeBrick(request, (order) => jobs.run(replaceOnBrickJob, order)),
+      );
       response.end();
     },
     'POST /stop-krill': async (_query, response) => {

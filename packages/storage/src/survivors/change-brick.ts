@@ -37,29 +37,40 @@ const replacementsSchema = recordOf(() => ({
   isForArbiter: field.flag,
 }));
 
-/** Carries out a repair's order on this server's brick: to change heal marks, or to copy entries from `source`. */
-export function changeBrick(
+/**
+ * Carries out a repair's order on this server's brick. A repair has dozens of orders for heal marks while Krill is
+ * stopped, so these do not wait for the start of a job.
+ * @param replace carries out any other order, with {@link replaceOnBrick}
+ */
+export async function changeBrick(
+  request: unknown,
+  replace: (request: unknown) => Promise<void>,
+  brick: string = paths.brick,
+): Promise<void> {
+  const change = marksSchema.parse(request);
+  if (change === null) return replace(request);
+  for (const { entry } of change.marks) if (entry.path !== '.') requireOnVolume(entry.path);
+  const store = (file: string, value: unknown) =>
+    value && hostFiles().write(file, JSON.stringify(value), rootOnly);
+  await store(generationFileOf(brick), change.generation);
+  await store(repairRecordFileOf(brick), change.record);
+  if (change.marks.length > 0) await withoutLinks(brick, (view) => changeMarks(view, change.marks));
+}
+
+/** Carries out an order to replace entries of this server's brick by those of `source`. */
+export async function replaceOnBrick(
   request: unknown,
   { pack }: Pick<SurvivorPorts, 'pack'>,
   brick: string = paths.brick,
 ): Promise<void> {
-  return withoutLinks(brick, async (view) => {
-    const change = marksSchema.parse(request);
-    if (change !== null) {
-      for (const { entry } of change.marks) if (entry.path !== '.') requireOnVolume(entry.path);
-      const store = (file: string, value: unknown) =>
-        value && hostFiles().write(file, JSON.stringify(value), rootOnly);
-      await store(generationFileOf(brick), change.generation);
-      await store(repairRecordFileOf(brick), change.record);
-      return changeMarks(view, change.marks);
-    }
-    const replacementOrder = replacementsSchema.parse(request);
-    if (replacementOrder === null) throw new Error('this is no change of a brick');
-    const { replacements, source, isForArbiter } = replacementOrder;
-    for (const each of replacements) requireOnVolume(each.path);
-    return replaceEntries(view, replacements, {
+  const order = replacementsSchema.parse(request);
+  if (order === null) throw new Error('this is no change of a brick');
+  const { replacements, source, isForArbiter } = order;
+  for (const each of replacements) requireOnVolume(each.path);
+  await withoutLinks(brick, (view) =>
+    replaceEntries(view, replacements, {
       pack: (entryPaths) => pack(source, entryPaths),
       isForArbiter,
-    });
-  });
+    }),
+  );
 }

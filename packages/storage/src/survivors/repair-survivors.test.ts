@@ -22,7 +22,7 @@ import { findDamagedFiles } from '../brick/check-content.ts';
 import { packEntries } from '../brick/rewrite/replace-entries.ts';
 import { synchronousDirectories } from '../brick/synchronous-directories.ts';
 import { brickOnDisk, gfidOf, type Tree } from '../testing/brick-on-disk.ts';
-import { changeBrick } from './change-brick.ts';
+import { changeBrick, replaceOnBrick } from './change-brick.ts';
 import type { BrickChange } from './change-survivors.ts';
 import { findMissing, findStrandedMarks } from './remove-orphans.ts';
 import { repairSurvivors, type SurvivorContext } from './repair-survivors.ts';
@@ -90,8 +90,11 @@ function survivorsOf(treeOfA: Tree, treeOfB: Tree, { arbiter = '', copyCount = 2
       stopKrill: async () => undefined,
       change: async (node: string, change: BrickChange) => {
         if (state.changesLeft-- <= 0) throw new Error('killed');
-        if ('replacements' in change) log.push(`replace on ${node}`);
-        await changeBrick(JSON.parse(JSON.stringify(change)), { pack }, bricks[node]);
+        const replace = (order: unknown) => {
+          log.push(`replace on ${node}`);
+          return replaceOnBrick(order, { pack }, bricks[node]);
+        };
+        await changeBrick(JSON.parse(JSON.stringify(change)), replace, bricks[node]);
       },
     },
   };
@@ -277,7 +280,7 @@ testOnBrick.each(['../outside', '.glusterfs/indices', '/etc'])('%s is refused', 
     isForArbiter: false,
   };
   const pack = () => Promise.reject(new Error('not asked'));
-  await expect(changeBrick(change, { pack }, brickOnDisk({}))).rejects.toThrow(
+  await expect(replaceOnBrick(change, { pack }, brickOnDisk({}))).rejects.toThrow(
     'no file of the volume',
   );
 });

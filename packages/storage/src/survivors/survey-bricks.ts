@@ -38,11 +38,11 @@ export async function surveyBricks(
   );
   if (hasBarredBrick(survivors)) return null;
   const dataBricks = survivors.filter(({ isArbiter }) => !isArbiter);
-  for (const brick of dataBricks) {
-    const damagedPaths = await ports.findDamaged(brick.node, disputedFiles(brick, dataBricks));
-    if (damagedPaths === null) return null;
-    brick.damagedPaths = new Set(damagedPaths);
-  }
+  const damagedPaths = await Promise.all(
+    dataBricks.map((brick) => ports.findDamaged(brick.node, disputedFiles(brick, dataBricks))),
+  );
+  if (damagedPaths.includes(null)) return null;
+  for (const [at, brick] of dataBricks.entries()) brick.damagedPaths = new Set(damagedPaths[at]);
   const staleMarks = findStaleMarks(survivors);
   if (change !== null) await clearStaleMarks(staleMarks, change);
   return { absent, survivors: survivors.map((brick) => withoutStaleMarks(brick, staleMarks)) };
