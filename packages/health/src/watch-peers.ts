@@ -1,6 +1,6 @@
 import { type ClusterSettings, type Ip, krillPortOf, paths } from '@krillmanager/core';
 import { krillSockets, monotonicMs, rejectedPeer } from '@krillmanager/host';
-import type { MajorityRecord } from '@krillmanager/krill-locks/majority';
+import { type MajorityRecord, majorityFileIn } from '@krillmanager/krill-locks/majority';
 import type { Logger } from 'pino';
 import { krillCallsEveryMs, krillCallsWatch, readKrillPhase } from './failover/krill-calls.ts';
 import { startHeartbeats } from './heartbeats/heartbeats.ts';
@@ -45,7 +45,7 @@ export function watchPeers(ports: WatchPorts, options: WatchOptions) {
 
   const recordMajority = (record: MajorityRecord): void => {
     try {
-      writeMajority(`${paths.heartbeats}/majority.json`, {
+      writeMajority(majorityFileIn(paths.heartbeats), {
         ...record,
         ...(nodes().length === 1 && { alone: true }),
         ...(nodes().length > 3 && { isDispensable: true }),

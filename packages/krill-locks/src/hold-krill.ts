@@ -1,12 +1,13 @@
 /**
  * Lets a command work on Krill's data while Krill is stopped. Krill runs only while its supervisor
  * holds two locks on the shared volume. So no Krill can start on any node while the command holds
- * them.
+ * them. The command gives them up by the same rule as the supervisor.
  */
 
 import { krillLockFiles, onVolume, paths, UserError, waitAWhile } from '@krillmanager/core';
 import { abortAfter, systemClock, viewWithoutLinks } from '@krillmanager/host';
-import { keepLocks, type LockKeeper } from './lock-keeper.ts';
+import { keepLocks, type LockKeeper, majorityReader } from './lock-keeper.ts';
+import { majorityFileIn } from './majority.ts';
 import { acquireEveryMs, unreachableMs } from './timing.ts';
 import { TwoLocks } from './two-locks.ts';
 
@@ -14,7 +15,11 @@ import { TwoLocks } from './two-locks.ts';
  * Acquires Krill's locks, and keeps renewing them until the caller releases them.
  * @param timeoutMs how long to wait for a stopping Krill to release them
  */
-export async function holdKrill(timeoutMs = 0, volume: string = paths.volume): Promise<LockKeeper> {
+export async function holdKrill(
+  timeoutMs = 0,
+  volume: string = paths.volume,
+  majorityFile = majorityFileIn(paths.heartbeats),
+): Promise<LockKeeper> {
   // flock(1) would follow a symlink and create its target, so use a mount that follows none.
   const guardDirectory = `${await viewWithoutLinks(volume)}/${onVolume.krillGuard}`;
   const tryAcquire = () => {
@@ -28,10 +33,7 @@ export async function holdKrill(timeoutMs = 0, volume: string = paths.volume): P
   };
   if (!locks.held)
     await waitAWhile(retry, { clock: systemClock, timeoutMs, everyMs: acquireEveryMs });
-  // A supervisor tolerates a late renewal while its node sees a majority of the nodes. A command
-  // does not know that, so it treats the locks as lost as soon as a renewal is late.
-  const majorityState = () => 'unknown' as const;
-  if (locks.held) return keepLocks(locks, majorityState);
+  if (locks.held) return keepLocks(locks, majorityReader(majorityFile));
   const isTaken = locks.why === 'taken';
   throw new UserError(
     isTaken ? "a Krill that does not answer holds Krill's locks" : `no locks: ${locks.detail}`,

@@ -1,7 +1,7 @@
 /**
  * When this node last had heartbeats from a majority of the nodes. The agent writes this record to
- * a local file. Krill's supervisor reads it to tell whether this node is cut off, and may have lost
- * its locks.
+ * a local file. The owner of Krill's locks reads it to tell whether this node is cut off, and may
+ * have lost them.
  *
  * All times are in milliseconds of the machine's monotonic clock.
  */
@@ -16,6 +16,8 @@ export interface MajorityRecord {
   /** When this node last began to cut a degraded node off from the volume with firewall rules. */
   readonly shutOutAt?: number | undefined;
 }
+
+export const majorityFileIn = (directory: string): string => `${directory}/majority.json`;
 
 /** @throws Error if the text is not such a record. */
 export function parseMajority(text: string): MajorityRecord {
