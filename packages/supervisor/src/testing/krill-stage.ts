@@ -160,7 +160,7 @@ export class KrillStage {
 
   /** Ends all supervisors that were started here, and their Krills. */
   async end(): Promise<void> {
-    for (const supervisor of this.#started) supervisor.kill('SIGKILL');
+    for (const supervisor of this.#started) supervisor.killWithChildren();
     await Promise.all(this.#started.map(({ ended }) => ended));
     await waitUntil(
       async () => !(await this.krills()).some(isProcessRunning),

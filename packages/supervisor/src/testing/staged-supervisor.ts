@@ -1,4 +1,4 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { dataPatches } from '@krillmanager/core';
@@ -35,6 +35,12 @@ export class StagedSupervisor {
 
   kill(signal: NodeJS.Signals): void {
     this.process.kill(signal);
+  }
+
+  /** Kills its children too, as the end of a container does. A Krill that was just spawned has no death signal yet. */
+  killWithChildren(): void {
+    if (this.process.kill('SIGSTOP')) spawnSync('pkill', ['-KILL', '-P', String(this.process.pid)]);
+    this.kill('SIGKILL');
   }
 
   /** Waits for a message of the supervisor. The error contains its other messages. */
