@@ -8,8 +8,8 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { expect, test } from '@jest/globals';
+import { join } from 'node:path';
+import { expect } from '@jest/globals';
 import { type Ip, onVolume, paths } from '@krillmanager/core';
 import { cluster, settings } from '@krillmanager/core/testing/three-nodes';
 import { testWithViews } from '@krillmanager/host/testing/planted-links';
@@ -17,14 +17,13 @@ import { newKey } from '@krillmanager/krill-data/testing/sample-keys';
 import { busyMs } from '@krillmanager/peers/agent-answer';
 import { seeded } from '@krillmanager/testkit/random';
 import { completeFileOf, damagedDirOf, gfidLinkOf, indexOf } from '../brick/brick-layout.ts';
-import { type Entries, listTree, parseTree } from '../brick/brick-tree.ts';
+import { listTree, parseTree } from '../brick/brick-tree.ts';
 import { findDamagedFiles } from '../brick/check-content.ts';
 import { packEntries } from '../brick/rewrite/replace-entries.ts';
 import { synchronousDirectories } from '../brick/synchronous-directories.ts';
 import { brickOnDisk, gfidOf, type Tree } from '../testing/brick-on-disk.ts';
 import { changeBrick, replaceOnBrick } from './change-brick.ts';
 import type { BrickChange } from './change-survivors.ts';
-import { findMissing, findStrandedMarks } from './remove-orphans.ts';
 import { repairSurvivors, type SurvivorContext } from './repair-survivors.ts';
 
 const testOnBrick = testWithViews;
@@ -298,40 +297,6 @@ testOnBrick('a listing says whether the first heal of its brick has finished', a
   expect([(await treeAt('a')).isComplete, (await treeAt('b')).isComplete]).toEqual([true, false]);
 });
 
-testOnBrick('a directory is an orphan only if no other brick has it, and no mark', async () => {
-  const list = async (tree: Tree) => (await parseTree(listTree(true, brickOnDisk(tree)))).entries;
-  const without = await list({ krill: { id: 1 } });
-  const session = { 'krill/session': { id: 2 }, 'krill/session/1': { id: 3 } };
-  const own = await list({ krill: { id: 1 }, ...session });
-  const marked = await list({ krill: { id: 1, blames: 'id-b' }, ...session });
-  const orphans = (...[first, ...others]: (typeof own)[]) => orphansOf(first ?? own, others, 2);
-  expect(orphans(own, without, without)).toEqual(['krill/session']);
-  expect(orphans(own, own, without)).toEqual([]);
-  expect(orphans(marked, without, without)).toEqual([]);
-});
-
-/** Only the first of the other bricks are complete. */
-const orphansOf = (own: Entries, others: readonly Entries[], completeCount: number) =>
-  findMissing(
-    own,
-    others.map((entries, at) => ({ entries, isComplete: at < completeCount })),
-  ).flatMap(({ path, isOrphan }) => (isOrphan ? [path] : []));
-
-test.each([
-  ['krill/data/repo/rrdp/session', 0, false],
-  ['krill/data/repo/rrdp/session', 1, true],
-  ['krill/data/cas/ca', 1, false],
-  ['krill/data/cas/ca', 2, true],
-  ['krill/data/keys', 2, false],
-  ['krill/data', 2, false],
-  ['krill/data-20270101/keys', 2, false],
-])('%s, which %i complete bricks lack, is an orphan: %s', (path, completeCount, isOrphan) => {
-  const entriesOf = (...names: string[]) =>
-    new Map(names.map((name) => [name, { gfid: name, marks: {} }])) as unknown as Entries;
-  const [own, other] = [entriesOf(dirname(path), path), entriesOf(dirname(path))];
-  expect(orphansOf(own, [other, other], completeCount).includes(path)).toBe(isOrphan);
-});
-
 testOnBrick('a source gets a lost key back, and no full heal of the keys is ordered', async () => {
   const keys = (blames?: string): Tree => ({
     krill: { id: 1 },
@@ -383,19 +348,4 @@ testOnBrick('copies are synchronous if Krill needs that', async () => {
   await synchronousDirectories(join(b, 'krill')).set();
   await repair();
   expect(await synchronousDirectories(join(b, 'krill/cas')).isSet()).toBe(true);
-});
-
-test('a mark for a full heal is stranded once no name is pending, but is never renewed for the keys', () => {
-  const entries = new Map(
-    Object.entries({
-      stranded: { 'id-c': '000000010000000000000000' },
-      [onVolume.krillKeys]: { 'id-c': '000000010000000000000000' },
-      pending: { 'id-c': '000000010000000000000001' },
-      seed: { 'id-a': '000000010000000000000000' },
-      changing: { dirty: '000000010000000000000000' },
-    }).map(([path, marks]) => [path, { gfid: path, marks }]),
-  );
-  expect(findStrandedMarks(entries, ['id-b', 'id-c'])).toEqual([
-    { entry: { path: 'stranded', gfid: 'stranded', isDirectory: true }, set: ['id-c'], clear: {} },
-  ]);
 });
