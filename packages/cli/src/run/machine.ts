@@ -94,14 +94,14 @@ export interface CommandMachine extends ReturnType<typeof addTerminalAndReleases
   readonly inRole: (role: Role) => CommandMachine;
 }
 
-/** Who has logged in, also after `sudo` or `su`. */
+/** Who has logged in. The kernel keeps that through any number of `sudo` and `su`; SUDO_USER has only the last step. */
 async function login(): Promise<string> {
   const askKernel = () =>
     runCommand(['logname'], { timeoutMs: 2000 }).then(
       ({ stdout }) => stdout.trim(),
       () => '',
     );
-  return process.env['SUDO_USER'] || (await askKernel()) || 'root';
+  return (await askKernel()) || process.env['SUDO_USER'] || 'root';
 }
 
 /** One file for each plan, e.g. init-20261121-153012.jsonl. Plans and events contain no secrets. */
