@@ -20,6 +20,9 @@ importers:
       csv-stringify:
         specifier: 6.9.0
         version: 6.9.0
+      execa:
+        specifier: 10.2.1
+        version: 10.2.1
       pino:
         specifier: 10.4.0
         version: 10.4.0

@@ -13,7 +13,7 @@ if (!existsSync(program) && isInit(argv)) await offerRelease(argv);
 if (!existsSync(program) && /^(--)?version$/.test(argv.join(' '))) {
   const { version } = createRequire(import.meta.url)('../package.json');
   process.stdout.write(
-    `krillmanager ${version}, without a release: it has "roas" and "aspas" with --server\n`,
+    `krillmanager ${version}, without a release: it has "roas", "aspas" and "pipeline" with --server\n`,
   );
   process.exit(0);
 }

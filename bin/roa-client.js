@@ -1,4 +1,4 @@
-// `roas` and `aspas` need no release if they use Krill's API. npm's copy runs them from the sources.
+// `roas`, `aspas` and `pipeline` need no release if they use Krill's API. npm's copy runs them from the sources.
 
 /** Returns only if the command is for the release. */
 export async function runClientIfAsked(hasRelease) {
@@ -6,7 +6,9 @@ export async function runClientIfAsked(hasRelease) {
   const words = given[0] === 'help' ? [...given.slice(1), '--help'] : given;
   const command = words.find((word) => !word.startsWith('-'));
   const hasServer = words.some((word) => /^--server(=|$)/.test(word));
-  if (!['roas', 'aspas'].includes(command) || (hasRelease && !hasServer)) return;
+  const isForClient = ['roas', 'aspas', 'pipeline'].includes(command);
+  const asksForHelp = command === undefined && words.every((word) => /^(--help|-h)$/.test(word));
+  if (hasRelease ? !(isForClient && hasServer) : !(isForClient || asksForHelp)) return;
   if (Number.parseInt(process.versions.node, 10) < 26) {
     process.stderr.write(`✗ krillmanager needs Node 26 or newer, and this is ${process.version}\n`);
     process.exit(1);

@@ -194,22 +194,30 @@ roas:
   minutes: 1
   proves: "`roas` and `aspas` on a node, with a real Krill and krillsync's hold, up to 10,000 rows. The history has authors and messages"
   paths:
-    - packages/audit/src/{payload-text,read-objects,resources,roa-text,served-payloads}
+    - packages/audit/src/{origin-validation,payload-text,read-objects,resources,roa-text,served-payloads}
     - packages/{roas,cli/src/roas,cli/src/commands/roas,krill-api,krill-data/src/payload-commands,krillsync/src/checks,rrdp/src/changes}
-    - docker/krill/patches/data/19-authors
+    - docker/krill/patches/data/{16-short-comments,19-authors}
 roas-in-ci:
   needs: [krill, optimised]
   minutes: 3
-  proves: "The manual's pipeline, with the client that npm installs from git, as a user without root. Logins, TLS, the hold, and a Krill without our patches"
+  proves: "The client that npm installs from git, as a user without root. Logins, TLS, a lost Krill, an overtaken job, the hold, and a Krill without our patches"
   paths:
     - packages/{roas,cli/src/roas,cli/src/commands/roas,krill-api}
     - "{bin,package.json,docs/roas-in-ci.md,docker/krill/patches/data/19-authors,docker/krill/patches/speed/26-configured-roas}"
+pipeline:
+  needs: [krill, optimised]
+  minutes: 2
+  proves: "The manual's jobs for GitLab and GitHub, with git, real logins and a BGP dump on loopback: a typo, a revert, an emergency change and late jobs"
+  paths:
+    - packages/{roas,cli/src/roas,cli/src/commands/pipeline}
+    - "{docs/roas-in-ci.md,docker/krill/patches/data/17-bgp-loading}"
 own-routes:
   needs: [krill]
   minutes: 1
   proves: With a real Krill and a dump on loopback, only own invalid routes are reported. A real Prometheus fires and clears the alerts for them and for old images
   paths:
     - packages/roas/src/{check-bgp,invalid-routes,jobs,routes-record,tasks}
+    - packages/audit/src/origin-validation
     - packages/agent/src/api/metrics
     - docs/monitoring/alerts.yml
 rollovers:

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import * as fc from 'fast-check';
 import { embeddedCertificate, readCertificate, readFileList } from './read-objects.ts';
 import { containsRange, prefixRange, readResources } from './resources.ts';
-import { configuredRoa, isRoaCovered, prefixCoverTest, publishedRoa } from './roa-text.ts';
+import { configuredRoa, isRoaCovered, publishedRoa } from './roa-text.ts';
 
 const element = (tag: number, content: Buffer): Buffer =>
   Buffer.concat([Buffer.from([tag, 0x82, content.length >> 8, content.length & 255]), content]);
@@ -61,16 +61,4 @@ test('a prefix is covered only if one range contains all of it', () => {
     [...held, ...others].filter((prefix) => isRoaCovered(`${prefix} => 1`, resources)),
   ).toEqual(held);
   expect(containsRange(new Map([[128, null]]), 128, six)).toBe(true);
-});
-
-test.each([
-  ['2 32 0a0010/20-20', true],
-  ['2 32 0a001f/24-24', true],
-  ['2 32 0a0020/24-24', false],
-  ['2 32 0a00/16-24', false],
-  ['2 128 0a0010/20-20', false],
-  ['2 128 20010db80001/48-48', true],
-  ['2 32 /0-0', false],
-])('10.0.16.0/20 or 2001:db8::/32 covers %s: %s', (key, covers) => {
-  expect(prefixCoverTest(new Set(['1 32 0a0010/20-20', '1 128 20010db8/32-32']))(key)).toBe(covers);
 });

@@ -3,7 +3,7 @@
  * strings. It is krillc's notation: "192.0.2.0/24 => 64496", or "2001:db8::/32-48 => 64496".
  */
 
-import { canonicalAddress, coveringPrefixes, resourceRange } from '@krillmanager/core';
+import { canonicalAddress, resourceRange } from '@krillmanager/core';
 import { containsRange, type Resources } from './resources.ts';
 
 /** @param stored as Krill stores it */
@@ -26,18 +26,17 @@ export function publishedRoa(key: string): string {
   return formatRoa(address, length, maxLength, asn);
 }
 
-/**
- * @param keys VRPs in the form that `publishedRoa` takes
- * @returns a test for whether a VRP's prefix equals, or lies within, the prefix of one of `keys`
- */
-export function prefixCoverTest(keys: ReadonlySet<string>): (key: string) => boolean {
-  const findCovering = coveringPrefixes(
-    [...keys].map((key) => ({ prefix: prefixOf(publishedRoa(key)) })),
-  );
-  return (key) => keys.size > 0 && findCovering(prefixOf(publishedRoa(key))).length > 0;
+export interface Vrp {
+  readonly asn: number;
+  readonly prefix: string;
+  readonly max_length: number;
 }
 
-const prefixOf = (roa: string): string => roa.split(/[ -]/)[0] ?? '';
+export function parseRoaText(text: string): Vrp {
+  const [range = '', asn] = text.split(' => ');
+  const [prefix = '', longest = prefix.split('/')[1]] = range.split('-');
+  return { asn: Number(asn), prefix, max_length: Number(longest) };
+}
 
 function formatRoa(
   address: string,
@@ -47,6 +46,6 @@ function formatRoa(
 }
 
 export function isRoaCovered(roa: string, resources: Resources): boolean {
-  const { bits, first, last } = resourceRange(prefixOf(roa));
+  const { bits, first, last } = resourceRange(parseRoaText(roa).prefix);
   return containsRange(resources, bits, [first, last]);
 }

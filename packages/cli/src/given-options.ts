@@ -1,6 +1,6 @@
 import { usageError } from '@krillmanager/core';
 import { typedWord } from '@krillmanager/core/decode-text';
-import { type Command, InvalidArgumentError } from 'commander';
+import { type Command, InvalidArgumentError, Option } from 'commander';
 
 type InitOption =
   'slaveIps' | 'slave' | 'master' | 'joinSecretFile' | 'advertise' | 'wait' | 'waitSlaves';
@@ -20,6 +20,8 @@ type Text =
   | 'user'
   | 'tokenFile'
   | 'message'
+  | 'routes'
+  | 'branch'
   | 'rsync'
   | 'textfile'
   | 'without'
@@ -43,10 +45,15 @@ type Flag =
   | 'lastCopy'
   | 'exitCode'
   | 'allowRemoval'
+  | 'csv'
   | 'local';
+/** These may be given several times. */
+type List = 'base' | 'allowInvalid';
 
 /** The options of all commands. Each command reads its own. `input` is false with --no-input. */
-export type Options = Readonly<Partial<Record<Text, string> & Record<Flag, boolean>>>;
+export type Options = Readonly<
+  Partial<Record<Text, string> & Record<Flag, boolean> & Record<List, readonly string[]>>
+>;
 
 /**
  * Merges the options before and after the command. A default in one place does not override a value
@@ -108,9 +115,16 @@ export const nameOf = (command: Command): string =>
     .toReversed()
     .join(' ');
 
+/** An option that may be given several times. */
+export const listOption = (flags: string, description: string): Option =>
+  new Option(flags, description).argParser<readonly string[]>((value, previous = []) => [
+    ...previous,
+    value,
+  ]);
+
 /** Refuses a second value, which would silently replace the first one. */
 export function takeValuesOnce(command: Command): void {
-  for (const option of command.options.filter(({ required }) => required)) {
+  for (const option of command.options.filter(({ required, parseArg }) => required && !parseArg)) {
     option.argParser<string>((value, previous) => {
       if (previous !== undefined) throw new InvalidArgumentError('It is given twice.');
       return value;

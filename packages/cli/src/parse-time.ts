@@ -27,6 +27,22 @@ export function parseLogTime(option: string, text: string, now: Date): string {
   );
 }
 
+/** @throws UserError (usage) unless --since is before --until */
+export function parsePeriod(
+  { since, until }: { readonly since?: string; readonly until?: string },
+  now: Date,
+) {
+  const period = {
+    since: since === undefined ? null : parseLogTime('--since', since, now),
+    until: until === undefined ? null : parseLogTime('--until', until, now),
+  };
+  if (period.since === null || period.until === null || period.since < period.until) return period;
+  throw usageError(
+    `--since=${since} is not before --until=${until}`,
+    `they are ${period.since.slice(0, 19)}Z and ${period.until.slice(0, 19)}Z`,
+  );
+}
+
 /** Says how a time was read. Logs are printed in UTC, so an operator may type UTC where local time is meant. */
 export function describeLogTime(option: string, text: string, now: Date): string {
   const at = parseLogTime(option, text, now);

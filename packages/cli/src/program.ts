@@ -27,7 +27,7 @@ import { explainUsage } from './usage-error.ts';
 
 /** Commands without the "working …" line. They answer at once, or use the terminal for a prompt, a child or a view. */
 const withoutTicker =
-  /^(help|version|completion|man-page|explain|config .*|init|edit|upgrade|stop|users add|krillc|status|logs|probe|(roas|aspas) .*)$/;
+  /^(help|version|completion|man-page|explain|config .*|init|edit|upgrade|stop|users add|krillc|status|logs|probe|(roas|aspas|pipeline) .*)$/;
 
 /** @returns the exit code. @throws UserError (usage) for unknown arguments */
 export async function runProgram(

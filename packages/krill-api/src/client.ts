@@ -99,6 +99,9 @@ export function krillApi(send: KrillTransport) {
     /** Changes nothing. It considers only ROAs and routes within the prefixes of the update. */
     analyseRoas: async (ca: string, update: RoaUpdate): Promise<readonly BgpEntry[]> =>
       JSON.parse(String(await post(`cas/${ca}/routes/analysis/dryrun`, update))),
+    /** Whether a Krill that has just started is still fetching its BGP data. False without the patch `bgp-loading`. */
+    isLoadingBgp: async (ca: string) =>
+      (await get<boolean>(`cas/${ca}/routes/analysis/loading`).catch(nullIfUnknown)) === true,
     /** XML of RFC 8183. */
     request: (ca: string, as: 'child' | 'publisher') =>
       send(`/api/v1/cas/${ca}/id/${as}_request.xml`, 'GET'),

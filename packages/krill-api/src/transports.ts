@@ -1,6 +1,15 @@
 import type { Agent } from 'node:https';
 import type { VolumeFiles } from '@krillmanager/core';
-import { krillTlsName, mebibyte, nginxHealthPort, onVolume } from '@krillmanager/core';
+import {
+  field,
+  krillTlsName,
+  mebibyte,
+  nginxHealthPort,
+  onVolume,
+  parseOrNull,
+  printable,
+  recordOf,
+} from '@krillmanager/core';
 import { askHttp } from '@krillmanager/host/network/http';
 
 /** Sends one request. @throws Error unless Krill answers with status 200 in time */
@@ -14,11 +23,26 @@ export type KrillTransport = (
 /** Krill, or a proxy before it, has answered with another status than 200. */
 export class KrillApiError extends Error {
   readonly status: number;
+  /** Krill's name for the error, such as "ca-unknown". Null if the answer is not Krill's own. */
+  readonly label: string | null;
 
-  constructor(status: number, message: string) {
+  constructor(status: number, message: string, label: string | null = null) {
     super(message);
     this.status = status;
+    this.label = label;
   }
+}
+
+const errorSchema = recordOf(() => ({ label: field.text, msg: field.text }));
+
+function apiError(request: string, status: number, body: string): KrillApiError {
+  const error = parseOrNull(body, errorSchema);
+  const reason = printable((error?.msg ?? body).slice(0, 300))
+    .replaceAll(/ +/g, ' ')
+    .trim();
+  const what = error === null ? `${request} has the status ${status}` : `Krill refuses ${request}`;
+  const label = error === null ? '' : ` (${printable(error.label)})`;
+  return new KrillApiError(status, `${what}${reason && `: ${reason}`}${label}`, error?.label);
 }
 
 /** A CA with many ROAs or children has long answers. */
@@ -37,8 +61,7 @@ export const overHttp =
       method,
     });
     if (answer.status === 200) return answer.body;
-    const reason = answer.body.toString('utf8', 0, 300) || `status ${answer.status}`;
-    throw new KrillApiError(answer.status, `Krill refuses ${method} ${path}: ${reason}`);
+    throw apiError(`${method} ${path}`, answer.status, answer.body.toString());
   };
 
 /** Longer than the loss of another node stalls the volume, which delays some of Krill's answers. */

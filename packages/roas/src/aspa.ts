@@ -13,6 +13,15 @@ export const sortAspas = (aspas: readonly CaAspa[]): readonly CaAspa[] =>
     .map(({ ca, customer, providers }) => ({ ca, customer, providers: sortAsns(providers) }))
     .toSorted((a, b) => Number(a.ca > b.ca) - Number(a.ca < b.ca) || a.customer - b.customer);
 
+export const customerKey = ({ ca, customer }: CaAspa): string => `${ca} ${customer}`;
+
+/** Joins the rows of each customer. AS0 says that it has no provider, so any other one displaces it. */
+export const joinAspas = <Row extends CaAspa>(rows: readonly Row[]): readonly Row[] =>
+  [...Map.groupBy(rows, customerKey).values()].map((group) => {
+    const providers = sortAsns(new Set(group.flatMap((row) => row.providers).filter(Boolean)));
+    return { ...(group[0] as Row), providers: providers.length > 0 ? providers : [0] };
+  });
+
 export const asnsText = (asns: readonly number[]): string =>
   asns.map((asn) => `AS${asn}`).join(', ');
 

@@ -1,8 +1,11 @@
-import { coveringPrefixes, messageOf } from '@krillmanager/core';
-import type { BgpEntry, KrillApi } from '@krillmanager/krill-api';
-import type { ObservedCa, RoaStep } from './plan-roas.ts';
-import { payloadOf, type Roa, roaText } from './roa.ts';
-import { type Route, routeText } from './routes-record.ts';
+/** Asks Krill's comparison with BGP. It only answers for the prefixes of a change of ROAs, so each question is one. */
+import type { Route } from '@krillmanager/audit/origin-validation';
+import { coveringPrefixes, messageOf, minuteMs, until } from '@krillmanager/core';
+import { type BgpEntry, type KrillApi, KrillApiError } from '@krillmanager/krill-api';
+import { isOutdated } from './plan-again.ts';
+import { heldRoas, type ObservedCa, type RoaStep } from './plan-roas.ts';
+import type { ApplyTarget, Progress } from './ports.ts';
+import { payloadOf, type Roa } from './roa.ts';
 
 export interface BgpCheck {
   readonly invalid: readonly Route[];
@@ -10,49 +13,94 @@ export interface BgpCheck {
   readonly notChecked: string | null;
 }
 
-export const notChecked = (why: string): BgpCheck => ({ invalid: [], notChecked: why });
-
 /** Krill's time grows with the square of the ROAs in the question. */
 const maxRoas = 20_000;
 /** For each ROA in its answer, an unpatched Krill copies the signed object, which may have all prefixes of that AS. */
 export const maxCopiedPrefixes = 1_000_000;
 
-const tooLarge = notChecked("too many ROAs for Krill's comparison");
+const tooLarge = "too many ROAs for Krill's comparison";
+const noData = 'Krill has no BGP data';
 
-type Api = Pick<KrillApi, 'analyseRoas'>;
+/** It is reserved, so no signed object has it, and Krill copies none into its answer. */
+const probeAsn = 2 ** 32 - 1;
 
-/** The routes that are not invalid with the current ROAs, and would be with the planned ones. */
-export async function checkBgp(
-  { ca, added, removed }: Pick<RoaStep, 'ca' | 'added' | 'removed'>,
-  { current, holds }: ObservedCa,
-  api: Api,
-): Promise<BgpCheck> {
-  if (current.length + added.length > maxRoas) return tooLarge;
-  const before = overlapping(current, [...added, ...removed]).filter(({ prefix }) => holds(prefix));
-  if (copiedPrefixes(current, before) > maxCopiedPrefixes) return tooLarge;
-  const removedTexts = new Set(removed.map(roaText));
-  const after = [...before.filter((roa) => !removedTexts.has(roaText(roa))), ...added];
-  const currentCheck = await analyse(ca, current, before, api);
-  if (currentCheck.notChecked !== null) return currentCheck;
-  const plannedCheck = await analyse(ca, current, after, api);
-  const alreadyInvalid = new Set(currentCheck.invalid.map(routeText));
+const lacksData = (entries: readonly BgpEntry[]): boolean =>
+  entries.some(({ state }) => state === 'roa_no_announcement_info');
+
+const routesIn = (entries: readonly BgpEntry[], states: RegExp): readonly Route[] =>
+  entries.filter(({ state }) => states.test(state)).map(({ asn, prefix }) => ({ asn, prefix }));
+
+/**
+ * The announced routes within the CA's present and new ROAs.
+ * @throws Error if Krill does not answer, or has other ROAs by now. Neither may pass for "not checked"
+ */
+export async function findAnnouncedRoutes(
+  { ca, added }: Pick<RoaStep, 'ca' | 'added'>,
+  observed: ObservedCa,
+  { api, clock, comparesWithBgp }: Pick<ApplyTarget, 'api' | 'clock' | 'comparesWithBgp'>,
+  progress: Progress,
+): Promise<{ readonly routes: readonly Route[]; readonly notChecked: string | null }> {
+  if (!comparesWithBgp) return { routes: [], notChecked: 'krill.bgp is off' };
+  const probes = probesFor(added, observed);
+  if (probes.length === 0) return { routes: [], notChecked: null };
+  if (observed.current.length + probes.length > maxRoas)
+    return { routes: [], notChecked: tooLarge };
+  const analyse = () =>
+    api.analyseRoas(ca, { removed: observed.current.map(payloadOf), added: probes });
+  let entries: readonly BgpEntry[] = [];
+  const hasFinalAnswer = async (): Promise<boolean> => {
+    if (await api.isLoadingBgp(ca)) {
+      progress.log('waiting until Krill has loaded its BGP data, two minutes at most …');
+      return false;
+    }
+    entries = await analyse();
+    // Krill may have restarted between the two questions.
+    return !lacksData(entries) || !(await api.isLoadingBgp(ca));
+  };
+  try {
+    // Krill itself ends the wait after two minutes. Only one that keeps restarting reaches this limit.
+    await until(hasFinalAnswer, { clock, timeoutMs: 5 * minuteMs, what: "Krill's BGP data" });
+  } catch (error) {
+    const isRefusal = error instanceof KrillApiError && error.status < 500 && !isOutdated(error);
+    if (isRefusal) return { routes: [], notChecked: messageOf(error) };
+    throw error;
+  }
   return {
-    ...plannedCheck,
-    invalid: plannedCheck.invalid.filter((route) => !alreadyInvalid.has(routeText(route))),
+    routes: routesIn(entries, /^announcement_/),
+    notChecked: lacksData(entries) ? noData : null,
   };
 }
 
-/** The routes that are invalid with the current ROAs, whatever their origin. */
+/** ROAs that bring the new prefixes into the question. Krill needs one at least to say that it has no data. */
+function probesFor(added: readonly Roa[], observed: ObservedCa) {
+  const held = heldRoas(observed);
+  const coveringRoas = coveringPrefixes(held);
+  const roas = [
+    ...held.slice(0, 1),
+    ...added.filter(({ prefix }) => coveringRoas(prefix).length === 0),
+  ];
+  return [...new Set(roas.map(({ prefix }) => prefix))].map((prefix) => ({
+    asn: probeAsn,
+    prefix,
+    max_length: Number(prefix.split('/')[1]),
+  }));
+}
+
+/** The routes that are invalid with the current ROAs, whatever their origin. @throws Error if Krill does not answer */
 export async function checkCurrentRoutes(
   ca: string,
-  { current, holds }: ObservedCa,
-  api: Api,
+  observed: ObservedCa,
+  api: Pick<KrillApi, 'analyseRoas'>,
 ): Promise<BgpCheck> {
-  if (current.length > maxRoas) return tooLarge;
-  const held = current.filter(({ prefix }) => holds(prefix));
+  const [{ current }, held] = [observed, heldRoas(observed)];
   if (held.length === 0) return { invalid: [], notChecked: null };
-  if (copiedPrefixes(current, held) > maxCopiedPrefixes) return tooLarge;
-  return analyse(ca, current, held, api);
+  if (current.length > maxRoas || copiedPrefixes(current, held) > maxCopiedPrefixes)
+    return { invalid: [], notChecked: tooLarge };
+  const update = { removed: current.map(payloadOf), added: held.map(payloadOf) };
+  const entries = await api.analyseRoas(ca, update);
+  // "Disallowed" is invalid by a ROA for AS0.
+  const invalid = routesIn(entries, /^announcement_(invalid|disallowed)/);
+  return { invalid, notChecked: lacksData(entries) ? noData : null };
 }
 
 export function copiedPrefixes(
@@ -61,42 +109,4 @@ export function copiedPrefixes(
 ): number {
   const byAsn = Map.groupBy(current, ({ asn }) => asn);
   return asked.reduce((sum, { asn }) => sum + (byAsn.get(asn)?.length ?? 0), 0);
-}
-
-/** The routes that are invalid if `roas` replace the current ones. */
-async function analyse(
-  ca: string,
-  current: readonly Roa[],
-  roas: readonly Roa[],
-  api: Api,
-): Promise<BgpCheck> {
-  // All ROAs are replaced: given only the difference, Krill would overlook less specific ROAs that stay.
-  const update = { removed: current.map(payloadOf), added: roas.map(payloadOf) };
-  try {
-    const entries = await api.analyseRoas(ca, update);
-    return entries.some(({ state }) => state === 'roa_no_announcement_info')
-      ? notChecked('Krill has no BGP data')
-      : { invalid: invalidRoutes(entries), notChecked: null };
-  } catch (error) {
-    return notChecked(messageOf(error));
-  }
-}
-
-/** The current ROAs that cover a changed prefix or lie within one. Only they matter for the affected routes. */
-function overlapping(current: readonly Roa[], changed: readonly Roa[]): readonly Roa[] {
-  const [currentCovers, changedCovers] = [coveringPrefixes(current), coveringPrefixes(changed)];
-  const covering = new Set(changed.flatMap(({ prefix }) => currentCovers(prefix)));
-  return current.filter(({ prefix }) => covering.has(prefix) || changedCovers(prefix).length > 0);
-}
-
-/** "Disallowed" is invalid by a ROA for AS0. */
-const invalidRoutes = (entries: readonly BgpEntry[]): BgpCheck['invalid'] =>
-  entries
-    .filter(({ state }) => /^announcement_(invalid|disallowed)/.test(state))
-    .map(({ asn, prefix }) => ({ asn, prefix }));
-
-export function describeBgp({ invalid, notChecked: why }: BgpCheck): readonly string[] {
-  if (why !== null) return [`not checked: ${why}`];
-  if (invalid.length === 0) return ['no announced route would become invalid'];
-  return invalid.map((route) => `${routeText(route)} would become invalid`);
 }

@@ -6,10 +6,12 @@
  */
 import { prefixBits, printable, typedWord, usageError } from '@krillmanager/core';
 import { type Actor, type PayloadOrder, parseActor } from '@krillmanager/krill-api';
-import { type AspaChange, describeAspaChange, missingFrom, sortAsns } from './aspa.ts';
+import { type AspaChange, asnsText, describeAspaChange, missingFrom, sortAsns } from './aspa.ts';
 import type { PayloadCommand } from './ports.ts';
 import { describeRoa, listedRoa, type Roa, roaText } from './roa.ts';
-import { parseAsn, parseRow } from './roa-rows.ts';
+import { parseRoa } from './roa-file.ts';
+import { csvOf, markText } from './spreadsheet-text.ts';
+import { parseAsn } from './table.ts';
 
 export interface Change extends Actor {
   /** ISO 8601, by Krill's clock. */
@@ -43,7 +45,7 @@ export function parseSubject(word: string | undefined): Subject {
   const prefix = typedText.includes('/')
     ? typedText
     : `${typedText}/${typedText.includes(':') ? 128 : 32}`;
-  const row = parseRow({ asn: '0', prefix }, 'any');
+  const row = parseRoa({ asn: '0', prefix });
   if (typeof row === 'string') {
     throw usageError(
       row.endsWith('bits set') ? row : `"${printable(word)}" is neither a prefix nor an ASN`,
@@ -131,4 +133,40 @@ export function describeChange(change: Change): string {
     ...change.aspas.map(describeAspaChange),
   ];
   return `${[title, ...lines].map(printable).join('\n  ')}\n`;
+}
+
+const csvColumns = [
+  ...['time', 'ca', 'version', 'login', 'author', 'message', 'kind', 'change'],
+  ...['asn', 'prefix', 'max_length', 'comment', 'providers_before', 'providers_after'],
+];
+
+/** One row for each ROA or ASPA of a change. An ASPA's `asn` is its customer. */
+export const formatHistoryCsv = (changes: readonly Change[]): string =>
+  csvOf(csvColumns, changes.flatMap(recordsOf));
+
+function recordsOf(change: Change): readonly object[] {
+  const command = {
+    time: `${change.at.slice(0, 19)}Z`,
+    ca: markText(change.ca),
+    version: change.version,
+    login: markText(change.login),
+    author: markText(change.author ?? ''),
+    message: markText(change.message ?? ''),
+  };
+  const roaRecords = (['added', 'removed', 'commented'] as const).flatMap((how) =>
+    change[how].map((roa) => ({
+      ...roa,
+      kind: 'ROA',
+      change: how,
+      comment: markText(roa.comment),
+    })),
+  );
+  const aspaRecords = change.aspas.map(({ customer, before, after }) => ({
+    kind: 'ASPA',
+    change: (before === null && 'added') || (after === null ? 'removed' : 'changed'),
+    asn: customer,
+    providers_before: asnsText(before ?? []),
+    providers_after: asnsText(after ?? []),
+  }));
+  return [...roaRecords, ...aspaRecords].map((record) => ({ ...record, ...command }));
 }

@@ -5,12 +5,13 @@
  * Any other origin is meant to be invalid. Krill compares each CA alone, so it also calls routes invalid that
  * another CA of this Krill, or a child, may authorise. Those are left out.
  */
-import { coveringPrefixes, messageOf, prefixBits, withinResources } from '@krillmanager/core';
+import { routeValidator } from '@krillmanager/audit/origin-validation';
+import { messageOf, withinResources } from '@krillmanager/core';
 import type { KrillApi } from '@krillmanager/krill-api';
 import { checkCurrentRoutes } from './check-bgp.ts';
-import { holdsOf, type ObservedCa } from './plan-roas.ts';
+import { heldRoas, holdsOf, type ObservedCa } from './plan-roas.ts';
 import { readRoas } from './read-roas.ts';
-import type { Route, RoutesCheck } from './routes-record.ts';
+import type { RoutesCheck } from './routes-record.ts';
 
 /** @param data Krill's data directory */
 export async function findInvalidRoutes(api: KrillApi, data: string): Promise<RoutesCheck> {
@@ -27,10 +28,11 @@ export async function findInvalidRoutes(api: KrillApi, data: string): Promise<Ro
     const observedCa = await observe(ca).catch(skip(ca));
     if (observedCa !== undefined) observed.set(ca, observedCa);
   }
-  const isAuthorised = authorisedBy([...observed.values()]);
+  const validate = routeValidator([...observed.values()].flatMap(heldRoas));
   for (const [ca, caState] of observed) {
     const routes = await invalidRoutesOf(ca, caState, api).catch(skip(ca));
-    for (const route of routes ?? []) if (!isAuthorised(route)) invalid.push({ ca, ...route });
+    for (const route of routes ?? [])
+      if (validate(route) !== 'valid') invalid.push({ ca, ...route });
   }
   return { invalid, notChecked };
 }
@@ -56,20 +58,4 @@ export async function invalidRoutesOf(ca: string, caState: ObservedCa, api: Kril
     routes = routes.filter(({ prefix }) => !holds(prefix));
   }
   return routes;
-}
-
-/** The ROAs of all CAs are indexed once, because each invalid route is looked up in them. */
-function authorisedBy(cas: readonly ObservedCa[]): (route: Route) => boolean {
-  const roas = cas.flatMap(({ current, holds }) => current.map((roa) => ({ ...roa, holds })));
-  const coveringOf = coveringPrefixes(roas);
-  const byBits = Map.groupBy(roas, ({ prefix }) => prefixBits(prefix));
-  return ({ asn, prefix }) =>
-    coveringOf(prefix)
-      .flatMap((covering) => byBits.get(prefixBits(covering)) ?? [])
-      .some(
-        (roa) =>
-          roa.asn === asn &&
-          Number(prefix.split('/')[1]) <= roa.max_length &&
-          roa.holds(roa.prefix),
-      );
 }

@@ -4,23 +4,6 @@ import { asnsText } from './aspa.ts';
 import type { ObservedCas } from './plan-roas.ts';
 import type { ApplyTarget } from './ports.ts';
 
-/** Parses "AS64496" or 64496. NaN for anything else, so no text of the file reaches a command that we print. */
-const asNumber = (value: unknown): number => Number(/^(?:AS)?(\d{1,10})$/i.exec(`${value}`)?.[1]);
-
-/** Routinator writes `customer` and "AS64496", rpki-client `customer_asid` and 64496. */
-export function readAspas(json: unknown): readonly Aspa[] {
-  const { aspas } = Object(json);
-  return (Array.isArray(aspas) ? aspas : []).flatMap((entry) => {
-    const { customer, customer_asid, providers } = Object(entry);
-    if (!Array.isArray(providers)) return [];
-    const aspa = {
-      customer: asNumber(customer ?? customer_asid),
-      providers: providers.map(asNumber),
-    };
-    return [aspa.customer, ...aspa.providers].some(Number.isNaN) ? [] : [aspa];
-  });
-}
-
 /** One warning for each ASPA that belongs to one of these CAs, unless the CA has it already. */
 export async function warnOfAspas(
   aspas: readonly Aspa[],

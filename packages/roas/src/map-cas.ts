@@ -4,5 +4,5 @@ import { Readable } from 'node:stream';
 const concurrency = 4;
 
 /** Does the work for several CAs at a time. @returns the results, in the order of the CAs */
-export const mapCas = <T>(cas: Iterable<string>, work: (ca: string) => Promise<T>): Promise<T[]> =>
+export const mapCas = <Ca, T>(cas: Iterable<Ca>, work: (ca: Ca) => Promise<T>): Promise<T[]> =>
   Readable.from(cas).map(work, { concurrency }).toArray();

@@ -4,6 +4,7 @@
 import { join } from 'node:path';
 import { lostObjects, publishedRoa, readSnapshot, roaPayloads } from '@krillmanager/audit';
 import { publishedAspa } from '@krillmanager/audit/payload-text';
+import { parseRoaText } from '@krillmanager/audit/roa-text';
 import { readServedPayloads } from '@krillmanager/audit/served-payloads';
 import {
   type Answers,
@@ -24,7 +25,6 @@ import { acceptUpdate, awaitPublished, awaitServed } from '@krillmanager/plan';
 import { findOwnAddresses, notChecked, warnOfOwnAddresses } from './own-addresses.ts';
 import type { ApplyTarget, RoaPorts } from './ports.ts';
 import { openNodeSource } from './read-roas.ts';
-import { parseRoaText } from './roa.ts';
 import { compareServed, publicationPoints, stillDiffers } from './served-payloads.ts';
 
 const payloadsIn = async (rrdp: string) => readServedPayloads(await readSnapshotPath(rrdp));
@@ -64,6 +64,7 @@ export async function openNodeTarget(
     clock: machine.clock,
     maxCallBytes: messageBytes(settings).api,
     comparesWithBgp: comparesWithBgp(settings),
+    ignoredRoutes: settings.krill.ignoredRoutes ?? [],
     remedies: {
       silentKrill: 'see "krillmanager status", then run the same command again',
       unknownCa: 'see "krillc list"',
@@ -71,7 +72,7 @@ export async function openNodeTarget(
       unappliedAspa: (ca, aspa) => `run: krillc aspas add --ca ${ca} --aspa "${aspa}"`,
     },
     warnOfOwnAddresses: (steps) => warnOfOwnAddresses(steps, settings, machine.network.resolve),
-    awaitServed: async (wanted, { surplus: agreed }, progress) => {
+    awaitServed: async (wanted, { surplus: agreed, requireUnchanged }, progress) => {
       const { noun } = wanted;
       const hint = `Krill has the ${noun}s: see "krillmanager status" and "krillmanager audit"`;
       const readLost = async () => lostPayloads(served, join(await data(), 'repo/rrdp'));
@@ -87,7 +88,9 @@ export async function openNodeTarget(
       const unagreedLoss = await awaitNodes(machine, wait);
       // A serial proves nothing if the repository has refused the CA's objects.
       const { differing } = compareServed(wanted, await readServed(wanted.cas), hold);
-      if (differing.length > 0) throw unagreedLoss ?? stillDiffers(noun, differing, hint);
+      if (differing.length === 0) return;
+      await requireUnchanged();
+      throw unagreedLoss ?? stillDiffers(noun, differing, hint);
     },
     describeServed: (noun, elsewhere) =>
       elsewhere.length === 0

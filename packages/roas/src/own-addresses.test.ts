@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
+import { parseRoaText } from '@krillmanager/audit/roa-text';
 import { parseIp } from '@krillmanager/core';
 import { warnOfOwnAddresses } from './own-addresses.ts';
-import { parseRoaText } from './roa.ts';
 
 const domains = { krill: 'krill.example', rrdp: 'rrdp.example', rsync: 'rsync.example' };
 const repository = { domains, nodes: [parseIp('198.51.100.1')] };

@@ -1,15 +1,16 @@
-import { printable } from '@krillmanager/core';
 import type { AspaUpdate } from '@krillmanager/krill-api';
 import {
   type AspaChange,
   asnsText,
   type CaAspa,
   describeAspaChange,
+  joinAspas,
   missingFrom,
   sortAsns,
 } from './aspa.ts';
 import type { AspaFile } from './aspa-file.ts';
-import { type ObservedCas, type RowRemedies, wrongRows } from './plan-roas.ts';
+import { wrongRows } from './ca-file.ts';
+import { type ObservedCas, type RowRemedies, unknownCa } from './plan-roas.ts';
 
 /** One call of Krill, which applies all of it or nothing. */
 export interface AspaStep {
@@ -26,14 +27,11 @@ export function planAspas(
 ): readonly AspaStep[] {
   const wrong = [...file.wrong];
   const steps: AspaStep[] = [];
-  const wantedByCa = Map.groupBy(file.aspas, ({ ca }) => ca);
+  const wantedByCa = Map.groupBy(joinAspas(file.rows), ({ ca }) => ca);
   for (const [ca, firstLine] of file.cas) {
     const observedCa = observed.get(ca);
     if (observedCa === undefined) {
-      wrong.push({
-        line: firstLine,
-        why: `Krill has no CA ${printable(ca)}: ${remedies.unknownCa}`,
-      });
+      wrong.push({ line: firstLine, why: unknownCa(ca, remedies) });
       continue;
     }
     const current = new Map(

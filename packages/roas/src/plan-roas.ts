@@ -1,15 +1,9 @@
-import {
-  count,
-  exitCodes,
-  NodeErrors,
-  printable,
-  resourcesText,
-  UserError,
-  withinResources,
-} from '@krillmanager/core';
+import { printable, resourcesText, withinResources } from '@krillmanager/core';
 import type { CaInfo, RoaUpdate } from '@krillmanager/krill-api';
+import { wrongRows } from './ca-file.ts';
 import { describeRoa, payloadOf, type Roa, roaText, sortRoas } from './roa.ts';
-import type { RoaFile } from './roa-rows.ts';
+import type { RoaFile } from './roa-file.ts';
+import { withoutControls } from './spreadsheet-text.ts';
 
 export interface ObservedCa<Payload = Roa> {
   readonly current: readonly Payload[];
@@ -19,6 +13,10 @@ export interface ObservedCa<Payload = Roa> {
 
 export const holdsOf = ({ resources }: CaInfo): ObservedCa['holds'] =>
   withinResources(resourcesText(resources));
+
+/** Krill publishes a ROA only while the CA holds its prefix. */
+export const heldRoas = ({ current, holds }: ObservedCa): readonly Roa[] =>
+  current.filter(({ prefix }) => holds(prefix));
 
 /** By the CA's name. A CA of the file that Krill lacks is absent. */
 export type ObservedCas<Payload = Roa> = ReadonlyMap<string, ObservedCa<Payload>>;
@@ -39,7 +37,8 @@ export interface RowRemedies {
   readonly unheldResource: (ca: string) => string;
 }
 
-const maxFindings = 100;
+export const unknownCa = (ca: string, remedies: RowRemedies): string =>
+  `Krill has no CA ${printable(ca)}: ${remedies.unknownCa}`;
 
 /** @throws NodeErrors (usage) with the first wrong rows, also those that only Krill would refuse */
 export function planRoas(
@@ -49,25 +48,27 @@ export function planRoas(
 ): readonly RoaStep[] {
   const wrong = [...file.wrong];
   const steps: RoaStep[] = [];
-  for (const [ca, rows] of Map.groupBy(file.rows, (row) => row.ca)) {
+  const rowsByCa = Map.groupBy(file.rows, ({ ca }) => ca);
+  for (const [ca, firstLine] of file.cas) {
     const observedCa = observed.get(ca);
     if (observedCa === undefined) {
-      const why = `Krill has no CA ${printable(ca)}: ${remedies.unknownCa}`;
-      for (const { line } of rows) wrong.push({ line, why });
+      wrong.push({ line: firstLine, why: unknownCa(ca, remedies) });
       continue;
     }
     const unmatched = new Map(observedCa.current.map((roa) => [roaText(roa), roa]));
     const [added, commented]: [Roa[], Roa[]] = [[], []];
-    for (const { line, ...roa } of rows) {
+    for (const { line, ...roa } of rowsByCa.get(ca) ?? []) {
       const current = unmatched.get(roaText(roa));
       unmatched.delete(roaText(roa));
-      if (current && (!file.hasComments || current.comment === roa.comment)) continue;
-      if (observedCa.holds(roa.prefix)) (current ? commented : added).push(roa);
-      else
-        wrong.push({
-          line,
-          why: `CA ${ca} does not hold ${roa.prefix}: ${remedies.unheldResource(ca)}`,
-        });
+      if (current && (!file.hasComments || hasSameComment(current, roa))) continue;
+      const isHeld = observedCa.holds(roa.prefix);
+      // Krill would refuse the new comment. `apply` reports such a ROA at its end, so it blocks nothing.
+      if (current && !isHeld) continue;
+      const why = isHeld
+        ? whyWrongComment(roa)
+        : `CA ${ca} does not hold ${roa.prefix}: ${remedies.unheldResource(ca)}`;
+      if (why === null) (current ? commented : added).push(roa);
+      else wrong.push({ line, why });
     }
     if (added.length + unmatched.size + commented.length === 0) continue;
     steps.push({
@@ -83,20 +84,18 @@ export function planRoas(
   return steps.sort((a, b) => a.removed.length - b.removed.length);
 }
 
-export function wrongRows(unit: RoaFile['unit'], wrong: RoaFile['wrong']): NodeErrors {
-  const rows =
-    wrong.length > maxFindings
-      ? `these rows and ${count(wrong.length - maxFindings, 'other')}`
-      : 'these rows';
-  return new NodeErrors(
-    `nothing was changed; correct ${rows}, and run the command again`,
-    wrong
-      .toSorted((a, b) => a.line - b.line)
-      .slice(0, maxFindings)
-      .map(
-        ({ line, why }) => new UserError(`${unit} ${line}: ${why}`, { exitCode: exitCodes.usage }),
-      ),
-  );
+/** An export has spaces in place of control characters, and must still equal Krill. */
+const hasSameComment = (current: Roa, { comment }: Roa): boolean =>
+  current.comment === comment || withoutControls(current.comment) === comment;
+
+/** As in Krill's patch `short-comments`. */
+const maxCommentLength = 500;
+
+function whyWrongComment({ comment }: Roa): string | null {
+  if (!Iterator.from(comment).drop(maxCommentLength).next().done)
+    return `its comment has more than ${maxCommentLength} characters`;
+  if (comment === withoutControls(comment)) return null;
+  return 'its comment has a control character, such as a line break or a tab';
 }
 
 /** Krill changes the comment of a ROA that is added again. */
@@ -110,15 +109,6 @@ export const updateOf = ({ added, removed, commented }: RoaStep): RoaUpdate => (
 
 const stepTitle = ({ ca, added, removed, commented }: RoaStep): string =>
   `CA ${ca}: ${added.length} to add, ${removed.length} to remove, ${commented.length} with another comment`;
-
-const maxNamed = 10;
-
-/** A row that is commented out loses its ROA, so the operator should see what was skipped. */
-export function describeComments(lines: readonly number[]): readonly string[] {
-  if (lines.length === 0) return [];
-  const lineList = `${lines.slice(0, maxNamed).join(', ')}${lines.length > maxNamed ? ', …' : ''}`;
-  return [`Skipped as comments: ${count(lines.length, 'line')} (${lineList})`];
-}
 
 export const describeStep = (step: RoaStep): readonly string[] => [
   stepTitle(step),

@@ -46,6 +46,8 @@ export interface ApplyTarget extends Pick<RoaSource, 'roas' | 'aspas'> {
   /** The most that Krill takes in one call, if that is known. */
   readonly maxCallBytes?: number;
   readonly comparesWithBgp: boolean;
+  /** Routes in BGP that may become invalid without a consent. */
+  readonly ignoredRoutes: readonly string[];
   readonly remedies: Remedies;
   /** @throws UserError if the CA could no longer be read once it has these ROAs */
   readonly requireReadable?: (ca: string, roas: readonly Roa[]) => void;
@@ -56,18 +58,29 @@ export interface ApplyTarget extends Pick<RoaSource, 'roas' | 'aspas'> {
   /** Printed before a removal so large that the nodes will hold it back, if this client cannot accept a hold. */
   readonly holdWarning?: string;
   readonly beforeChange?: () => Promise<void>;
-  /**
-   * Waits until the repository serves the file.
-   * @param agreed the payloads whose removal the operator has confirmed
-   * @throws UserError (exit 5)
-   */
+  /** Waits until the repository serves the file. @throws UserError (exit 5) */
   readonly awaitServed: (
     wanted: WantedPayloads,
-    agreed: { readonly surplus: ReadonlySet<string>; readonly isLarge: boolean },
+    expectation: Expectation,
     progress: (line: string) => void,
   ) => Promise<void>;
   /** @param elsewhere the CAs that publish in another repository */
   readonly describeServed: (noun: string, elsewhere: readonly string[]) => string;
+}
+
+interface Expectation {
+  /** The payloads whose removal the operator has confirmed. */
+  readonly surplus: ReadonlySet<string>;
+  readonly isLarge: boolean;
+  /** @throws UserError if Krill no longer equals the file, so that the repository never will */
+  readonly requireUnchanged: () => Promise<void>;
+}
+
+export interface Progress {
+  /** A line that stays. */
+  readonly log: (line: string) => void;
+  /** Shows on a terminal what the command does now. */
+  readonly busy: (what: string) => void;
 }
 
 /** What to do next. Only a node has `krillc`. */

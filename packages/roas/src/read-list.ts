@@ -5,8 +5,8 @@ import { readAtMost } from '@krillmanager/host/network/http';
 
 const maxMiB = 16;
 
-/** The file that `apply` is given. It may be a pipe, and "-" is standard input. @throws UserError (usage) */
-export async function readList(file: string): Promise<Buffer> {
+/** A file that `apply` is given. It may be a pipe, and "-" is standard input. @throws UserError (usage) */
+export async function readList(file: string, { mayBeEmpty = false } = {}): Promise<Buffer> {
   const [name, stream] =
     file === '-' ? ['standard input', process.stdin] : [file, createReadStream(file)];
   const bytes = await readAtMost(stream, maxMiB * mebibyte).catch((cause: unknown) => {
@@ -15,6 +15,6 @@ export async function readList(file: string): Promise<Buffer> {
       ? usageError(`${name} is larger than ${maxMiB} MiB`, 'use one file for each CA')
       : usageError(`cannot read ${name}: ${code}`, 'name a CSV or JSON file', cause);
   });
-  if (bytes.length > 0) return bytes;
+  if (bytes.length > 0 || mayBeEmpty) return bytes;
   throw usageError(`${name} is empty`, 'nothing was changed; check the program that wrote it');
 }

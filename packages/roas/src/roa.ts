@@ -1,4 +1,4 @@
-import { configuredRoa } from '@krillmanager/audit/roa-text';
+import { configuredRoa, parseRoaText } from '@krillmanager/audit/roa-text';
 import { prefixBits, printable } from '@krillmanager/core';
 import type { RoaConfiguration, RoaPayload } from '@krillmanager/krill-api';
 
@@ -11,12 +11,6 @@ export interface Roa extends RoaPayload {
 /** "192.0.2.0/24-28 => 64496", as krillc and the audit write it. Equal VRPs have equal texts. */
 export const roaText = ({ asn, prefix, max_length }: RoaPayload): string =>
   `${prefix}${prefix.endsWith(`/${max_length}`) ? '' : `-${max_length}`} => ${asn}`;
-
-export function parseRoaText(text: string): RoaPayload {
-  const [range = '', asn] = text.split(' => ');
-  const [prefix = '', longest = prefix.split('/')[1]] = range.split('-');
-  return { asn: Number(asn), prefix, max_length: Number(longest) };
-}
 
 /** @param text as Krill stores it */
 export const storedRoa = (ca: string, text: string, comment?: string | null): Roa => ({

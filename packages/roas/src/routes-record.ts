@@ -1,12 +1,16 @@
-import { field, type RecordOf, recordOf } from '@krillmanager/core';
-
-/** An announcement in BGP. */
-export interface Route {
-  readonly asn: number;
-  readonly prefix: string;
-}
+import type { Route } from '@krillmanager/audit/origin-validation';
+import { field, prefixBits, type RecordOf, recordOf, routePattern } from '@krillmanager/core';
 
 export const routeText = ({ asn, prefix }: Route): string => `${prefix} from AS${asn}`;
+
+/** Equal for all spellings of a route. */
+const routeKey = (prefix = '', asn: number | string = ''): string => `${prefixBits(prefix)} ${asn}`;
+
+/** @param texts as in `krill.ignoredRoutes` @returns a test for whether a route is among them */
+export function isAmongRoutes(texts: readonly string[]): (route: Route) => boolean {
+  const keys = new Set(texts.map((text) => routeKey(...(routePattern.exec(text)?.slice(1) ?? []))));
+  return ({ prefix, asn }) => keys.has(routeKey(prefix, asn));
+}
 
 /** The last check, on the volume. */
 export type RoutesRecord = RecordOf<typeof routesSchema>;

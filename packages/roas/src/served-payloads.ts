@@ -27,7 +27,7 @@ export interface WantedPayloads {
   readonly rows: readonly {
     readonly ca: string;
     readonly text: string;
-    readonly hasResource: () => boolean;
+    readonly hasResource: boolean;
   }[];
   /** What Krill has configured. */
   readonly current: (ca: string) => readonly string[];
@@ -69,7 +69,7 @@ export function compareServed(wanted: WantedPayloads, { caAt, payloads }: Served
   ]);
   const surplus = publishedTexts.difference(keptTexts);
   const missing = rows.flatMap(({ text, hasResource }) =>
-    !publishedTexts.has(text) && hasResource() ? text : [],
+    !publishedTexts.has(text) && hasResource ? text : [],
   );
   const isReplaced = wanted.replacedBy(missing);
   const lostTexts = new Set([...surplus].filter((text) => !isReplaced(text)));

@@ -22,6 +22,7 @@ let real: Awaited<ReturnType<typeof withRealKrill>>;
 const rowsOf = (n: 0 | 1, length = 20, asn = 64_496) =>
   Array.from({ length }, (_, at) => `benchmark-${n},${asn},10.0.${n}.${at}/32,32,host ${at}`);
 const usual = [header, ...rowsOf(0), ...rowsOf(1)];
+const usualExport = [...usual, 'testbed,none,,,'];
 const run = (line: string) => krillmanager(world, ip, line, { replace: real.replace });
 const exported = async (options = '') =>
   (await run(`roas export ${options}`.trim())).stdout.trimEnd().split('\n');
@@ -60,7 +61,7 @@ afterEach(async () => {
 afterAll(() => real.krill.stop());
 
 test('export prints all CAs or one, as CSV or JSON', async () => {
-  expect(await exported()).toEqual(usual);
+  expect(await exported()).toEqual(usualExport);
   expect(await exported(`--ca ${b}`)).toEqual([header, ...rowsOf(1)]);
   const [first] = (await run('roas export --json')).json.roas;
   expect(first).toEqual({
@@ -76,7 +77,7 @@ test('export prints all CAs or one, as CSV or JSON', async () => {
 test('export --from has the ROAs of a backup', async () => {
   const { file } = (await run(`backup --json ${temporaryDirectory()}`)).json;
   await apply(usual.slice(0, -1));
-  expect(await exported(`--from ${file}`)).toEqual(usual);
+  expect(await exported(`--from ${file}`)).toEqual(usualExport);
 });
 
 const changed = [
@@ -92,7 +93,7 @@ test('apply changes a CA in one call, leaves the others, and ends when that is s
   expect(vrps()).toContain('10.0.0.0/24-25 => 1');
   expect(vrps()).not.toContain('10.0.0.19/32 => 64496');
   expect(krillc(`roas list --ca ${a}`)).toContain('# =1,"x"');
-  expect(await exported()).toEqual([...changed, ...rowsOf(1)]);
+  expect(await exported()).toEqual([...changed, ...usualExport.slice(21)]);
   expect((await apply(changed, '--json')).json).toMatchObject({ ok: true, steps: [] });
   expect(calls).toHaveBeenCalledTimes(1);
 });
@@ -121,18 +122,77 @@ test('a dry run shows the difference, and nothing changes without a confirmation
     '  - 10.0.0.19/32 => 64496  # host 19',
     '  ~ 10.0.0.18/32 => 64496',
     `BGP, CA ${a}: not checked: Krill has no BGP data`,
+    'No route was checked: Krill has no BGP data.',
     '',
   ]);
   await expect(apply(changed, '--no-input')).rejects.toMatchObject(failure(3, /not checked/));
-  expect(await exported()).toEqual(usual);
+  expect(await exported()).toEqual(usualExport);
 });
 
-test('the question has the routes that would become invalid', async () => {
-  const route = { asn: 7, prefix: '10.0.0.0/24', state: 'announcement_invalid_asn' };
-  jest.spyOn(real.api, 'analyseRoas').mockResolvedValueOnce([]).mockResolvedValueOnce([route]);
-  await expect(apply(changed, '--no-input')).rejects.toMatchObject(
-    failure(3, /10.0.0.0\/24 from AS7 would become invalid/),
+test('a route of --routes becomes invalid only with the consent that the refusal prints', async () => {
+  const routes = `--routes ${saved(['asn,prefix', '64496,10.0.0.19/32', '64496,10.0.0.1/32'])}`;
+  const refusal = {
+    exitCode: 3,
+    hint: expect.stringMatching(/add --allow-invalid '10.0.0.19\/32 from AS64496'$/),
+  };
+  for (const options of [
+    '--yes',
+    '--dry-run',
+    '--no-input',
+    '--yes --allow-invalid=10.0.0.1/32=>64496',
+  ])
+    await expect(apply(changed, `${routes} ${options}`)).rejects.toMatchObject(refusal);
+  expect(await exported()).toEqual(usualExport);
+  const { stdout } = await apply(changed, `${routes} --yes --allow-invalid=10.0.0.19/32=>64496`);
+  expect(stdout).toMatch(/Only your own routes were checked: Krill has no BGP data.\n$/);
+  expect(vrps()).not.toContain('10.0.0.19/32 => 64496');
+});
+
+test('--base keeps a ROA that no version has, applies the rest, and then fails', async () => {
+  krillc(`roas update --ca ${a} --add`, '10.0.0.128/25 => 7');
+  const bases = `--base ${saved([header, ...rowsOf(0, 19)])} --base ${saved(usual.slice(0, 21))}`;
+  await expect(apply(changed, `--yes ${bases}`)).rejects.toMatchObject(
+    failure(5, /applied, but.*benchmark-0,7,10.0.0.128\/25,25,$/s),
   );
+  expect(await exported(`--ca ${a}`)).toEqual(changed.toSpliced(2, 0, `${a},7,10.0.0.128/25,25,`));
+});
+
+test('what somebody adds while the question is open stays', async () => {
+  const { analyseRoas } = real.api;
+  jest.spyOn(real.api, 'analyseRoas').mockImplementationOnce(async (...call) => {
+    const entries = await analyseRoas(...call);
+    krillc(`roas update --ca ${a} --add`, '10.0.0.128/25 => 7');
+    return entries;
+  });
+  await expect(apply(changed)).rejects.toMatchObject(failure(5, /somebody else/));
+  expect(await exported(`--ca ${a}`)).toEqual([header, `${a},7,10.0.0.128/25,25,`, ...rowsOf(0)]);
+});
+
+test.each(['x'.repeat(501), 'a\u001b[2K'])(
+  'Krill refuses a wrong comment before it stores a command: %#',
+  async (comment) => {
+    const commandCount = async () => (await real.api.history(a, 1, 0)).total;
+    const before = await commandCount();
+    const added = [{ asn: 7, prefix: '10.0.0.0/24', max_length: 24, comment }];
+    await expect(real.api.updateRoas(a, { added, removed: [] })).rejects.toThrow('at most 500');
+    expect(await commandCount()).toBe(before);
+  },
+);
+
+test('a variable that names another server stops a change of this cluster', async () => {
+  const withVariable = (KRILL_CLI_SERVER: string, line: string) =>
+    krillmanager(world, ip, line, {
+      replace: (machine) => ({ ...real.replace(machine), environment: { KRILL_CLI_SERVER } }),
+    });
+  for (const line of [`roas apply ${saved(changed)} --yes`, `krillc delete --ca ${a}`])
+    for (const server of ['https://staging.example.net', 'https://127.0.0.1:8443'])
+      await expect(withVariable(server, line)).rejects.toMatchObject(failure(2, /another server/));
+  expect((await withVariable('https://staging.example.net', 'roas export')).stderr).toContain(
+    'another server',
+  );
+  expect(
+    (await withVariable('https://krill.lab/', `roas apply ${saved(usual)} --yes`)).stdout,
+  ).toBe('Nothing to do.\n');
 });
 
 test("a validator's file keeps the comments", async () => {
@@ -173,27 +233,33 @@ test('rows that Krill would refuse are named with the malformed ones, and nothin
     ),
   });
   await expect(run('roas apply /nowhere.csv')).rejects.toMatchObject(failure(2, /ENOENT/));
-  expect(await exported()).toEqual(usual);
+  expect(await exported()).toEqual(usualExport);
 });
 
-test('a file without rows removes nothing', async () => {
-  expect((await apply([header], `--yes --allow-removal --ca ${a}`)).stderr).toContain('no rows');
-  expect(await exported()).toEqual(usual);
+test('a file without rows is refused, unless its CAs have no ROA', async () => {
+  await expect(apply([header], `--yes --allow-removal --ca ${a}`)).rejects.toMatchObject(
+    failure(2, /no rows, but CA benchmark-0/),
+  );
+  await expect(apply(usual, '--yes --ca testbed')).rejects.toMatchObject(
+    failure(2, /no row of CA testbed/),
+  );
+  expect((await apply([header], '--dry-run --exit-code --ca testbed')).code).toBe(0);
+  expect(await exported()).toEqual(usualExport);
 });
 
 const few = [header, ...rowsOf(0, 5)];
 
 test("a removal above the hold's limits needs --allow-removal beside --yes", async () => {
-  expect((await apply(few, '--dry-run --json')).json.removal).toMatchObject({
-    lost: 15,
-    aboveLimits: true,
+  await expect(apply(few, '--dry-run --json')).rejects.toMatchObject({
+    exitCode: 3,
+    result: { removal: { lost: 15, aboveLimits: true } },
   });
   await expect(apply(few)).rejects.toMatchObject({
     exitCode: 3,
     hint: expect.stringContaining('--allow-removal'),
   });
   await expect(apply(few, '--allow-removal --no-input')).rejects.toMatchObject({ exitCode: 3 });
-  expect(await exported()).toEqual(usual);
+  expect(await exported()).toEqual(usualExport);
   await apply(few, '--yes --allow-removal');
   expect(vrps()).toHaveLength(25);
 });
@@ -225,6 +291,13 @@ test('a new origin AS is no removal', async () => {
   expect(vrps().filter((vrp) => vrp.endsWith(' 7'))).toHaveLength(20);
 });
 
+test.each(['0,10.0.0.0/24,32', '64496,10.0.0.0/24,24'])(
+  'a covering ROA that authorises none of them, %s, is one',
+  async (row) => {
+    await expect(apply([header, `${a},${row},`])).rejects.toMatchObject(failure(3, /lose 20 of/));
+  },
+);
+
 test('after a lost answer, the same command finishes the removal', async () => {
   const { updateRoas } = real.api;
   jest.spyOn(real.api, 'updateRoas').mockImplementationOnce(async (...call) => {
@@ -243,7 +316,10 @@ test('after a lost answer, the same command finishes the removal', async () => {
 test('the difference is on standard output in both runs, and --exit-code tells it', async () => {
   const dryRun = await apply(changed, '--dry-run --exit-code');
   expect(dryRun.code).toBe(6);
-  expect((await apply(changed)).stdout).toContain(dryRun.stdout);
+  const withoutLastLine = (text: string) => text.split('\n').slice(0, -2);
+  const { stdout } = await apply(changed);
+  expect(withoutLastLine(stdout)).toEqual(withoutLastLine(dryRun.stdout));
+  expect(stdout).toContain('1 to add');
   expect((await apply(changed, '--dry-run --exit-code')).code).toBe(0);
   await expect(apply(usual, '--yes --exit-code')).rejects.toMatchObject(failure(2, /--dry-run/));
   await expect(apply([])).rejects.toMatchObject(failure(2, /is empty/));
@@ -276,6 +352,15 @@ test('the history has each change of a prefix, and names only authors that are r
   const { file } = (await run(`backup --json ${temporaryDirectory()}`)).json;
   const { changes } = (await run(`roas history AS8 --json --from ${file}`)).json;
   expect(changes).toMatchObject([{ added: [{ asn: 8 }] }, { author: 'alice', removed: [{}] }]);
+  const csvOf = async (period: string) =>
+    (await run(`roas history AS8 --csv ${period}`)).stdout.trimEnd().split('\n').slice(1);
+  const [addition, removal] = changes;
+  expect(await csvOf(`--since ${addition.at} --until ${removal.at}`)).toEqual([
+    `${addition.at.slice(0, 19)}Z,${a},${addition.version},${user},${user},,ROA,added,8,10.0.0.192/26,26,,,`,
+  ]);
+  expect(await csvOf(`--since ${removal.at}`)).toEqual([
+    expect.stringContaining(',alice,,ROA,removed,'),
+  ]);
 });
 
 test('ASPAs are applied, exported, served and in the history', async () => {
@@ -288,7 +373,9 @@ test('ASPAs are applied, exported, served and in the history', async () => {
   await applyAspas(['testbed,64511,2', 'testbed,AS64511,AS1']);
   expect(servedAspas()).toEqual(['AS64511 => AS1, AS2']);
   const csv = (await run('aspas export')).stdout;
-  expect(csv).toBe('ca,customer,provider\ntestbed,64511,1\ntestbed,64511,2\n');
+  expect(csv).toBe(
+    'ca,customer,provider\nbenchmark-0,none,\nbenchmark-1,none,\ntestbed,64511,1\ntestbed,64511,2\n',
+  );
   for (const list of [csv, krillc('--format json aspas list --ca testbed')])
     expect((await run(`aspas apply ${saved([list])} --ca testbed`)).stdout).toBe(
       'Nothing to do.\n',

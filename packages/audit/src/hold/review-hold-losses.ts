@@ -3,14 +3,15 @@
  * lose if the offered snapshot replaced the served one, and the new valid ones that are waiting. A
  * point is a publication point: the directory of one CA.
  *
- * Invariant: a removed payload is no loss if it is already invalid, if a new valid ROA covers
+ * Invariant: a removed payload is no loss if it is already invalid, if a new valid ROA authorises
  * its prefix, or if a third party has withdrawn it.
  */
 
 import { type HeldLoss, type HoldReview, publisherAt } from '@krillmanager/core';
 import { exceedsShare } from '@krillmanager/rrdp/changes/hold-rule';
 import { directoryOf } from '../fetch/published-files.ts';
-import { prefixCoverTest, publishedRoa } from '../roa-text.ts';
+import { replacementTest } from '../origin-validation.ts';
+import { parseRoaText, publishedRoa } from '../roa-text.ts';
 import {
   lostObjects,
   type PublishedObject,
@@ -54,7 +55,7 @@ export function comparePayloads(
   const validOffered = offered.objects.filter(validityTest(offered, context));
   const newVrps = payloadsOf(validOffered, roaPayloads).difference(payloadsOf(served.objects));
   const protectedObjects = validServed.filter(({ uri }) => !withdrawnUris.has(uri));
-  const objectsWithLosses = withoutCoveredVrps(lostObjects(protectedObjects, offered), newVrps);
+  const objectsWithLosses = withoutReplacedVrps(lostObjects(protectedObjects, offered), newVrps);
   const losses = countLossesByKind(served, objectsWithLosses);
   const publisherOf = publisherFinder(context.uri, publisherNames);
   const lossesByPublisher = Map.groupBy(objectsWithLosses, publisherOf);
@@ -140,13 +141,15 @@ function findEmptiedPoints(
     .map(({ uri }) => directoryOf(uri));
 }
 
-/** Drops the lost VRPs whose prefix a new VRP covers, and the objects that then lose nothing. */
-function withoutCoveredVrps(objects: readonly PublishedObject[], newVrps: ReadonlySet<string>) {
-  const isCoveredByNewRoa = prefixCoverTest(newVrps);
+/** Drops the lost VRPs that a new one replaces, and the objects that then lose nothing. */
+function withoutReplacedVrps(objects: readonly PublishedObject[], newVrps: ReadonlySet<string>) {
+  if (newVrps.size === 0) return objects;
+  const vrpOf = (key: string) => parseRoaText(publishedRoa(key));
+  const isReplaced = replacementTest([...newVrps].map(vrpOf));
   return objects
     .map((object) =>
       object.what === roaPayloads
-        ? { ...object, payloads: object.payloads.filter((key) => !isCoveredByNewRoa(key)) }
+        ? { ...object, payloads: object.payloads.filter((key) => !isReplaced(vrpOf(key))) }
         : object,
     )
     .filter(({ payloads }) => payloads.length > 0);

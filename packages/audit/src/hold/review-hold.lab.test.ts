@@ -105,7 +105,7 @@ test('a new origin AS is no loss', async () => {
   expect(found).toMatchObject({ isHarmless: true, losses: lostRoas(0), waiting: 240 });
 });
 
-test('a removal is a loss, except for what a new ROA covers', async () => {
+test('a removal is a loss, except for what a new ROA authorises', async () => {
   await update(seller, ...roas('R', 64_497, 128, 240));
   const fewer = await publishedWith({ AS64497: 128, AS64510: 1 });
   expect(await review(renumbered, fewer)).toMatchObject({
@@ -114,11 +114,12 @@ test('a removal is a loss, except for what a new ROA covers', async () => {
     example: '172.16.128.0/24 => 64497',
     waiting: 0,
   });
-  const others = ['172.16.128.0/20 => 64498', '172.16.200.0/25 => 64498'];
+  const others = ['172.16.128.0/20-24 => 64498', '172.16.200.0/25 => 64498'];
+  others.push('172.16.144.0/20 => 64498', '172.16.160.0/20-24 => 0');
   await update(seller, ...others.map((roa) => `A: ${roa}`));
-  const partly = await publishedWith({ AS64497: 128, AS64498: 2, AS64510: 1 });
+  const partly = await publishedWith({ AS64497: 128, AS64498: 3, AS0: 1, AS64510: 1 });
   const found = await review(renumbered, partly);
-  expect(found).toMatchObject({ isHarmless: false, losses: lostRoas(96), waiting: 2 });
+  expect(found).toMatchObject({ isHarmless: false, losses: lostRoas(96), waiting: 4 });
   await update(seller, ...others.map((roa) => `R: ${roa}`), ...roas('A', 64_497, 128, 240));
   renumbered = await publishedWith({ AS64497: 240, AS64510: 1 });
 });

@@ -16,7 +16,7 @@ import { clusterLogs, type NodeLog } from '@krillmanager/logs/read/cluster-logs'
 import { keepLast } from '@krillmanager/logs/read/log-streams';
 import { mergeByTime } from '@krillmanager/logs/read/merge-by-time';
 import type { Options } from '../given-options.ts';
-import { describeLogTime, parseLogTime } from '../parse-time.ts';
+import { describeLogTime, parsePeriod } from '../parse-time.ts';
 import { writeText } from '../render/write-text.ts';
 import type { Context } from '../run/context.ts';
 import { requireRole } from '../run/require-role.ts';
@@ -49,22 +49,15 @@ export async function logsCommand(context: Context, source?: string): Promise<nu
 
 /** @throws UserError (usage) for options that are invalid or exclude each other. */
 function queryOf(source: LogQuery['source'], options: Options, now: Date): LogQuery {
-  const { follow = false, tail, since, until } = options;
+  const { follow = false, tail, until } = options;
   const query = {
     source,
     follow,
     tail: tail === undefined ? null : parseTail(tail),
-    since: since === undefined ? null : parseLogTime('--since', since, now),
-    until: until === undefined ? null : parseLogTime('--until', until, now),
+    ...parsePeriod(options, now),
   };
   if (follow && until !== undefined) {
     throw usageError('--follow and --until exclude each other', 'leave out one of them');
-  }
-  if (query.since !== null && query.until !== null && query.since >= query.until) {
-    throw usageError(
-      `--since=${since} is not before --until=${until}`,
-      `they are ${query.since.slice(0, 19)}Z and ${query.until.slice(0, 19)}Z`,
-    );
   }
   return query;
 }

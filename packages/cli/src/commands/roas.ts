@@ -1,43 +1,62 @@
 // These commands also run without a release. So this file loads nothing that needs a node.
 import { exitCodes, usageError } from '@krillmanager/core';
-import { sortAspas } from '@krillmanager/roas/aspa';
-import { formatAspaCsv, parseAspaFile } from '@krillmanager/roas/aspa-file';
-import { aspaChange, roaChange } from '@krillmanager/roas/change-cas';
-import { describeChange, parseSubject, replayCommands } from '@krillmanager/roas/history';
+import { type Consent, consentOption, invalidConsent } from '@krillmanager/roas/consent';
+import { readEarlierVersions } from '@krillmanager/roas/earlier-versions';
+import {
+  describeChange,
+  formatHistoryCsv,
+  parseSubject,
+  replayCommands,
+} from '@krillmanager/roas/history';
 import { mapCas } from '@krillmanager/roas/map-cas';
-import type { RoaSource } from '@krillmanager/roas/ports';
+import type { OfCa, PayloadKind } from '@krillmanager/roas/payload-kinds';
+import { withNewAttempts } from '@krillmanager/roas/plan-again';
+import type { ApplyTarget, RoaSource } from '@krillmanager/roas/ports';
 import { readList } from '@krillmanager/roas/read-list';
-import { sortRoas } from '@krillmanager/roas/roa';
-import { formatCsv } from '@krillmanager/roas/roa-csv';
-import { parseRoaList } from '@krillmanager/roas/roa-list';
-import { applyFile } from '../roas/apply-file.ts';
-import { type ChosenKrill, chooseKrill } from '../roas/choose-krill.ts';
+import { parseRouteFile } from '@krillmanager/roas/route-file';
+import { quoted } from '@krillmanager/roas/table';
+import type { Options } from '../given-options.ts';
+import { describeLogTime, parsePeriod } from '../parse-time.ts';
+import { aboutFile } from '../roas/about-file.ts';
+import { applyPlan, observeAndPlan } from '../roas/apply-plan.ts';
+import { keepsMessages, shortenMessage } from '../roas/check-message.ts';
+import { chooseKrill } from '../roas/choose-krill.ts';
 import type { BusyContext } from '../roas/context.ts';
 
-export async function roasExport(context: BusyContext): Promise<number> {
-  const roas = sortRoas(await readCas(context, 'roas export', (source, ca) => source.roas(ca)));
-  context.print({ roas }, formatCsv(roas));
-  return exitCodes.ok;
-}
-
-export async function aspasExport(context: BusyContext): Promise<number> {
-  const aspas = sortAspas(await readCas(context, 'aspas export', (source, ca) => source.aspas(ca)));
-  context.print({ aspas }, formatAspaCsv(aspas));
-  return exitCodes.ok;
-}
+export const exportCommand =
+  <Payload extends OfCa, Step extends OfCa>(kind: PayloadKind<Payload, Step>) =>
+  async (context: BusyContext): Promise<number> => {
+    const byCa = await readCas(context, `${kind.command} export`, kind.read);
+    const payloads = kind.sort(byCa.flatMap(({ found }) => found));
+    const emptyCas = byCa.flatMap(({ ca, found }) => (found.length === 0 ? ca : [])).sort();
+    context.print({ [kind.command]: payloads, emptyCas }, kind.formatCsv(payloads, emptyCas));
+    return exitCodes.ok;
+  };
 
 /** @param word a prefix or an ASN */
 export async function roasHistory(context: BusyContext, word?: string): Promise<number> {
+  const { options, log } = context;
   const subject = parseSubject(word);
-  const found = await readCas(
+  const now = new Date(context.clock.now());
+  const { since, until } = parsePeriod(options, now);
+  for (const name of ['since', 'until'] as const)
+    if (options[name] !== undefined) log(describeLogTime(`--${name}`, options[name], now));
+  const isInPeriod = ({ at }: { readonly at: string }): boolean =>
+    (since === null || Date.parse(at) >= Date.parse(since)) &&
+    (until === null || Date.parse(at) < Date.parse(until));
+  const byCa = await readCas(
     context,
     'roas history',
     async (source, ca) => replayCommands(ca, await source.commands(ca), subject).changes,
   );
-  const changes = inOrderOfTime(found);
-  context.print({ changes }, changes.map(describeChange).join(''));
+  const changes = inOrderOfTime(byCa.flatMap(({ found }) => found)).filter(isInPeriod);
+  context.print(
+    { changes },
+    options.csv ? formatHistoryCsv(changes) : changes.map(describeChange).join(''),
+  );
+  const period = (since ?? until) === null ? '' : ' in that period';
   if (changes.length === 0)
-    context.log(`Krill's history has no change${word ? ` of ${word}` : ''}.`);
+    log(`Krill's history has no change${word ? ` of ${word}` : ''}${period}.`);
   return exitCodes.ok;
 }
 
@@ -59,57 +78,99 @@ async function readCas<T>(
   context: BusyContext,
   name: string,
   read: (source: RoaSource, ca: string) => Promise<readonly T[]>,
-): Promise<T[]> {
+) {
   const krill = await chooseKrill(context, name);
-  const { ca } = krill;
+  const { ca: onlyCa } = krill;
   context.busy('Reading the CAs');
-  return krill.read(async (source) => {
+  const readAll = async (source: RoaSource) => {
     const cas = await source.cas();
-    if (ca !== undefined && !cas.includes(ca))
-      throw usageError(`there is no CA ${ca}${krill.forLogin}`, 'leave out --ca to see all CAs');
-    return (await mapCas(ca === undefined ? cas : [ca], (each) => read(source, each))).flat();
-  });
+    if (onlyCa !== undefined && !cas.includes(onlyCa))
+      throw usageError(
+        `there is no CA ${onlyCa}${krill.forLogin}`,
+        'leave out --ca to see all CAs',
+      );
+    return mapCas(onlyCa === undefined ? cas : [onlyCa], async (ca) => ({
+      ca,
+      found: await read(source, ca),
+    }));
+  };
+  return krill.read((source) => withNewAttempts(() => readAll(source), context));
 }
 
 /** Makes the CAs that a file names equal to it. */
-export async function roasApply(context: BusyContext, path = ''): Promise<number> {
-  const { krill, bytes } = await prepareApply(context, 'roas apply', path);
-  const file = parseRoaList(bytes, krill.ca);
-  if (context.options.exitCode && file.rows.length + file.wrong.length === 0)
-    throw usageError(
-      'the file has no rows, so it names no CA to compare',
-      'fill it with "roas export"',
-    );
-  return krill.change((target) => applyFile(context, target, roaChange(target, file)));
-}
+export const applyCommand =
+  <Payload extends OfCa, Step extends OfCa>(kind: PayloadKind<Payload, Step>) =>
+  async (context: BusyContext, path = ''): Promise<number> => {
+    const { exitCode, dryRun, base, routes } = context.options;
+    if (exitCode && !dryRun)
+      throw usageError(
+        '--exit-code needs --dry-run',
+        'nothing was done; add it, or leave out both',
+      );
+    if ([path, routes, ...(base ?? [])].filter((each) => each === '-').length > 1)
+      throw usageError('only one file can be standard input', 'nothing was done; name the others');
+    const consent = consentIn(context.options);
+    const krill = await chooseKrill(context, `${kind.command} apply`);
+    const bytes = await readList(path);
+    context.busy('Checking the file');
+    const order = {
+      file: kind.parse(bytes, krill.ca),
+      onlyCa: krill.ca,
+      earlier: base === undefined ? null : await readBases(kind, base, krill.ca),
+      ownRoutes:
+        routes === undefined
+          ? null
+          : await aboutFile(`--routes ${routes}`, async () =>
+              parseRouteFile(await readList(routes)),
+            ),
+    };
+    const apply = async (target: ApplyTarget): Promise<number> => {
+      const message = await checkMessage(context, target);
+      const plan = await observeAndPlan(context, target, kind, order);
+      return applyPlan(context, target, kind, plan, {
+        message,
+        consent: async () => consent,
+        howToConsent: (missing) => `add ${missing.map(consentOption).join(' ')}`,
+      });
+    };
+    return krill.change(apply, { isDryRun: dryRun === true });
+  };
 
-export async function aspasApply(context: BusyContext, path = ''): Promise<number> {
-  const { krill, bytes } = await prepareApply(context, 'aspas apply', path);
-  const file = parseAspaFile(bytes, krill.ca);
-  if (file.cas.size + file.wrong.length === 0) await refuseUnlistedAspas(krill);
-  return krill.change((target) => applyFile(context, target, aspaChange(target, file)));
-}
-
-/** A file without rows names no CA. Otherwise it would pass for equal, or for the removal of the last ASPA. */
-async function refuseUnlistedAspas(krill: ChosenKrill): Promise<void> {
-  const { ca } = krill;
-  const aspas = await krill.read(async (source) =>
-    mapCas(ca === undefined ? await source.cas() : [ca], (each) => source.aspas(each)),
-  );
-  const [first] = aspas.flat();
-  if (first === undefined) return;
+/** A dry run checks --message, too, so that a merge request fails early. */
+async function checkMessage(context: BusyContext, target: ApplyTarget) {
+  const { message } = context.options;
+  if (message === undefined) return undefined;
+  if (await keepsMessages(context, target)) return shortenMessage(message, context.log);
   throw usageError(
-    `the file has no rows, but CA ${first.ca} has an ASPA`,
-    `nothing was changed; list its ASPAs, or say that it has none with the row "${first.ca},none,"`,
+    '--message needs a Krill with the patch "authors", and this one lacks it',
+    'nothing was changed; leave out --message, and use the column "comment" for a ROA',
   );
 }
 
-async function prepareApply(context: BusyContext, name: string, path: string) {
-  const { exitCode, dryRun } = context.options;
-  if (exitCode && !dryRun)
-    throw usageError('--exit-code needs --dry-run', 'nothing was done; add it, or leave out both');
-  const krill = await chooseKrill(context, name);
-  const bytes = await readList(path);
-  context.busy('Checking the file');
-  return { krill, bytes };
+function consentIn({ allowInvalid = [], allowRemoval }: Options): readonly Consent[] {
+  const routes = allowInvalid.map((text) => {
+    const consent = invalidConsent(text);
+    if (consent !== null) return consent;
+    throw usageError(
+      `--allow-invalid ${quoted(text)} is not a route`,
+      "nothing was done; give the option once for each route, as in --allow-invalid '192.0.2.0/24 from AS64496'",
+    );
+  });
+  return allowRemoval ? [...routes, { name: 'allow-removal' }] : routes;
+}
+
+function readBases<Payload extends OfCa, Step extends OfCa>(
+  kind: PayloadKind<Payload, Step>,
+  paths: readonly string[],
+  onlyCa: string | undefined,
+) {
+  const versions = async function* () {
+    // An empty one lists nothing, so nothing is removed.
+    for (const path of paths) yield await readList(path, { mayBeEmpty: true });
+  };
+  return aboutFile('--base', () =>
+    readEarlierVersions(kind, versions(), onlyCa, (error) => {
+      throw error;
+    }),
+  );
 }

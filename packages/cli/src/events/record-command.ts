@@ -3,7 +3,7 @@ import type { Context } from '../run/context.ts';
 
 /** These commands leave no event, because monitoring runs them all the time. `krillc` records itself. */
 const readOnly =
-  /^(status|explain|probe|logs|events|report|audit|publishers|certs|backup list|backup verify|config .*|(roas|aspas) export|roas history|help|users list|completion|man-page|version|krillc)$/;
+  /^(status|explain|probe|logs|events|report|audit|publishers|certs|backup list|backup verify|config .*|(roas|aspas) export|roas history|pipeline (check|drift)|help|users list|completion|man-page|version|krillc)$/;
 
 const readOnlyInKrillc =
   /^(list|show|info|health|issues|history|bgp|stats|stale|statuses|status|connections|contact|request|response|config|report|help|--help|-h|--dryrun)$/;
@@ -33,20 +33,25 @@ export async function withEvents(
   }
 }
 
+/** The lower-case words that are not the value of a preceding option. */
+const subcommandsIn = (argv: readonly string[]): readonly string[] =>
+  argv.filter((word, at) => /^[a-z][a-z-]*$/.test(word) && !/^-[^=]*$/.test(argv[at - 1] ?? ''));
+
+/** @param argv of krillc */
+export function changesKrill(argv: readonly string[]): boolean {
+  const words = subcommandsIn(argv);
+  const flags = argv.filter((word) => word.startsWith('-'));
+  return words.length > 0 && ![...words, ...flags].some((word) => readOnlyInKrillc.test(word));
+}
+
 /** Records krillc's subcommands and handles. Other options may have a token; Krill's history has the details. */
 export async function recordKrillc(context: Context, argv: readonly string[]): Promise<void> {
-  // The subcommands: lower-case words that are not the value of a preceding option.
-  const words = argv.filter(
-    (word, at) => /^[a-z][a-z-]*$/.test(word) && !/^-[^=]*$/.test(argv[at - 1] ?? ''),
-  );
-  const flags = argv.filter((word) => word.startsWith('-'));
-  if (words.length === 0 || [...words, ...flags].some((word) => readOnlyInKrillc.test(word)))
-    return;
+  if (!changesKrill(argv)) return;
   const record = await recorder(context, 'krillc');
   const handles = argv
     .map((word, at) => (word.includes('=') ? word : `${word}=${argv[at + 1] ?? ''}`))
     .filter((option) => optionWithHandle.test(option));
-  await record(['krillc', ...words, ...handles].join(' ').replaceAll('=', ' '));
+  await record(['krillc', ...subcommandsIn(argv), ...handles].join(' ').replaceAll('=', ' '));
 }
 
 async function recorder({ machine }: Context, code: string) {

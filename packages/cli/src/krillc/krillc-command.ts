@@ -23,10 +23,11 @@ import {
   writable,
 } from '@krillmanager/core';
 import { localStore, readHeldUpdate, readSmallFile } from '@krillmanager/host';
-import { recordKrillc } from '../events/record-command.ts';
+import { changesKrill, recordKrillc } from '../events/record-command.ts';
 import { tickerUntilOutput } from '../render/ticker.ts';
 import type { Context } from '../run/context.ts';
 import { requireRole } from '../run/require-role.ts';
+import { checkServerVariable } from '../run/server-variable.ts';
 import { ownStatus } from '../status/cluster-status.ts';
 import { asksForUser, configUser } from './hash-password.ts';
 import { krillNode, openKrillProxy } from './krill-proxy.ts';
@@ -45,6 +46,7 @@ export async function krillcCommand(context: Context, ...argv: readonly string[]
   const release = await machine.release();
   const { settings } = await localStore(machine.local).load();
   if (settings === null) throw notMember();
+  checkServerVariable(context, settings, changesKrill(argv));
   const [token, tlsCa] = await Promise.all([
     machine.files.read(onVolume.krillToken),
     machine.local.read(`${paths.serving}/tls/authority.pem`),

@@ -54,11 +54,14 @@ const examplesByCommand: Readonly<Record<string, readonly string[]>> = {
     'krillmanager roas apply roas.csv --dry-run',
     'krillmanager roas apply roas.csv --yes --json',
     'krillmanager roas apply vrps.csv --ca example',
+    'krillmanager roas apply roas.csv --routes routes.csv --base before.csv',
+    "krillmanager roas apply roas.csv --yes --allow-invalid '192.0.2.0/24 from AS64511'",
     'krillmanager roas apply roas.csv --server https://krill.example.net --user ci --yes --message CHG-4711',
   ],
   'roas history': [
     'krillmanager roas history 192.0.2.0/24',
     'krillmanager roas history AS64496 --json',
+    'krillmanager roas history --since 2027-01-01 --until 2027-04-01 --csv',
   ],
   aspas: ['krillmanager aspas export >aspas.csv', 'krillmanager aspas apply aspas.csv'],
   'aspas export': ['krillmanager aspas export >aspas.csv'],
@@ -66,6 +69,14 @@ const examplesByCommand: Readonly<Record<string, readonly string[]>> = {
     'krillmanager aspas apply aspas.csv --dry-run',
     'krillmanager aspas apply aspas.csv --yes --message CHG-4711',
   ],
+  pipeline: ['krillmanager pipeline check', 'krillmanager pipeline apply --yes'],
+  'pipeline check': [
+    'krillmanager pipeline check --server https://krill.example.net --user ci-check',
+  ],
+  'pipeline apply': [
+    'krillmanager pipeline apply --yes --server https://krill.example.net --user ci',
+  ],
+  'pipeline drift': ['krillmanager pipeline drift --branch production --json'],
   accept: [
     'krillmanager accept --dry-run',
     'krillmanager accept',

@@ -7,6 +7,7 @@ const groups = {
   'for ROAs and CAs': [
     'roas',
     'aspas',
+    'pipeline',
     'krillc',
     'audit',
     'publishers',

@@ -1,6 +1,22 @@
-import { exitCodes, messageOf, NodeErrors, UserError } from '@krillmanager/core';
+import {
+  exitCodes,
+  messageOf,
+  NodeErrors,
+  UserError,
+  type UserErrorDetails,
+} from '@krillmanager/core';
 import { errorCode } from '@krillmanager/host/files/read-text';
 import type { Output } from './write-text.ts';
+
+/** A failure after the command has a result, such as a plan that is refused. With --json, one object has both. */
+export class FailureWithResult extends UserError {
+  readonly result: object;
+
+  constructor(message: string, result: object, details: UserErrorDetails) {
+    super(message, details);
+    this.result = result;
+  }
+}
 
 /** Errors of the operating system, for which a stack trace would not help. */
 const remedies: Readonly<Record<string, string>> = {
@@ -29,8 +45,14 @@ export function reportError(
 const exitCodeOf = (error: unknown): number =>
   error instanceof UserError ? error.exitCode : exitCodes.failed;
 
-export const errorJson = (error: unknown): string =>
-  `${JSON.stringify({ ok: false, exitCode: exitCodeOf(error), ...errorFields(error) })}\n`;
+export const errorResult = (error: unknown): object => ({
+  ok: false,
+  exitCode: exitCodeOf(error),
+  ...errorFields(error),
+  ...(error instanceof FailureWithResult && error.result),
+});
+
+export const errorJson = (error: unknown): string => `${JSON.stringify(errorResult(error))}\n`;
 
 const errorFields = (error: unknown): object => ({
   message: error instanceof UserError ? error.message : messageOf(error),

@@ -30,9 +30,9 @@ the data. A rollback then needs a restore, which loses the changes since
 then. --defaults lists what it deletes, and its change to TLS is permanent.`,
   pause: `During a pause, a degraded node is not shut out, and can delay all changes.
 An object that validators refuse is not removed, and can break RRDP for all.`,
-  apply: `Every ROA of these CAs that the file lacks is deleted. Routes can become
-invalid, and --yes does not stop for that. Use --dry-run to see the
-difference.`,
+  apply: `Every ROA or ASPA of these CAs that the file lacks is deleted. --yes stops
+only for routes that are known to become invalid, and for a large removal.
+Use --dry-run to see the difference.`,
 };
 
 export function risksOf(command: string): string {

@@ -20,9 +20,9 @@ export async function chooseKrill(context: RoaContext, name: string): Promise<Ch
     return {
       ca: options.ca ?? (environment['KRILL_CLI_MY_CA'] || undefined),
       forLogin: ' that this login may read',
-      read: (work) => withConnection(access, ({ api }) => work(serverSource(api))),
+      read: (work) => withConnection(access, context, ({ api }) => work(serverSource(api))),
       change: (work) =>
-        withConnection(access, (connection) => work(serverTarget(connection, context))),
+        withConnection(access, context, (connection) => work(serverTarget(connection, context))),
     };
   }
   if (node !== null) return { ...node.open(name), ca: options.ca, forLogin: '' };

@@ -22,7 +22,10 @@ interface NodeAccess {
 
 export interface KrillAccess {
   readonly read: <T>(work: (source: RoaSource) => Promise<T>) => Promise<T>;
-  readonly change: <T>(work: (target: ApplyTarget) => Promise<T>) => Promise<T>;
+  readonly change: <T>(
+    work: (target: ApplyTarget) => Promise<T>,
+    mode: { readonly isDryRun: boolean },
+  ) => Promise<T>;
 }
 
 export interface BusyContext extends RoaContext {

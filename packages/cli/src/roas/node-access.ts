@@ -9,6 +9,7 @@ import { settingsToChange } from '../configuration/current-settings.ts';
 import { ownAddressIn } from '../init/parse-options.ts';
 import type { Context } from '../run/context.ts';
 import { requireRole } from '../run/require-role.ts';
+import { checkServerVariable } from '../run/server-variable.ts';
 import { takeLock } from '../run/take-lock.ts';
 import type { KrillAccess, RoaContext } from './context.ts';
 
@@ -22,8 +23,9 @@ export function roaContextOf(context: Context): RoaContext {
   return { ...context, stderr, environment, clock, resolve: network.resolve, node };
 }
 
-function openNode({ machine, options }: Context, name: string): KrillAccess {
-  const { from, dryRun } = options;
+function openNode(context: Context, name: string): KrillAccess {
+  const { machine } = context;
+  const { from } = context.options;
   requireRole(machine, membersOnly, name, 'run it on a node of the cluster, or give --server');
   try {
     machine.requireRoot(`krillmanager ${name}`);
@@ -36,7 +38,7 @@ function openNode({ machine, options }: Context, name: string): KrillAccess {
     read: async (work) => {
       if (from === undefined) {
         // Without the volume, the list would be empty.
-        await settingsToChange(machine);
+        checkServerVariable(context, await settingsToChange(machine), false);
         return work(await openNodeSource(machine));
       }
       return machine.withWorkDirectory(async (directory) => {
@@ -49,11 +51,12 @@ function openNode({ machine, options }: Context, name: string): KrillAccess {
         });
       });
     },
-    change: async (work) => {
+    change: async (work, { isDryRun }) => {
       const settings = await settingsToChange(machine);
+      checkServerVariable(context, settings, true);
       const self = () => ownAddressIn(settings.nodes, machine.addresses());
       const target = await openNodeTarget(machine, settings, self);
-      if (dryRun) return work(target);
+      if (isDryRun) return work(target);
       const author = await machine.login();
       const lock = await takeLock(`krillmanager ${name}`, machine);
       return work({ ...target, author, beforeChange: lock.renew }).finally(lock.release);

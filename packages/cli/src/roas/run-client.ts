@@ -1,5 +1,5 @@
 /**
- * The program that npm installs: `roas` and `aspas` with --server. It runs from its sources, so each
+ * The program that npm installs: `roas`, `aspas` and `pipeline` with --server. It runs from its sources, so each
  * module that it imports costs time at every start, and a dependency in the workspace's package.json.
  */
 import { lookup } from 'node:dns/promises';
@@ -33,6 +33,9 @@ export async function runClient(argv: readonly string[]): Promise<number> {
   onClosedOutput(() => {});
   let code: number = exitCodes.ok;
   const program = new Command('krillmanager')
+    .description(
+      'The client for ROAs and ASPAs. On a server, "krillmanager init" offers to build the whole release.',
+    )
     .enablePositionalOptions()
     .showSuggestionAfterError()
     .configureOutput({ outputError: () => {} })

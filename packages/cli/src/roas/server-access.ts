@@ -1,4 +1,5 @@
 /** Reads --server and its credentials. No secret is an argument, because other users see those. */
+import { X509Certificate } from 'node:crypto';
 import { isIp, isLoopback, parseIp, Secret, usageError } from '@krillmanager/core';
 import { readGivenFile } from '@krillmanager/host/files/given-file';
 import type { ServerAccess } from '@krillmanager/roas/server/connect';
@@ -20,7 +21,7 @@ export async function readServerAccess({
   // A CI system sets a variable that it does not share with a job to the empty text.
   const variable = (name: string) => environment[name] || undefined;
   const serverVariable = options.from === undefined ? variable('KRILL_CLI_SERVER') : undefined;
-  // As for krillc, root on a node means the cluster's Krill, whatever the environment says.
+  // As for krillc, root on a node means the cluster's Krill. `checkServerVariable` refuses a contradiction.
   const server =
     options.server ?? (serverVariable && (await node?.isUsable()) ? undefined : serverVariable);
   if (server === undefined) {
@@ -71,6 +72,14 @@ function parseServer(text: string): string {
 
 async function readTlsCa(file: string): Promise<string> {
   const pem = await readGivenFile('the TLS CA', file);
-  if (pem.includes('-----BEGIN CERTIFICATE-----')) return pem;
-  throw usageError(`${file} has no certificate in PEM`, "give the TLS CA's certificate");
+  try {
+    new X509Certificate(pem);
+    return pem;
+  } catch (cause) {
+    throw usageError(
+      `${file} has no certificate in PEM`,
+      "give the TLS CA's certificate, or the server's",
+      cause,
+    );
+  }
 }

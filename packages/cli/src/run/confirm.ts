@@ -9,15 +9,18 @@ export interface SevereAct {
   readonly word: string;
 }
 
+export const canAsk = ({ input = true }: Options, stderr: Stream): boolean =>
+  input && process.stdin.isTTY === true && stderr.isTTY === true;
+
 /** @throws UserError (exit 3) unless the operator types the word or gives --yes. */
 export async function confirm(
   { what, warnings, word }: SevereAct,
-  { yes = false, input = true }: Options,
+  options: Options,
   stderr: Stream,
 ): Promise<void> {
-  if (yes) return;
+  if (options.yes) return;
   const lines = warnings.map((line) => `  ${line}\n`).join('');
-  if (!input || !process.stdin.isTTY || !stderr.isTTY) {
+  if (!canAsk(options, stderr)) {
     throw new UserError(`${what} needs a confirmation:\n${lines.trimEnd()}`, {
       hint: 'nothing was changed; add --yes to confirm',
       exitCode: exitCodes.notConfirmed,

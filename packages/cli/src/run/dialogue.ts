@@ -13,13 +13,19 @@ export interface Dialogue {
   readonly confirm: (act: SevereAct) => Promise<void>;
 }
 
+/** JSON.stringify leaves the control characters from DEL on as they are, and some terminals obey them. */
+const jsonOf = (result: unknown): string =>
+  JSON.stringify(result).replaceAll(
+    /\p{Cc}/gu,
+    (control) => `\\u00${control.charCodeAt(0).toString(16)}`,
+  );
+
 export const dialogueOf = (
   streams: Readonly<Record<'stdout' | 'stderr', Stream>>,
   options: Options,
 ): Dialogue => ({
   options,
   log: (line) => void streams.stderr.write(`${line}\n`),
-  print: (result, text) =>
-    void streams.stdout.write(options.json ? `${JSON.stringify(result)}\n` : text),
+  print: (result, text) => void streams.stdout.write(options.json ? `${jsonOf(result)}\n` : text),
   confirm: (act) => confirm(act, options, streams.stderr),
 });

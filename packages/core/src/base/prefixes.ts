@@ -27,13 +27,15 @@ function addressBits(address: string): string {
   return `6${head.padEnd(128 - tail.length, '0')}${tail}`;
 }
 
-/** @returns a lookup that gives, for any prefix, those of `prefixes` that equal or contain it */
-export function coveringPrefixes(prefixes: readonly { readonly prefix: string }[]) {
-  const byBits = new Map(prefixes.map(({ prefix }) => [prefixBits(prefix), prefix]));
+/** @returns a lookup that gives, for any prefix, the entries whose prefix equals or contains it */
+export function coveringPrefixes<T extends { readonly prefix: string }>(entries: readonly T[]) {
+  const byBits = Map.groupBy(entries, ({ prefix }) => prefixBits(prefix));
   const lengths = [...new Set([...byBits.keys()].map(({ length }) => length))];
-  return (prefix: string): readonly string[] => {
+  return (prefix: string): readonly T[] => {
     const bits = prefixBits(prefix);
-    return lengths.flatMap((length) => byBits.get(bits.slice(0, length)) ?? []);
+    return lengths
+      .filter((length) => length <= bits.length)
+      .flatMap((length) => byBits.get(bits.slice(0, length)) ?? []);
   };
 }
 

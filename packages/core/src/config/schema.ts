@@ -43,7 +43,7 @@ const anyKrill = {
     .meta({ title: 'a list of routes' })
     .optional()
     .describe(
-      'own routes that are meant to be invalid, such as `192.0.2.0/25 => 64496`. The comparison with BGP does not report them',
+      'own routes that are meant to be invalid, such as `192.0.2.0/25 => 64496`. The comparison with BGP does not report them, and `roas apply` needs no consent for them',
     ),
   removeRefusedObjects: z
     .boolean()

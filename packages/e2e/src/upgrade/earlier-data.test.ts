@@ -24,7 +24,7 @@ import { hostFiles, localStore } from '@krillmanager/host';
 import { checkData, readRepository } from '@krillmanager/krill-data';
 import { runKrillsync } from '@krillmanager/krillsync';
 import { eventLog } from '@krillmanager/logs/events/event-log';
-import { parseRoaList } from '@krillmanager/roas/roa-list';
+import { parseRoaFile } from '@krillmanager/roas/roa-file';
 import { addresses, freshWorld } from '@krillmanager/simulation/crash-scenarios';
 import { initWith, krillmanager } from '@krillmanager/simulation/run-command';
 import type { Conditions } from '@krillmanager/simulation/simulated-machine';
@@ -149,11 +149,11 @@ describe.each(storedReleases)('of release %s', (release) => {
     expect(json).toMatchObject({ ok: true, objects: 10 });
     expect([session, null]).not.toContain((await world.at(ip).status())?.session);
     const { stdout } = await krillmanager(world, ip, `roas export --from ${backup}`);
-    expect(stdout.trim().split('\n').slice(1)).toEqual(roas);
+    expect(stdout.trim().split('\n').slice(1)).toEqual([...roas, 'testbed,none,,,']);
   });
 
   testSince('1.1.0', 'its export of ROAs can be applied', () => {
-    expect(parseRoaList(readFileSync(at('roas.csv')))).toMatchObject({
+    expect(parseRoaFile(readFileSync(at('roas.csv')))).toMatchObject({
       rows: roas.map(() => ({ ca: 'benchmark-0' })),
       wrong: [],
     });

@@ -1,12 +1,22 @@
 /** Reaches a Krill and its repository from any machine. Credentials go only to Krill, and only over verified TLS. */
+import { X509Certificate } from 'node:crypto';
 import { Agent } from 'node:https';
-import { createSecureContext, getCACertificates } from 'node:tls';
+import { checkServerIdentity, createSecureContext, getCACertificates } from 'node:tls';
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
-import { mebibyte, messageOf, minuteMs, type Secret, UserError } from '@krillmanager/core';
+import {
+  type Clock,
+  mebibyte,
+  messageOf,
+  minuteMs,
+  type Secret,
+  UserError,
+} from '@krillmanager/core';
 import { errorCode } from '@krillmanager/host/files/read-text';
 import { askHttp } from '@krillmanager/host/network/http';
 import { type KrillApi, KrillApiError, krillApi, overHttp } from '@krillmanager/krill-api';
+import { withNewAttempts } from '../plan-again.ts';
+import { chooseProxy } from './choose-proxy.ts';
 
 export interface ServerAccess {
   /** Without a slash at its end. */
@@ -14,7 +24,7 @@ export interface ServerAccess {
   /** Without a user, the secret is a token. */
   readonly user: string | undefined;
   readonly secret: Secret;
-  /** Further TLS CAs, in PEM. */
+  /** Further TLS CAs, or the server's own certificate, in PEM. */
   readonly tlsCas: readonly string[];
   /** For HTTPS_PROXY and NO_PROXY. */
   readonly environment: NodeJS.ProcessEnv;
@@ -33,26 +43,21 @@ const maxDownloadBytes = 1024 * mebibyte;
 /** Logs in, and closes the connections after the work. @throws UserError */
 export async function withConnection<T>(
   access: ServerAccess,
+  attempts: { readonly clock: Clock; readonly log: (line: string) => void },
   work: (connection: Connection) => Promise<T>,
 ): Promise<T> {
-  const { url, tlsCas, environment: proxyEnv } = access;
-  const ca = [...getCACertificates('default'), ...getCACertificates('system'), ...tlsCas];
-  const agent = new Agent({
-    keepAlive: true,
-    proxyEnv,
-    secureContext: createSecureContext({ ca: [...new Set(ca)] }),
-    // NODE_TLS_REJECT_UNAUTHORIZED would send the password to anybody.
-    rejectUnauthorized: true,
-  });
+  const { url } = access;
+  using agents = openAgents(access);
+  const krillAgent = url.startsWith('https:') && agents.agentFor(url);
   const transport = (authorization: string, limitMs = timeoutMs) =>
     overHttp(url, async () => ({
       timeoutMs: limitMs,
       headers: { authorization },
-      ...(url.startsWith('https:') && { agent }),
+      agent: krillAgent,
     }));
   const download = async (file: string): Promise<Buffer> => {
     const { status, headers, body } = await askHttp(file, {
-      agent,
+      agent: agents.agentFor(file),
       timeoutMs,
       largestBytes: maxDownloadBytes,
       headers: { 'accept-encoding': 'gzip', 'cache-control': 'no-cache' },
@@ -61,14 +66,46 @@ export async function withConnection<T>(
     if (headers['content-encoding'] !== 'gzip') return body;
     return promisify(gunzip)(body, { maxOutputLength: maxDownloadBytes });
   };
-  try {
-    const token = await logIn(access, transport).catch((cause: unknown) => {
+  const logInOnce = () =>
+    logIn(access, transport).catch((cause: unknown) => {
       throw explainLogin(access, cause);
     });
-    return await work({ url, api: krillApi(transport(`Bearer ${token}`)), download });
-  } finally {
-    agent.destroy();
-  }
+  const token = await withNewAttempts(logInOnce, attempts, wasReached);
+  return await work({ url, api: krillApi(transport(`Bearer ${token}`)), download });
+}
+
+/** A server that takes no connection at all most likely has a wrong URL, so the login does not wait for it. */
+function wasReached(error: unknown): boolean {
+  const cause = error instanceof Error ? error.cause : null;
+  return cause instanceof KrillApiError ? cause.status === 502 : errorCode(cause) === 'ECONNRESET';
+}
+
+/** One agent for each proxy, and one for direct connections. */
+function openAgents({ tlsCas, environment }: ServerAccess) {
+  const ca = [...getCACertificates('default'), ...getCACertificates('system'), ...tlsCas];
+  const secureContext = createSecureContext({ ca: [...new Set(ca)] });
+  const givenFingerprints = new Set(tlsCas.map((pem) => new X509Certificate(pem).fingerprint256));
+  const agents = new Map<string | undefined, Agent>();
+  const newAgent = (proxy: string | undefined): Agent =>
+    new Agent({
+      keepAlive: true,
+      proxyEnv: { https_proxy: proxy },
+      secureContext,
+      // NODE_TLS_REJECT_UNAUTHORIZED would send the password to anybody.
+      rejectUnauthorized: true,
+      // A plain Krill's own certificate has no host name. If it is the very one that was given, it needs none.
+      checkServerIdentity: (host, certificate) =>
+        givenFingerprints.has(certificate.fingerprint256)
+          ? undefined
+          : checkServerIdentity(host, certificate),
+    });
+  return {
+    agentFor: (url: string): Agent =>
+      agents.getOrInsertComputed(chooseProxy(url, environment)?.href, newAgent),
+    [Symbol.dispose]: (): void => {
+      for (const agent of agents.values()) agent.destroy();
+    },
+  };
 }
 
 /** A request waits two minutes at most for a Krill that fails over. */
@@ -89,19 +126,20 @@ async function logIn(
   return token;
 }
 
-function explainLogin({ url, user }: ServerAccess, cause: unknown): UserError {
+function explainLogin({ url, user, environment }: ServerAccess, cause: unknown): UserError {
   const failure = (message: string, hint: string) => new UserError(message, { hint, cause });
   if (!(cause instanceof KrillApiError)) {
     const code = errorCode(cause) ?? '';
+    const proxy = url.startsWith('https:') ? chooseProxy(url, environment) : null;
     return /CERT|SELF_SIGNED|UNABLE_TO_VERIFY/.test(code)
       ? failure(`the TLS certificate of ${url} is not trusted: ${messageOf(cause)}`, tlsHint)
       : failure(
-          `cannot reach ${url}: ${messageOf(cause) || code}`,
-          'check the URL, and the firewall',
+          `cannot reach ${url}${proxy ? ` through the proxy ${proxy.host}` : ''}: ${messageOf(cause) || code}`,
+          proxy ? 'check the URL, HTTPS_PROXY and NO_PROXY' : 'check the URL, and the firewall',
         );
   }
-  // Krill's own refusals are JSON with a "label". So this one is from NGINX's access list.
-  if (cause.status === 403 && !cause.message.includes('"label"'))
+  // Krill's own refusals have a label. So this one is from NGINX's access list.
+  if (cause.status === 403 && cause.label === null)
     return failure(`${url} refuses this machine`, "add its address to the cluster's access.krill");
   if (cause.status !== 401 && cause.status !== 403) {
     return failure(
@@ -118,4 +156,4 @@ function explainLogin({ url, user }: ServerAccess, cause: unknown): UserError {
 }
 
 const tlsHint =
-  'use the name that the certificate has. If a private TLS CA has signed it, name that with --ca-file or KRILL_HTTPS_ROOT_CERTS';
+  "give --ca-file or KRILL_HTTPS_ROOT_CERTS: the private TLS CA that has signed it for this host name, or the server's own certificate. A plain Krill has that in ssl/cert.pem";

@@ -6,12 +6,13 @@
  */
 import { payloadsIn } from '@krillmanager/audit/payload-text';
 import { readFileList } from '@krillmanager/audit/read-objects';
+import { parseRoaText } from '@krillmanager/audit/roa-text';
 import { rethrowAs, UserError } from '@krillmanager/core';
 import type { KrillApi } from '@krillmanager/krill-api';
 import { copiedPrefixes, maxCopiedPrefixes } from '../check-bgp.ts';
 import { parseSubject, replayCommands } from '../history.ts';
 import type { ApplyTarget, RoaSource } from '../ports.ts';
-import { listedRoa, parseRoaText, type Roa } from '../roa.ts';
+import { listedRoa, type Roa } from '../roa.ts';
 import { askCommands } from './ask-commands.ts';
 
 export const serverRemedy =

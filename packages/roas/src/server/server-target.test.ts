@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { messageOf } from '@krillmanager/core';
 import { parseAspaFile } from '../aspa-file.ts';
-import { aspaChange } from '../change-cas.ts';
 import { warnOfAspas } from '../listed-aspas.ts';
+import { aspaKind } from '../payload-kinds.ts';
 import type { Connection } from './connect.ts';
 import { serverTarget } from './server-target.ts';
 
@@ -11,9 +11,7 @@ const observed = (holds: boolean) => new Map([['a', { current: [], holds: () => 
 
 test('no hint names krillc, which a pipeline lacks', async () => {
   const file = parseAspaFile(Buffer.from('ca,customer,provider\na,1,2'));
-  const refusal = await Promise.try(aspaChange(target, file).plan, observed(false)).catch(
-    messageOf,
-  );
+  const refusal = await Promise.try(aspaKind.plan, file, observed(false), target).catch(messageOf);
   expect(refusal).toMatch(/does not hold AS1: Krill's web interface/);
   const withoutAspas = { ...target, aspas: async () => [] };
   expect(

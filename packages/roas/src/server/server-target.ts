@@ -6,7 +6,6 @@ import { readServedPayloads, type ServedPayload } from '@krillmanager/audit/serv
 import {
   type Clock,
   exitCodes,
-  messageOf,
   minuteMs,
   rethrowAs,
   timeoutsMs,
@@ -27,6 +26,9 @@ const hold = { ...usualSettings.hold, holdsEmptied: true };
 
 const whoAccepts = 'This client cannot accept a hold. Root on any node can: "krillmanager accept"';
 
+/** How often a wait for RRDP asks whether another job has changed Krill. */
+const krillCheckMs = 10_000;
+
 const hostOf = (url: string): string => URL.parse(url)?.hostname ?? '';
 
 export function serverTarget(
@@ -35,12 +37,15 @@ export function serverTarget(
 ): ApplyTarget {
   const { api } = connection;
   const readRrdp = rrdpReader(connection);
-  let points: Awaited<ReturnType<typeof findOwnPoints>> | undefined;
+  // A wait asks for the same CAs again and again.
+  let known: { cas: object; points: Awaited<ReturnType<typeof findOwnPoints>> } | undefined;
 
   const readServed: ApplyTarget['readServed'] = async (cas) => {
-    points ??= await findOwnPoints(connection, cas).catch(
-      rethrowAs('cannot ask Krill where its CAs publish', serverRemedy),
-    );
+    if (known?.cas !== cas) {
+      const explain = rethrowAs('cannot ask Krill where its CAs publish', serverRemedy);
+      known = { cas, points: await findOwnPoints(connection, cas).catch(explain) };
+    }
+    const { points } = known;
     const notifications = [...new Set(points.map(({ notification }) => notification))];
     const payloads = await Promise.all(notifications.map(readRrdp)).catch(
       rethrowAs(
@@ -59,6 +64,7 @@ export function serverTarget(
     hold,
     readServed,
     comparesWithBgp: true,
+    ignoredRoutes: [],
     remedies: {
       silentKrill: serverRemedy,
       unknownCa: 'check its name, and the role of this login',
@@ -68,14 +74,15 @@ export function serverTarget(
     },
     holdWarning: `a cluster holds such a removal. ${whoAccepts}`,
     warnOfOwnAddresses: async (steps) => {
-      const [point] = points ?? [];
+      const [point] = known?.points ?? [];
       if (point === undefined) return [];
       const domains = { rrdp: hostOf(point.notification), rsync: hostOf(point.directory) };
       return warnOfOwnAddresses(steps, { domains, nodes: [] }, resolve);
     },
-    awaitServed: async (wanted, { isLarge }, progress) => {
+    awaitServed: async (wanted, { isLarge, requireUnchanged }, progress) => {
       const { noun } = wanted;
-      const hint = `Krill has the ${noun}s, but the update may be held. ${whoAccepts}`;
+      // A large removal is most likely held, so a long wait would only delay the pipeline's failure.
+      const deadlineMs = clock.now() + (isLarge ? minuteMs : timeoutsMs.published);
       let differing: readonly string[] = [];
       const isServed = async (): Promise<boolean> => {
         differing = [];
@@ -83,19 +90,32 @@ export function serverTarget(
         if (differing.length > 0) progress(`waiting until RRDP serves the ${noun}s …`);
         return differing.length === 0;
       };
-      // A large removal is most likely held, so a long wait would only delay the pipeline's failure.
-      const timeoutMs = isLarge ? minuteMs : timeoutsMs.published;
-      const what = `RRDP to serve the ${noun}s`;
-      await until(isServed, { clock, timeoutMs, what, failing: progress }).catch(
-        (cause: unknown) => {
-          if (differing.length > 0) throw stillDiffers(noun, differing, hint);
-          throw new UserError(messageOf(cause), {
-            hint: `Krill has the ${noun}s: run the same command again once RRDP answers`,
-            exitCode: exitCodes.notConverged,
-            cause,
-          });
-        },
-      );
+      let lastFailure = '';
+      const failing = (why: string): void => {
+        lastFailure = why;
+        progress(why);
+      };
+      const wait = { clock, timeoutMs: krillCheckMs, what: `RRDP to serve the ${noun}s`, failing };
+      do {
+        if (
+          await until(isServed, wait).then(
+            () => true,
+            () => false,
+          )
+        )
+          return;
+        await requireUnchanged();
+      } while (clock.now() < deadlineMs);
+      if (differing.length > 0)
+        throw stillDiffers(
+          noun,
+          differing,
+          `Krill has the ${noun}s, but the update may be held. ${whoAccepts}`,
+        );
+      throw new UserError(lastFailure, {
+        hint: `Krill has the ${noun}s: run the same command again once RRDP answers`,
+        exitCode: exitCodes.notConverged,
+      });
     },
     describeServed: (noun, elsewhere) =>
       elsewhere.length === 0

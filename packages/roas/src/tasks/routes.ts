@@ -12,15 +12,19 @@ import {
   minuteMs,
   onVolume,
   parseOrNull,
-  prefixBits,
   readableToAll,
-  routePattern,
   single,
 } from '@krillmanager/core';
 import type { Findings, NodeView, Task, TaskPorts } from '@krillmanager/tasks';
 import { hasSettings, isRunning, settingsOf } from '@krillmanager/tasks';
 import { checkRoutesJob } from '../jobs.ts';
-import { type RoutesCheck, type RoutesRecord, routesSchema, routeText } from '../routes-record.ts';
+import {
+  isAmongRoutes,
+  type RoutesCheck,
+  type RoutesRecord,
+  routesSchema,
+  routeText,
+} from '../routes-record.ts';
 
 /** One check may be missed, and the next one may be slow. */
 const outdatedAfterMs = 3 * hourMs;
@@ -88,16 +92,9 @@ export const invalidRoutesMetric = (count: number | undefined) =>
     count,
   );
 
-/** Equal for all spellings of a route. */
-const routeKey = (prefix = '', asn: number | string = ''): string => `${prefixBits(prefix)} ${asn}`;
-
 function report(check: RoutesCheck, ignored: readonly string[]): Findings {
-  const ignoredKeys = new Set(
-    ignored.map((text) => routeKey(...(routePattern.exec(text)?.slice(1) ?? []))),
-  );
-  const invalid = check.invalid.filter(
-    ({ prefix, asn }) => !ignoredKeys.has(routeKey(prefix, asn)),
-  );
+  const isIgnored = isAmongRoutes(ignored);
+  const invalid = check.invalid.filter((route) => !isIgnored(route));
   const names = listNames(invalid.map((route) => `${routeText(route)} (CA ${route.ca})`));
   const note = `your ROAs make these routes invalid: ${names}. A hijacker can forge your AS as the origin, so first check that your routers announce them: see docs/runbooks/routes-invalid.md`;
   const isKnown = invalid.length > 0 || check.notChecked.length === 0;

@@ -4,13 +4,16 @@ import { UserError } from '@krillmanager/core';
 import * as fc from 'fast-check';
 import { planRoas } from './plan-roas.ts';
 import { type Roa, roaText } from './roa.ts';
-import { formatCsv } from './roa-csv.ts';
-import { parseRoaList } from './roa-list.ts';
+import { formatRoaCsv, parseRoaFile, type RoaFile } from './roa-file.ts';
 
 const header = 'ca,asn,prefix,max_length,comment\n';
 const roa: Roa = { ca: 'a', asn: 64_496, prefix: '192.0.2.0/24', max_length: 24, comment: 'Köln' };
 const plain = `${header}a,64496,192.0.2.0/24,24,Köln\n`;
-const read = (text: string | Buffer, ca?: string) => parseRoaList(Buffer.from(text), ca);
+const read = (text: string | Buffer, ca?: string) => parseRoaFile(Buffer.from(text), ca);
+
+const remedies = { unknownCa: '', unheldResource: String };
+const plan = (file: RoaFile, current: readonly Roa[], isHeld = true) =>
+  planRoas(file, new Map([['a', { current, holds: () => isHeld }]]), remedies);
 
 test('rows are sorted by CA, ASN and address, as numbers', () => {
   const sorted = [
@@ -23,21 +26,25 @@ test('rows are sorted by CA, ASN and address, as numbers', () => {
     'b,0,0.0.0.0/0,0,',
   ];
   const { rows } = read(header + sorted.toReversed().join('\n'));
-  expect(formatCsv(rows)).toBe(`${header}${sorted.join('\n')}\n`);
-  expect(formatCsv([])).toBe(header);
+  expect(formatRoaCsv(rows)).toBe(`${header}${sorted.join('\n')}\n`);
+  expect(formatRoaCsv([])).toBe(header);
 });
 
 test.each(['=1+1', '+49 30', '-x', '@x', '007', '1/2', 'TRUE', 'Mar 1', "'x"])(
   'the comment %s stays text in a spreadsheet',
-  (comment) => expect(formatCsv([{ ...roa, comment }])).toContain(`,24,'${comment}\n`),
+  (comment) => expect(formatRoaCsv([{ ...roa, comment }])).toContain(`,24,'${comment}\n`),
 );
 
-test('any comment comes back unchanged', async () => {
-  const unit = fc.constantFrom(...'a1 \t\r\n"\',;=#|\u00a0\u200d\u2028\ufeffé😀');
+test('any comment comes back, with spaces for control characters, and none begins a formula', async () => {
+  const unit = fc.constantFrom(...'a1 \t\r\n\x1b\x9b"\',;=+#|\u00a0\u200d\u2028\ufeffé😀');
   await fc.assert(
     fc.property(fc.string({ unit }), (comment) => {
-      const { rows, wrong } = read(formatCsv([{ ...roa, comment }]));
-      expect([rows, wrong]).toEqual([[{ ...roa, comment, line: 2 }], []]);
+      const csv = formatRoaCsv([{ ...roa, comment }]);
+      expect(csv.slice(header.length, -1)).not.toMatch(/\p{Cc}|;"*[=+]/u);
+      const file = read(csv);
+      const row = { ...roa, comment: comment.replaceAll(/\p{Cc}/gu, ' '), line: 2 };
+      expect([file.rows, file.wrong]).toEqual([[row], []]);
+      expect(plan(file, [{ ...roa, comment }])).toEqual([]);
     }),
     { seed: 1, numRuns: 2000 },
   );
@@ -68,9 +75,47 @@ test.each([
   expect(() => read(text)).toThrow('no column "ca"');
 });
 
-test('--ca selects the rows of one CA', () => {
-  expect(read(`${plain}b,1,10.0.0.0/8,8,\n`, 'a').rows).toMatchObject([roa]);
-  expect(() => read(plain, 'b')).toThrow('no row of CA b');
+test('--ca selects the rows of one CA, and keeps the lines of the others', () => {
+  expect(read(`${plain}b,1,10.0.0.0/8,8,\nb,none,,,`, 'a')).toMatchObject({
+    rows: [roa],
+    skipped: new Map([['b', [3, 4]]]),
+  });
+});
+
+test('a CA without ROAs has a row, which removes its last one', () => {
+  const csv = formatRoaCsv([{ ...roa, ca: 'b' }], ['c', 'a']);
+  expect(csv).toBe(`${header}a,none,,,\nb,64496,192.0.2.0/24,24,Köln\nc,none,,,\n`);
+  expect([...read(csv).cas.keys()]).toEqual(['a', 'b', 'c']);
+  for (const text of [`${header}a,None`, '{"roas": [], "emptyCas": ["a"]}'])
+    expect(plan(read(text), [roa])).toMatchObject([{ removed: [roa] }]);
+});
+
+test('that row may stay beside a first ROA, but has no prefix itself', () => {
+  expect(read(`${plain}a,none,,,`)).toMatchObject({ rows: [roa], wrong: [] });
+  expect(read(`${header}a,none,10.0.0.0/8,8,`).wrong).toMatchObject([{ line: 2 }]);
+});
+
+test.each([
+  ['x'.repeat(501), 'more than 500 characters'],
+  ['a\nb', 'control character'],
+  ['a\u001b[2K', 'control character'],
+])('a comment is refused only if it is new: %#', (comment, why) => {
+  const file = read(JSON.stringify([{ ...roa, comment }]));
+  for (const current of [[], [roa]])
+    expect(() => plan(file, current)).toThrow(
+      expect.objectContaining({
+        findings: [expect.objectContaining({ message: expect.stringContaining(why) })],
+      }),
+    );
+  expect(plan(file, [{ ...roa, comment }])).toEqual([]);
+});
+
+test('500 characters are counted as Krill does', () => {
+  expect(plan(read(JSON.stringify([{ ...roa, comment: '😀'.repeat(500) }])), [])).toHaveLength(1);
+});
+
+test('another comment on a ROA whose prefix is gone blocks nothing', () => {
+  expect(plan(read(plain), [{ ...roa, comment: 'former' }], false)).toEqual([]);
 });
 
 test('all wrong rows are named with their lines', () => {
@@ -292,12 +337,7 @@ test.each([
 });
 
 test('only the first wrong rows are listed, and the others are counted', () => {
-  expect(() =>
-    planRoas(read(header + 'a,x,,,\n'.repeat(250)), new Map(), {
-      unknownCa: '',
-      unheldResource: String,
-    }),
-  ).toThrow(
+  expect(() => plan(read(header + 'a,x,,,\n'.repeat(250)), [])).toThrow(
     expect.objectContaining({
       message: expect.stringContaining('these rows and 150 others'),
       findings: Array(100).fill(expect.any(UserError)),

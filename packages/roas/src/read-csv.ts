@@ -1,37 +1,25 @@
 import { isIP } from 'node:net';
-import { stringify } from 'csv-stringify/sync';
 import { type CsvRecord, readRecords } from './csv-records.ts';
-import { type Roa, sortRoas } from './roa.ts';
+import { unmarkText } from './spreadsheet-text.ts';
 import {
   type Cells,
   type Column,
   columnOf,
-  columns,
+  isNone,
+  isNoneRow,
   maxRows,
-  parseRow,
-  type RoaTable,
+  type Table,
+  type TableFormat,
   tooManyRows,
-} from './roa-rows.ts';
+} from './table.ts';
 
-// Writes and reads ROAs as CSV. The file may have passed through a spreadsheet, and may have comments.
+// Reads a table as CSV. The file may have passed through a spreadsheet, and may have comments.
 // A line that begins with "#" is not always a comment: a row may begin with "#17 new link", or the error "#N/A".
-// Invariant: no row is skipped as a comment, because `roas apply` would remove its ROA. A doubtful line is an error.
-
-/** A spreadsheet may take these for a formula, a number, a truth value or a date. A leading "'" marks them as text. */
-const notPlainText =
-  /^(\P{L}|(true|false)\s*$|(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*\W*\d)/iu;
-export const markText = (text: string): string => (notPlainText.test(text) ? `'${text}` : text);
-const unmarkText = (cell: string): string =>
-  markText(cell.slice(1)) === cell ? cell.slice(1) : cell;
-
-export const formatCsv = (roas: readonly Roa[]): string =>
-  stringify(
-    sortRoas(roas).map((roa) => ({ ...roa, ca: markText(roa.ca), comment: markText(roa.comment) })),
-    // Spreadsheets also split at semicolons and tabs.
-    { header: true, columns, quoted_match: /[;\t\r]|\s$/ },
-  );
+// Invariant: no row is skipped as a comment, because `apply` would remove its ROA or provider.
+// A doubtful line is an error.
 
 interface Header {
+  readonly format: TableFormat;
   readonly delimiter: string;
   readonly line: number;
   /** The column at each position; undefined for one that we ignore, such as "Customer". */
@@ -40,9 +28,9 @@ interface Header {
 }
 
 /** @returns null if the file has no header */
-export function readCsvTable(text: string): RoaTable | null {
+export function readCsvTable(text: string, format: TableFormat): Table | null {
   // A comment may name the columns, too. So a header that begins with "#" is the second choice.
-  const header = findHeader(text, () => true) ?? findHeader(text, () => false);
+  const header = findHeader(text, format, () => true) ?? findHeader(text, format, () => false);
   if (header === null) return null;
   const content = withoutEmptyEnd(text, header.delimiter);
   const lineEnds = content.matchAll(/\r\n?|\n/g);
@@ -53,8 +41,8 @@ export function readCsvTable(text: string): RoaTable | null {
     if (fields?.join() === header.joinedFields) return [];
     if (line > header.line) return { line, cells: cellsOf(record, header) };
     // A spreadsheet may have sorted the header among the rows.
-    const isRoa = fields?.some(isAddress);
-    return isRoa ? { line, cells: 'it is above the header: move the header to the top' } : [];
+    const isRow = fields !== null && (format.looksLikeRow(fields) || fields.some(isNone));
+    return isRow ? { line, cells: 'it is above the header: move the header to the top' } : [];
   });
   return {
     unit: 'line',
@@ -76,19 +64,19 @@ function withoutEmptyEnd(text: string, delimiter: string): string {
 const headerWithinChars = 16_384;
 
 /** The header is the first record that names two known columns, with any of the usual delimiters. */
-function findHeader(text: string, skipsHash: () => boolean): Header | null {
+function findHeader(text: string, format: TableFormat, skipsHash: () => boolean): Header | null {
   for (const delimiter of ',;\t|') {
     const { records } = readRecords(text.slice(0, headerWithinChars), delimiter, skipsHash);
     for (const { line, fields } of records) {
-      const order = fields?.map(columnOf) ?? [];
+      const order = fields?.map((name) => columnOf(name, format)) ?? [];
       if (new Set(order.filter(Boolean)).size < 2) continue;
-      return { delimiter, line, order, joinedFields: String(fields?.join()) };
+      return { format, delimiter, line, order, joinedFields: String(fields?.join()) };
     }
   }
   return null;
 }
 
-const isAddress = (field: string): boolean => isIP(field.split('/')[0] ?? '') !== 0;
+export const isAddress = (field: string): boolean => isIP(field.split('/')[0] ?? '') !== 0;
 
 /** Whether the first column has free text, so that a row may begin with "#". */
 const beginsWithFreeText = ({ order: [first] }: Header): boolean =>
@@ -114,7 +102,7 @@ function isComment(line: string, header: Header): boolean {
   const isCaName = /^[\w-]+$/.test(bare) && !spreadsheetError.test(first);
   if (header.order[0] === 'ca') return isCaName;
   const cells = byColumn([bare, ...others], header);
-  return bare !== '' && typeof parseRow(cells, 'any') !== 'string';
+  return bare !== '' && typeof header.format.parseValues(cells) !== 'string';
 }
 
 const byColumn = (fields: readonly string[], { order }: Header): Cells =>
@@ -131,9 +119,9 @@ function cellsOf({ fields, hasHash }: CsvRecord, header: Header): Cells | string
   if (hasHash && beginsWithFreeText(header) && !isPlainlyCell)
     return 'it may be a row or a comment: put its first field in quotes, or delete the line';
   if (fields.slice(order.length).some(Boolean))
-    return 'it has more fields than the header: quote a comment that contains the separator';
-  if (order.slice(fields.length).some((column) => column && column !== 'comment'))
-    return 'it has too few fields';
+    return 'it has more fields than the header: quote a field that contains the separator';
   const cells = byColumn(fields, header);
+  const lacksValue = order.slice(fields.length).some((column) => column && column !== 'comment');
+  if (lacksValue && !isNoneRow(cells, header.format)) return 'it has too few fields';
   return { ...cells, comment: unmarkText(cells.comment ?? '') };
 }

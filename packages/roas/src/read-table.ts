@@ -1,36 +1,41 @@
 import { isUtf8 } from 'node:buffer';
 import { encodingOf, messageOf, printable, usageError } from '@krillmanager/core';
-import { readAspas } from './listed-aspas.ts';
-import { readCsvTable } from './roa-csv.ts';
-import { readJsonTable } from './roa-json.ts';
-import { formHint, parseRows, type RoaFile } from './roa-rows.ts';
+import { readCsvTable } from './read-csv.ts';
+import { readJsonTable } from './read-json.ts';
+import { formHint, type Table, type TableFormat } from './table.ts';
 
-/**
- * Reads a list of ROAs as CSV or JSON.
- * @param ca the CA of all rows. If the file names CAs, only the rows of this one count
- * @throws UserError (usage) if it has another form, or lacks a column
- */
-export function parseRoaList(bytes: Uint8Array, ca?: string): RoaFile {
+/** Reads CSV or JSON. @throws UserError (usage) if the file has another form, or lacks a column */
+export function readTable(bytes: Uint8Array, format: TableFormat): Table {
+  refuseForms(binaryForms, Buffer.from(bytes.subarray(0, 16)).toString('hex'), format);
   const text = decodeList(bytes);
-  if (text.trim() === '')
-    return { unit: 'line', rows: [], wrong: [], commentLines: [], hasComments: false };
+  if (text.trim() === '') return { unit: 'line', columns: ['ca'], rows: [], commentLines: [] };
   const json = /^\s*[[{]/.test(text) ? parseJson(text) : null;
+  if (json && 'value' in json) return readJsonTable(json.value, format);
   // The title of a CSV file may begin like JSON.
-  const table = json && 'value' in json ? readJsonTable(json.value) : readCsvTable(text);
-  const aspas = json && 'value' in json ? readAspas(json.value) : [];
-  if (table !== null) return { ...parseRows(table, ca), ...(aspas.length > 0 && { aspas }) };
-  refuseForms(textForms, text.slice(0, 4096));
-  if (json && 'error' in json)
+  const table = readCsvTable(text, format);
+  if (table !== null) return withRequiredColumns(table, format);
+  refuseForms(textForms, text.slice(0, 4096), format);
+  if (json)
     throw usageError(
       `the file is JSON with an error: ${json.error}`,
       'nothing was changed; correct it, or save it again',
     );
-  throw usageError('the file has no header that names its columns', formHint);
+  throw usageError('the file has no header that names its columns', formHint(format));
+}
+
+function withRequiredColumns(table: Table, format: TableFormat): Table {
+  const { columns, rows } = table;
+  const duplicate = columns.find((column, at) => columns.indexOf(column) !== at);
+  if (duplicate) throw usageError(`the file has the column "${duplicate}" twice`, formHint(format));
+  const missing = format
+    .requiredColumns(rows.flatMap(({ cells }) => (typeof cells === 'string' ? [] : cells)))
+    .find((column) => !columns.includes(column));
+  if (missing) throw usageError(`the file has no column "${missing}"`, formHint(format));
+  return table;
 }
 
 /** Unlike `decodeText`, it keeps every character, because comments must come back unchanged. */
 export function decodeList(bytes: Uint8Array): string {
-  refuseForms(binaryForms, Buffer.from(bytes.subarray(0, 16)).toString('hex'));
   const encoding = encodingOf(bytes);
   // Excel's plain "CSV" is in the code page of Windows.
   const isLegacy = encoding === 'utf-8' && !isUtf8(bytes);
@@ -69,13 +74,16 @@ const textForms: readonly Form[] = [
   ],
 ];
 
-function refuseForms(forms: readonly Form[], beginning: string): void {
+function refuseForms(forms: readonly Form[], beginning: string, format: TableFormat): void {
   const [, name, remedy] = forms.find(([sign]) => sign.test(beginning)) ?? [];
   if (name === undefined) return;
-  throw usageError(`the file is ${name}`, remedy ? `nothing was changed; ${remedy}` : formHint);
+  throw usageError(
+    `the file is ${name}`,
+    remedy ? `nothing was changed; ${remedy}` : formHint(format),
+  );
 }
 
-export function parseJson(text: string): { value: unknown } | { error: string } {
+function parseJson(text: string): { value: unknown } | { error: string } {
   try {
     return { value: JSON.parse(text) };
   } catch (error) {
