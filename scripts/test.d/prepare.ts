@@ -11,7 +11,7 @@ export function installTools(suites: readonly Suite[]): boolean {
     checks: true,
     unit: suites.length > 0,
     local: anyNeeds(suites, 'krill'),
-    faketime: suites.some(({ name }) => name === 'reissue' || name === 'lifetimes'),
+    faketime: suites.some(({ name }) => ['reissue', 'lifetimes', 'users'].includes(name)),
     hosts: onHosts.length > 0,
     lab: !onHosts.every(isInReadme),
     'all-suites': onHosts.some(needsAll),

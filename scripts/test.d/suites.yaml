@@ -211,6 +211,12 @@ pipeline:
   paths:
     - packages/{roas,cli/src/roas,cli/src/commands/pipeline}
     - "{docs/roas-in-ci.md,docker/krill/patches/data/17-bgp-loading}"
+gaps:
+  needs: [krill]
+  minutes: 1
+  proves: A real Krill stops reading at a lost command or change set, and reads on once a restore has closed that gap
+  paths:
+    - packages/krill-data/src/{find-damage,restore/close-gaps}
 own-routes:
   needs: [krill]
   minutes: 1

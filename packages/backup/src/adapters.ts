@@ -8,7 +8,7 @@ import { openPackedHistory } from './archive/packed-history.ts';
 import { findBackupsOn } from './inventory/node-backups.ts';
 import { fetchExport } from './source/fetch-export.ts';
 
-export type KrillSource = Pick<BackupSource, 'krill' | 'history' | 'volume'>;
+export type KrillSource = Pick<BackupSource, 'krill' | 'history' | 'volume' | 'allowsGaps'>;
 
 /** What a backup reads and writes on a real server. */
 export const backupAdapters = (

@@ -27,6 +27,7 @@ export async function backUp(
     cluster: cluster.id,
     now,
     isNameGenerated,
+    ...(options?.allowsGaps && { allowsGaps: true }),
     check: (data: string) => machine.checkData(data, hardwareSigners(settings).length > 0),
     progress: rarely((line) => log(`  ${line}`)),
   };

@@ -33,3 +33,19 @@ export const deleteOwnBackupsJob: Job<readonly string[], void, OwnBackupsContext
   run: async (files, { machine }) =>
     (await import('./removal/own-backups.ts')).deleteOwnBackups(files, machine),
 };
+
+/** Fails unless each file of an archive has its hash. */
+export const checkArchiveJob: Job<
+  string,
+  void,
+  JobContext<{
+    readonly withWorkDirectory: (work: (directory: string) => Promise<unknown>) => Promise<unknown>;
+  }>
+> = {
+  name: 'check-archive',
+  timeoutMs: hourMs,
+  run: async (file, { machine }) => {
+    const { openBackup } = await import('./archive/open-backup.ts');
+    await machine.withWorkDirectory((work) => openBackup(file, work));
+  },
+};

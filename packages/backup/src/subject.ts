@@ -1,6 +1,6 @@
 import type { Subject } from '@krillmanager/tasks';
 import { backupsPath, backupsRoute } from './inventory/node-backups.ts';
-import { backupJob, deleteOwnBackupsJob, ownBackupsJob } from './jobs.ts';
+import { backupJob, checkArchiveJob, deleteOwnBackupsJob, ownBackupsJob } from './jobs.ts';
 import { ownBackupRoutes } from './removal/removed-backups.ts';
 import { exportPath, exportRoute } from './source/fetch-export.ts';
 import { backupTasks } from './tasks/backups.ts';
@@ -8,7 +8,7 @@ import type { BackupTaskPorts } from './tasks/ports.ts';
 
 export const backupSubject = {
   tasks: [backupTasks],
-  jobs: [backupJob, ownBackupsJob, deleteOwnBackupsJob],
+  jobs: [backupJob, checkArchiveJob, ownBackupsJob, deleteOwnBackupsJob],
   routes: ({ local, jobs }) => ({
     [backupsPath]: backupsRoute(local),
     [exportPath]: exportRoute(),

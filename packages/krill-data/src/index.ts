@@ -10,7 +10,6 @@ export {
 export { checkData, isIntactJson } from './check-data.ts';
 export { ChildCertificates, type StaleSuspension } from './child-certificates.ts';
 export { type DataWithBrick, readPreferringBrick } from './data-copy.ts';
-export { findDamage, findEmptyFiles } from './empty-files.ts';
 export { type Exchange, postponeTasks, readExchange, readRunningTasks } from './exchanges.ts';
 export { changedFiles } from './export/changed-files.ts';
 export {
@@ -20,7 +19,9 @@ export {
   type Freeze,
   writeExport,
 } from './export/write-export.ts';
+export { describeDamage, findDamage, findRecentDamage } from './find-damage.ts';
 export { checkKeys } from './keys/keys-in-use.ts';
+export { readSigners } from './keys/signers.ts';
 export { isState, layout } from './layout.ts';
 export { type ManifestStamp, readManifestStamps } from './manifest-stamps.ts';
 export { listOldHistory } from './old-history.ts';
@@ -34,6 +35,7 @@ export {
 } from './read-ca.ts';
 export { isOutdated, outdateManifests, raiseAnchor, runTasksNow } from './reissue-manifests.ts';
 export { hasRepository, readRepository, readRepositoryUris } from './repository.ts';
+export { closeGaps } from './restore/close-gaps.ts';
 export { convertData } from './restore/convert-data.ts';
 export { type KrillConf, readKrillConf } from './restore/krill-conf.ts';
 export { describeMove, moveService } from './restore/move-service.ts';

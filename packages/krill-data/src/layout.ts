@@ -39,7 +39,13 @@ export const isState = (path: string): boolean =>
 /** Whether a restore needs this file. A plain Krill may have its configuration and log at the top. */
 export function isRestored(file: string): boolean {
   const [top = '', ...below] = file.split('/');
-  return below.length > 0 && !recreatedDirectories.includes(top) && !top.startsWith('archive_');
+  // The key of the logins would make the tokens of removed users valid again. Krill makes a new one.
+  return (
+    below.length > 0 &&
+    top !== 'login_sessions' &&
+    !recreatedDirectories.includes(top) &&
+    !top.startsWith('archive_')
+  );
 }
 
 /** Krill never changes these files: commands, changes of its repository, and tasks. */

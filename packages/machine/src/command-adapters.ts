@@ -58,8 +58,8 @@ export function commandAdapters(machine: Machine) {
 
     // Backup and restore
     ...backupAdapters(machine),
-    backups: removedBackups(removalPorts(machine, machine.keys.fetchFrom)),
-    backUp: (directory: string) => machine.jobs.run(backupJob, { directory }),
+    backups: removedBackups(removalPorts(machine)),
+    backUp: (directory: string) => machine.jobs.run(backupJob, { directory, allowsGaps: true }),
     krillData: openKrillData(paths.volume, machine.files, {
       shared: sharedFiles({ ...machine, bricks }),
       readable: currentData,

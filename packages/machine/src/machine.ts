@@ -82,7 +82,7 @@ export function openMachine(role: Role = currentRole(), timeout: VolumeTimeout =
     // GlusterFS
     storageTls: ownStorageTls,
     keys: keyPorts(base),
-    survivors: survivorPorts(base),
+    survivors: survivorPorts({ ...base, agents: client }),
     storage: {
       brickState: () => brickState(paths.brick),
       backlog: healBacklog(),

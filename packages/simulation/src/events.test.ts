@@ -1,6 +1,6 @@
 import { expect, jest, test } from '@jest/globals';
 import { dayMs, hourMs, type Ip, minuteMs, paths, rootOnly } from '@krillmanager/core';
-import { timeInName } from '@krillmanager/host';
+import { leaveEvent, timeInName } from '@krillmanager/host';
 import { addresses, formedWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { krillmanager } from './run-command.ts';
@@ -85,7 +85,7 @@ test('a password in a URL is not recorded', async () => {
     krillmanager(world, h1, 'roas apply roas.csv --server https://ci:secret@krill.lab'),
   ).rejects.toThrow('has a login');
   const { stdout } = await krillmanager(world, h1, 'events');
-  expect(stdout).toContain('--server https://krill.lab');
+  expect(stdout).toContain('--server https://ci:[removed]@krill.lab');
   expect(stdout).not.toContain('secret@');
 });
 
@@ -260,3 +260,25 @@ test('logs of plans and replaced files go after 90 days', async () => {
   await world.pass(hourMs);
   expect([...old, ...kept].filter((path) => local.exists(path))).toEqual(kept);
 });
+
+test.each(['swordfish', 'sword/fish@1'])(
+  "nor is %s in a command's failure, or in another process's event",
+  async (password) => {
+    const world = await formedWorld(1);
+    const url = `sftp://alice:${password}@127.0.0.1/x.tgz`;
+    for (const line of [`restore ${url} --yes`, `restore ${url} --dry-run`, `backup ${url}`])
+      await expect(krillmanager(world, h1, line)).rejects.toThrow();
+    await leaveEvent(world.at(h1).local, {
+      atMs: world.at(h1).machine.host.clock.now(),
+      kind: 'change',
+      code: 'x',
+      text: `copying to ${url}`,
+    });
+    const { stdout } = await krillmanager(world, h1, 'events');
+    expect(stdout).toContain('restore has failed');
+    expect(stdout).toContain('copying to');
+    expect(
+      `${stdout}${(await krillmanager(world, h1, 'backup list --json')).stdout}`,
+    ).not.toContain('fish');
+  },
+);

@@ -1,6 +1,5 @@
-import { readFile } from 'node:fs/promises';
 import { expect, test } from '@jest/globals';
-import { type Ip, paths, readSettings } from '@krillmanager/core';
+import { type Ip, paths, readableToAll, readSettings } from '@krillmanager/core';
 import { addresses, formedWorld, freshWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { initWith, krillmanager } from './run-command.ts';
@@ -31,7 +30,9 @@ test('a plan begins with the changed keys and the impact, also in JSON', async (
     ],
     impact: ['Krill restarts', 'RRDP and rsync continue'],
   });
-  expect(await readFile(/--config=(\S+)/.exec(dryRunHint)?.[1] ?? '', 'utf8')).toContain('vault:');
+  expect(await world.at(h1).local.read(/--config=(\S+)/.exec(dryRunHint)?.[1] ?? '')).toContain(
+    'vault:',
+  );
   expect(await fileOf(world)).not.toContain('vault:');
   const { stderr } = await edit(world, sections, '--yes');
   expect(stderr.split('\n').slice(0, 5)).toEqual([
@@ -119,4 +120,67 @@ test('an edit that is interrupted after its settings are stored is completed by 
   );
   await krillmanager(world, h1, 'init');
   expect((await readSettings(world.at(h1).files))?.log).toMatchObject(log);
+});
+
+const levelIn = async (world: FakeWorld) => (await readSettings(world.at(h1).files))?.log.level;
+
+/** A cluster whose first server has a file, and whose second one has changed a setting since. */
+async function changedElsewhere(change: (world: FakeWorld, text: string) => Promise<unknown>) {
+  const world = await formedWorld(3);
+  const text = String(await fileOf(world));
+  await world.pass(1000);
+  await change(world, text);
+  await world.pass(1000);
+  expect(await levelIn(world)).toBe('debug');
+  return { world, text };
+}
+
+async function applyDraft(world: FakeWorld, text: string) {
+  const edited = JSON.stringify({ ...JSON.parse(text), log: { level: 'debug' } });
+  Object.assign(process.env, { VISUAL: 'printenv EDITED >', EDITED: edited });
+  const { stderr } = await krillmanager(world, h2, 'edit --dry-run');
+  const [, command = ''] = /later: krillmanager (--config=\/etc\/.*)/.exec(stderr) ?? [];
+  await krillmanager(world, h2, command);
+}
+
+const applyVariable = (world: FakeWorld) =>
+  krillmanager(world, h1, 'init', {
+    replace: () => ({ environment: { KRILLMANAGER_LOG_LEVEL: 'debug' } }),
+  });
+
+test.each([
+  ['the command of "edit --dry-run"', applyDraft, 'init'],
+  ['a variable', applyVariable, `--slave-ips=${h2},${h3} init`],
+])('an untouched file does not undo what %s has applied', async (_, change, line) => {
+  const { world } = await changedElsewhere(change);
+  expect((await krillmanager(world, h1, line)).stderr).toContain('was last written: log.level');
+  expect([await levelIn(world), await fileOf(world)]).toEqual([
+    'debug',
+    expect.stringContaining('debug'),
+  ]);
+});
+
+test('the same text applies if it is named, or written again', async () => {
+  const named = (await changedElsewhere(applyDraft)).world;
+  await krillmanager(named, h1, `init --config=${paths.configuration}`);
+  const { world, text } = await changedElsewhere(applyDraft);
+  await world.at(h1).local.write(paths.configuration, text, readableToAll);
+  await world.pass(1000);
+  await krillmanager(world, h2, `drain ${h3} --yes`);
+  await krillmanager(world, h1, 'init');
+  expect([await levelIn(named), await levelIn(world)]).toEqual(['warn', 'warn']);
+});
+
+test('the events name each changed key, without secrets', async () => {
+  const world = await formedWorld(1);
+  await edit(
+    world,
+    { log: { level: 'info' }, krill: { mode: 'own', ca: 'ca', environment: { PIN: 'hush' } } },
+    '--yes',
+  );
+  await world.pass(60_000);
+  const { stdout } = await krillmanager(world, h1, 'events');
+  expect(stdout).toContain('changes krill.environment.PIN: (not set) → [hidden]');
+  expect(stdout).toContain('changes log.level: warn → info');
+  expect(stdout).not.toContain('hush');
 });

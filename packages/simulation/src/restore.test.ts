@@ -3,7 +3,14 @@ import { mkdtemp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeAll, expect, test } from '@jest/globals';
 import type { CaAudit } from '@krillmanager/core';
-import { type Ip, onVolume, rootOnly, usualSettings } from '@krillmanager/core';
+import {
+  type ClusterSettings,
+  type Ip,
+  onVolume,
+  readSettings,
+  rootOnly,
+  usualSettings,
+} from '@krillmanager/core';
 import { auditedCa, lackingCa } from '@krillmanager/core/testing/ca-audit';
 import { runTar } from '@krillmanager/host';
 import { repository, session } from '@krillmanager/krill-data/testing/sample-data';
@@ -245,7 +252,8 @@ test('it says so if the ROAs could not be checked', async () => {
   const replace = auditWith(auditedCa('ca', { configured: 1, unchecked: 'no answer' }));
   const world = await changedWorld();
   const { code, stdout } = await krillmanager(world, h1, `restore --yes ${file}`, { replace });
-  expect([code, stdout]).toEqual([0, expect.not.stringContaining('Restored.')]);
+  expect([code, stdout]).toEqual([7, expect.not.stringContaining('Restored.')]);
+  expect(stdout).toContain('do not run it again');
   expect(stdout).toContain('Restored, but not verified. CA ca is not checked: no answer');
 });
 
@@ -395,3 +403,37 @@ test('restore needs no room for data on an arbiter', async () => {
   world.at(h2).freeBytes = 1000;
   expect(await krillmanager(world, h1, `restore --dry-run ${file}`)).toMatchObject({ code: 0 });
 });
+
+test('a dry run ends with a verdict, which events and "backup list" keep', async () => {
+  const world = await changedWorld();
+  const lastTrial = async () =>
+    (await krillmanager(world, h2, 'backup list --json')).json.lastTrial;
+  expect(await lastTrial()).toBeNull();
+  expect((await krillmanager(world, h1, `restore --dry-run ${file}`)).stdout).toMatch(
+    /✓ Krill works with .*\n$/,
+  );
+  expect(await lastTrial()).toMatchObject({ file, ok: true });
+  await world.pass(1000);
+  await expect(krillmanager(world, h1, 'restore --dry-run /none.tgz')).rejects.toThrow('no file');
+  expect(await lastTrial()).toMatchObject({ ok: false });
+  expect((await krillmanager(world, h1, 'events')).stdout).toMatch(
+    /Krill works with.*none.tgz has failed/s,
+  );
+});
+
+test.each([onVolume.tlsCaKey, onVolume.krillToken])(
+  'no backup brings back a TLS CA that replace-keys has given up, if %s shows that',
+  async (evidence) => {
+    const world = await formedWorld(3);
+    const { files } = world.at(h1);
+    const former = new Map<string, string | null>([
+      [onVolume.tlsCaKey, 'a key that is not recorded'],
+    ]);
+    for (const path of [onVolume.tlsCa, evidence]) former.set(path, await files.read(path));
+    await krillmanager(world, h1, 'replace-keys --yes');
+    const key = await files.read(onVolume.tlsCaKey);
+    const settings = (await readSettings(files)) as ClusterSettings;
+    await inheritSecrets(async (path) => former.get(path) ?? null, settings, world.portsAt(h1));
+    expect(await files.read(onVolume.tlsCaKey)).toBe(key);
+  },
+);

@@ -119,6 +119,7 @@ export function simulatedMachine(
       if (file === undefined) throw Object.assign(new Error(`no ${path}`), { code: 'ENOENT' });
       return file.bytes;
     },
+    fileChangedAtMs: async (path) => local.writtenAtMs.get(path) ?? 0,
     readSecretFile: async (_what, path) => {
       const text = path === joinSecretFile ? joinSecret.reveal() : await local.read(path);
       if (text === null) throw usageError(`no ${path}`, 'write it', { code: 'ENOENT' });
@@ -152,7 +153,7 @@ export function simulatedMachine(
     makeBackup,
     backups: {
       listOn: async () => ({ automatic: [], others: [] }),
-      deleteOn: async () => undefined,
+      takeFrom: async () => undefined,
     },
     bricks: {
       list: async (other) => world.at(other).ownBrick.list(),
@@ -229,7 +230,7 @@ const notSimulated = {
   jobs: { run: refuse },
   roaSources: refuse,
   currentData: refuse,
-  findBackupsOn: refuse,
+  findBackupsOn: async () => [],
   nodeCertificates: new Proxy({} as CommandMachine['nodeCertificates'], { get: () => refuse }),
 };
 

@@ -83,6 +83,7 @@ export class SimulatedServer {
     const { host, ip } = machine;
     this.machine = machine;
     this.addresses = [ip];
+    this.local.now = () => host.clock.now();
     this.installation = new FakeInstallation(release);
     this.pools = cluster.pools;
     this.glusterd = fakeGlusterd(machine, cluster.pools);

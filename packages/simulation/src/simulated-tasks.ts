@@ -20,6 +20,7 @@ const withoutKeys = ({ local }: Pick<TaskPorts, 'local'>): TaskPorts['keys'] => 
     changedAt: refuse,
     fingerprint: refuse,
     findMissing: refuse,
+    hasSecondSigner: refuse,
     listOn: refuse,
     fetchFrom: refuse,
     dropOn: refuse,

@@ -5,6 +5,7 @@ import type { SimulatedNode } from './simulated-node.ts';
 /** Files with random content. Two runs can only be compared by whether these files exist. */
 const random: readonly string[] = [
   onVolume.krillToken,
+  onVolume.lastChange,
   onVolume.storage,
   onVolume.storageTrust,
   ...[onVolume.tlsCa, onVolume.tlsCaKey, onVolume.certificate, onVolume.certificateKey],
@@ -17,7 +18,7 @@ const isLasting = ([path]: readonly [string, unknown]): boolean =>
   // A repeated run replaces the random token once more.
   path !== onVolume.revokedLogins &&
   !path.startsWith(onVolume.commands) &&
-  !/\/(history|compared|routes|served|witnesses)\.json$|\/events\//.test(path);
+  !/\/(history|compared|last-trial|routes|served|witnesses)\.json$|\/events\//.test(path);
 
 /** Everything that lasts, without random names. So equal results give equal text. */
 export async function snapshot(world: FakeWorld, master: Ip): Promise<string> {

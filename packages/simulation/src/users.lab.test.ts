@@ -4,6 +4,7 @@
  */
 
 import { once } from 'node:events';
+import { globSync } from 'node:fs';
 import { cp, mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
@@ -51,6 +52,7 @@ beforeAll(async () => {
   for (const each of [places.trustAnchor, join(root, 'bin')]) await mkdir(each);
   const script = `#!/bin/sh
     sed -i 's/^port = .*/port = ${port}/; s/^ip = .*/ip = "127.0.0.1"/' ${places.configuration}
+    [ ! -e ${root}/clock ] || . ${root}/clock
     exec ${programs}/krill "$@"`;
   await writeFile(join(root, 'bin/krill'), script, { mode: 0o755 });
   await writeFile(places.sentinel, JSON.stringify({ id: 'cluster-1', epoch: 1 }));
@@ -233,6 +235,27 @@ test('a user who is deleted from the configuration loses the open login, too', a
   expect(await isValid(login)).toBe(true);
   await apply('[auth_users]');
   expect(await isValid(login)).toBe(false);
+});
+
+test('guesses for one name take a second each, also in parallel, and lock nobody out', async () => {
+  await add('eve --role readonly');
+  const beganMs = performance.now();
+  const guesses = await Promise.all(['a', 'b', 'c', 'd'].map((guess) => logIn('eve', guess)));
+  expect(performance.now() - beganMs).toBeGreaterThan(3000);
+  expect([guesses, await isValid(await logIn('eve'))]).toEqual([Array(4).fill(null), true]);
+});
+
+test('a login lasts twelve hours', async () => {
+  const login = await logIn('eve');
+  const [library] = globSync('/usr/lib/*/faketime/libfaketimeMT.so.1');
+  const isValidAfter = async (hours: number) => {
+    const variables = `LD_PRELOAD="$LD_PRELOAD ${library}" FAKETIME=+${hours}h FAKETIME_DONT_FAKE_MONOTONIC=1`;
+    await writeFile(join(root, 'clock'), `export ${variables}`);
+    await restart();
+    return isValid(login);
+  };
+  expect([await isValidAfter(11), await isValidAfter(13)]).toEqual([true, false]);
+  expect(await isValid(await logIn('eve'))).toBe(true);
 });
 
 test('a build without logins says so', async () => {

@@ -12,7 +12,7 @@ import {
   jest,
   test,
 } from '@jest/globals';
-import { checkData, findEmptyFiles, findHalfDeleted } from '@krillmanager/krill-data';
+import { checkData, findHalfDeleted, findRecentDamage } from '@krillmanager/krill-data';
 import { isFull } from '@krillmanager/testkit/counts';
 import type { Finished } from '@krillmanager/testkit/run-program';
 import { killAt, timeoutMs, type Write } from './testing/killable.ts';
@@ -78,7 +78,7 @@ async function expectWholeAfter(during: (add: () => Promise<Finished>) => Promis
   if (krill.process.runs() && (await krill.krillc(newRoa(65_003))).code === 0)
     await publishesWhatItLists();
   await krill.restart();
-  expect(await findEmptyFiles(krill.data)).toEqual([]);
+  expect(await findRecentDamage(krill.data)).toEqual({ emptyFiles: [], gaps: [] });
   const listed = await publishesWhatItLists();
   if (code === 0) expect(listed).toContain(65_001);
   await expectNextChange();
@@ -326,7 +326,7 @@ describe('a kill leaves it done, undone or repeatable:', () => {
       const isAccepted = await call.send(copy);
       if (await copy.rests()) return false;
       await copy.restart();
-      expect(await findEmptyFiles(copy.data)).toEqual([]);
+      expect(await findRecentDamage(copy.data)).toEqual({ emptyFiles: [], gaps: [] });
       const found = await stateOf(copy);
       if (!isAccepted && !isDeepStrictEqual(found, after)) {
         const isReported = (await findHalfDeleted(copy.data, changedCas)).length > 0;

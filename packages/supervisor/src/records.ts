@@ -2,7 +2,6 @@ import { renameSync, writeFileSync } from 'node:fs';
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import {
-  describeEmptyFiles,
   type Fault,
   type FaultCode,
   fault,
@@ -67,19 +66,23 @@ const maxFaults = 5;
 
 /**
  * Reports to the agent the problems of a Krill that runs, or ran a moment ago.
- * @param emptyFiles the files of its data that are empty
+ * @param damage what is wrong with its data
  */
 export async function reportFaults(
   { troubles }: KrillPaths,
   faults: readonly Fault[],
-  emptyFiles: readonly string[],
+  damage: string | null,
   notes: readonly string[] = [],
 ): Promise<void> {
   const omittedCount = faults.length - maxFaults;
   const more = omittedCount > 0 ? [otherFault(`and ${omittedCount} more problems of Krill`)] : [];
   const reportedFaults = [...faults.slice(0, maxFaults), ...more];
-  const damage = emptyFiles.length > 0 && { damage: describeEmptyFiles(emptyFiles) };
-  await replaceRecord(troubles, { faults: reportedFaults, ...damage, notes, atMs: Date.now() });
+  await replaceRecord(troubles, {
+    faults: reportedFaults,
+    ...(damage !== null && { damage }),
+    notes,
+    atMs: Date.now(),
+  });
 }
 
 /** How often Krill has exited by itself on this node since it last ran for a while. */

@@ -2,7 +2,7 @@ import { link, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { snapshotPath } from '@krillmanager/core';
-import { findEmptyFiles } from '@krillmanager/krill-data';
+import { findRecentDamage } from '@krillmanager/krill-data';
 import { OutsidePublisher } from '@krillmanager/testkit/outside-publisher';
 import { killAt, timeoutMs, type Write } from './testing/killable.ts';
 import { LoneKrill, renames } from './testing/lone-krill.ts';
@@ -162,7 +162,7 @@ describe('a compaction', () => {
     expect(await storedChanges()).toHaveLength(changes.length - removed);
 
     await krill.restart();
-    expect(await findEmptyFiles(krill.data)).toEqual([]);
+    expect(await findRecentDamage(krill.data)).toEqual({ emptyFiles: [], gaps: [] });
     expect(await krill.read('pubd/stats')).toEqual(stats);
     // The supervisor has postponed the interrupted task for a minute.
     await makeDue();

@@ -261,11 +261,13 @@ test.each([
 );
 
 test.each([
-  ['has just been started', 0, 1, true],
-  ['has just been restarted after a crash', 1, 1, false],
-  ['has run for a while since its crash', 1, 11, true],
-])('a container that %s', (_what, restarts, seconds, healthy) => {
+  ['has just been started', 0, 1, false, true],
+  ['has run for a while', 0, 11, true, undefined],
+  ['has just been restarted after a crash', 1, 1, false, undefined],
+  ['has run for a while since its crash', 1, 11, true, undefined],
+])('a container that %s', (_what, restarts, seconds, healthy, starting) => {
   const nginx = { name: 'nginx', running: true, health: 'starting', startedAtMs: 1000, restarts };
   const view = { containers: [nginx], nowMs: 1000 + 1000 * seconds } as unknown as View;
   expect(statusOf(view, {}).parts).toMatchObject([{ running: true, healthy }]);
+  expect(statusOf(view, {}).parts[0]?.starting).toBe(starting);
 });

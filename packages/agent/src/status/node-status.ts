@@ -129,19 +129,18 @@ const hasLoaded = ({ localState, files }: View): boolean => localState.loaded ==
 const crashLoopRunMs = 10_000;
 
 function partsOf({ containers, nowMs }: View, krillAnswers: boolean): readonly ComponentStatus[] {
-  const hasJustCrashed = (restarts: number, startedAtMs: number): boolean =>
-    restarts > 0 && isFresh(nowMs - startedAtMs, crashLoopRunMs);
-  return (containers ?? []).map(({ name, id, running, health, startedAtMs, restarts }) => ({
-    name,
-    id,
-    running,
-    healthy:
-      running &&
-      (name === 'krill'
-        ? krillAnswers
-        : health !== 'unhealthy' && !hasJustCrashed(restarts, startedAtMs)),
-    ...(startedAtMs > 0 && { startedAt: new Date(startedAtMs).toISOString() }),
-  }));
+  return (containers ?? []).map(({ name, id, running, health, startedAtMs, restarts }) => {
+    const isNew = name !== 'krill' && isFresh(nowMs - startedAtMs, crashLoopRunMs);
+    const works = running && (name === 'krill' ? krillAnswers : health !== 'unhealthy');
+    return {
+      name,
+      id,
+      running,
+      healthy: works && !isNew,
+      ...(works && isNew && restarts === 0 && { starting: true }),
+      ...(startedAtMs > 0 && { startedAt: new Date(startedAtMs).toISOString() }),
+    };
+  });
 }
 
 function swarmStanding(swarm: SwarmMembership | null): SwarmStanding {

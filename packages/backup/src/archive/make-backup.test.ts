@@ -9,6 +9,7 @@ import { session } from '@krillmanager/krill-data/testing/sample-data';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { backupList } from './backup-list.ts';
 import { backupName, makeBackup } from './make-backup.ts';
+import { openBackup } from './open-backup.ts';
 
 let root: string;
 beforeEach(() => {
@@ -50,11 +51,13 @@ async function make(
   progress: (line: string) => void = () => undefined,
   missingKeys: KrillKey[] = [],
   name = 'b.tgz',
+  allowsGaps = false,
 ) {
   await put('volume', volume);
   return makeBackup(join(root, name), {
     krill,
     progress,
+    allowsGaps,
     isNameGenerated: name !== 'b.tgz',
     check: async () => ({ missingKeys }),
     volume: join(root, 'volume'),
@@ -177,4 +180,18 @@ test('backups of the same second get a name each', async () => {
     ['06', '07'].map((second) => join(root, `backup-20261223-0304${second}.tgz`)),
   );
   expect(await readFile(join(root, name), 'utf8')).toBe('the first');
+});
+
+test('a gap in the commands gives no backup, or an incomplete one that still opens', async () => {
+  await put('volume', { 'krill/guard/state.json': { state: 'initialised' } });
+  const command = { time: '2027-01-02T03:04:05Z', version: 0 };
+  const files = { 'cas/a/command-0.json': command, 'cas/a/command-2.json': command };
+  const copy = () => copyOf(files, Object.keys(files));
+  await expect(make(await copy())).rejects.toThrow('cas/a/command-1.json is missing');
+  const { file, gaps } = await make(await copy(), undefined, [], 'b.tgz', true);
+  expect([file, gaps]).toEqual([join(root, 'b.incomplete.tgz'), ['cas/a/command-1.json']]);
+  await mkdir(join(root, 'opened'));
+  expect((await openBackup(file, join(root, 'opened'))).lostChanges).toEqual([
+    expect.stringContaining('command-1.json'),
+  ]);
 });

@@ -12,7 +12,13 @@ import {
   timeInName,
   writeArchive,
 } from '@krillmanager/host';
-import { type ExportList, exportList, findDamage, readRepository } from '@krillmanager/krill-data';
+import {
+  describeDamage,
+  type ExportList,
+  exportList,
+  findDamage,
+  readRepository,
+} from '@krillmanager/krill-data';
 import { incompleteName } from '../retention/list-backups.ts';
 import {
   type BackupList,
@@ -28,6 +34,8 @@ export interface Backup extends Archive {
   readonly objects: number;
   /** Only of an incomplete backup, whose `file` then has another name. */
   readonly missingKeys?: readonly KrillKey[];
+  /** The same, for the missing commands and change sets. */
+  readonly gaps?: readonly string[];
 }
 
 export interface BackupSource {
@@ -45,6 +53,8 @@ export interface BackupSource {
   /** See writeArchive. */
   readonly isNameGenerated?: boolean;
   readonly spareDirectory?: string;
+  /** Data with a gap makes an incomplete backup, instead of none. */
+  readonly allowsGaps?: boolean;
   readonly progress: (line: string) => void;
   /** Reads the copy of Krill's data again. If it throws, no backup is made. */
   readonly check?: (data: string) => Promise<{ readonly missingKeys: readonly KrillKey[] }>;
@@ -59,6 +69,9 @@ const settingsPaths = [
   onVolume.trustAnchor,
 ];
 
+/** Another brick may have the missing file. */
+export class GapInData extends UserError {}
+
 export const makeBackup = (file: string, source: BackupSource): Promise<Backup> =>
   writeArchive<Omit<Backup, keyof Archive>>(
     file,
@@ -70,7 +83,7 @@ export const makeBackup = (file: string, source: BackupSource): Promise<Backup> 
       await copySettings(source, workDir);
       for (const path of [onVolume.krillGuard, onVolume.trustAnchor])
         await removeLinks(join(content, volumePart, path));
-      await refuseLostData(join(content, volumePart));
+      const gaps = await refuseLostData(join(content, volumePart), source);
       const { missingKeys = [] } =
         (await source
           .check?.(data)
@@ -93,9 +106,16 @@ export const makeBackup = (file: string, source: BackupSource): Promise<Backup> 
       await writeFile(join(content, backupList), JSON.stringify(list, null, 1), { mode: 0o600 });
       const others = (await readdir(content)).filter((name) => name !== backupList);
       const archiveContent = { directory: content, names: [backupList, ...others], parts };
-      return missingKeys.length === 0
-        ? { ...archiveContent, about: { objects } }
-        : { ...archiveContent, about: { objects, missingKeys }, file: incompleteName(file) };
+      const missing = {
+        ...(missingKeys.length > 0 && { missingKeys }),
+        ...(gaps.length > 0 && { gaps }),
+      };
+      const isComplete = missingKeys.length + gaps.length === 0;
+      return {
+        ...archiveContent,
+        about: { objects, ...missing },
+        ...(!isComplete && { file: incompleteName(file) }),
+      };
     },
     source,
   );
@@ -123,10 +143,13 @@ async function unpackExport(copy: Readable, data: string): Promise<void> {
   if (missingFile !== undefined) throw new Error(`the copy of Krill's data lacks ${missingFile}`);
 }
 
-/** Scheduled backups of lost or damaged data would replace the good ones, one each day. */
-async function refuseLostData(volume: string): Promise<void> {
+/** Scheduled backups of lost or damaged data would replace the good ones, one each day. @returns the gaps */
+async function refuseLostData(
+  volume: string,
+  { allowsGaps }: BackupSource,
+): Promise<readonly string[]> {
   const state = await orWhenMissing('', readText(join(volume, onVolume.krillState)));
-  if (!state.includes('"initialised"')) return;
+  if (!state.includes('"initialised"')) return [];
   const hint = 'run "krillmanager restore FILE" with an earlier backup';
   const data = join(volume, onVolume.krillData);
   if (!(await readdir(data, { withFileTypes: true })).some((entry) => entry.isDirectory())) {
@@ -134,8 +157,12 @@ async function refuseLostData(volume: string): Promise<void> {
     throw new UserError(problem, { hint });
   }
   const damage = await findDamage(data);
-  if (damage === null) return;
-  throw new UserError(`Krill's data is damaged, so no backup was made: ${damage}`, { hint });
+  const problem = `Krill's data is damaged, so no backup was made: ${describeDamage(damage)}`;
+  if (damage.emptyFiles.length > 0) throw new UserError(problem, { hint });
+  if (damage.gaps.length === 0 || allowsGaps) return damage.gaps.map(({ file }) => file);
+  throw new GapInData(problem, {
+    hint: 'do not restart Krill, and put the file back: see "krillmanager explain data-damaged"',
+  });
 }
 
 /** In another process, because the volume may hang. */

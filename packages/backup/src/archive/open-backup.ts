@@ -1,7 +1,9 @@
 import { cp, lstat, mkdir, open, realpath, rm, stat } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import {
+  count,
   hourMs,
+  listNames,
   onVolume,
   type ProxySettings,
   rethrowAs,
@@ -18,7 +20,14 @@ import {
   runCommand,
   runTar,
 } from '@krillmanager/host';
-import { findDamage, isState, layout, readKrillVersion } from '@krillmanager/krill-data';
+import {
+  closeGaps,
+  describeDamage,
+  findDamage,
+  isState,
+  layout,
+  readKrillVersion,
+} from '@krillmanager/krill-data';
 import { type BackupList, backupList, parseBackupList, volumePart } from './backup-list.ts';
 import { fetchBackup, isRemotePath } from './fetch-backup.ts';
 import { findData } from './find-data.ts';
@@ -31,6 +40,8 @@ export interface OpenedBackup extends UnpackedData {
   /** The path of a plain Krill's krill.conf; null if there is none. */
   readonly krillConf: string | null;
   readonly secrets: string;
+  /** The commands and change sets that it lacks. The unpacked data has stand-ins for them. */
+  readonly lostChanges: readonly string[];
 }
 
 /**
@@ -72,8 +83,8 @@ export async function openBackup(
   const linksInData = links.map((link) => relative(data, join(content, link)));
   refuseLinks(file, linksInData);
   const damage = await findDamage(data);
-  if (damage !== null) {
-    throw new UserError(`Krill's data in ${file} is damaged: ${damage}`, {
+  if (damage.emptyFiles.length > 0) {
+    throw new UserError(`Krill's data in ${file} is damaged: ${describeDamage(damage)}`, {
       hint: 'nothing was changed; take an earlier backup',
     });
   }
@@ -86,9 +97,19 @@ export async function openBackup(
     cluster: list?.cluster ?? null,
     krillConf: configuration,
     madeAtMs: list === null ? await lastChange(original) : Date.parse(list.madeAt),
+    lostChanges: await closeGaps(data, damage.gaps),
     krillVersion: await readKrillVersion(data),
   };
 }
+
+export const describeLostChanges = ({
+  lostChanges,
+}: Pick<OpenedBackup, 'lostChanges'>): readonly string[] =>
+  lostChanges.length === 0
+    ? []
+    : [
+        `it lacks ${count(lostChanges.length, 'change')} that Krill had accepted: ${listNames(lostChanges, 20)}`,
+      ];
 
 /** Krill's log may be far larger than its data. */
 const logs = { patterns: ['*.log', '*.log[.-]*'], name: /\.log(?:[.-][^/]*)?$/ };

@@ -23,7 +23,7 @@ export async function verifyBackup(
   work: string,
   { checkData, proxy }: Pick<BackupAdapters, 'checkData'> & { proxy: ProxySettings | undefined },
 ) {
-  const { cluster, data, secrets, madeAtMs } = await openBackup(file, work, proxy);
+  const { cluster, data, secrets, madeAtMs, lostChanges } = await openBackup(file, work, proxy);
   if (cluster === null) {
     throw new UserError(`${file} has a Krill's data, but is no archive of "krillmanager backup"`, {
       hint: `it has no hashes to check; test it with "krillmanager restore --dry-run ${file}"`,
@@ -32,9 +32,16 @@ export async function verifyBackup(
   const settings = await orWhenMissing(null, readText(join(secrets, onVolume.settings)));
   const hasHsm =
     settings !== null && hardwareSigners(openSettings(JSON.parse(settings))).length > 0;
-  const { missingKeys } = await checkData(data, hasHsm).catch(
+  const { missingKeys, hsmKeys } = await checkData(data, hasHsm).catch(
     rethrowAs(`Krill's data in ${file} is damaged`, 'take another backup'),
   );
   const objects = (await readRepository(data))?.objects.size ?? 0;
-  return { madeAt: new Date(madeAtMs).toISOString(), cluster, objects, missingKeys };
+  return {
+    madeAt: new Date(madeAtMs).toISOString(),
+    cluster,
+    objects,
+    missingKeys,
+    hsmKeys,
+    lostChanges,
+  };
 }

@@ -14,8 +14,9 @@ const keyId = 'AB'.repeat(20);
 let directory: string;
 let held: Partial<HeldUpdate> | null;
 let cas: string[];
+let keyStores: readonly string[];
 beforeEach(() => {
-  [directory, held, cas] = [temporaryDirectory(), null, ['ca']];
+  [directory, held, cas, keyStores] = [temporaryDirectory(), null, ['ca'], ['ours']];
   for (const name of [older, newer]) writeBackup(name);
 });
 
@@ -33,7 +34,11 @@ const records = (): Record<string, object> => ({
   [`${paths.local}/kept-backup.json`]: { name: newer, cas: ['ca'] },
 });
 const machine = {
-  local: { ...hostFiles(), read: async (path: string) => JSON.stringify(records()[path]) ?? null },
+  local: {
+    ...hostFiles(),
+    list: async (path: string) => (path === paths.keyStore ? keyStores : hostFiles().list(path)),
+    read: async (path: string) => JSON.stringify(records()[path]) ?? null,
+  },
   clock: { now: () => Date.parse('2027-01-08') },
   served: { held: async () => held as HeldUpdate | null },
   files: { list: async (path: string) => (path === onVolume.krillCas ? cas : ['ca.json']) },
@@ -78,4 +83,11 @@ test('the last backup before a held removal stays', async () => {
 test('the last backup with a CA that Krill has lost stays', async () => {
   cas = [];
   expect(await found()).toEqual({ automatic: [older], others: [newer] });
+});
+
+test("a removed node's backup moves on with the others, and a former cluster's key store is named", async () => {
+  const moved = 'backup-20261231-000000.moved.tgz';
+  writeBackup(moved);
+  keyStores = ['former', 'ours'];
+  expect(await found()).toEqual({ automatic: [moved, older, newer], others: ['former'] });
 });

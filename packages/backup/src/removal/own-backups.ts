@@ -9,7 +9,7 @@ import { paths } from '@krillmanager/core';
 import { isOwnDisk, loadMembership, runCommand } from '@krillmanager/host';
 import { backupList, parseBackupList } from '../archive/backup-list.ts';
 import { irreplaceableBackups } from '../retention/kept-backup.ts';
-import { backupsIn } from '../retention/list-backups.ts';
+import { backupsIn, movedBackupsIn } from '../retention/list-backups.ts';
 import type { OwnBackups } from './own-backups-record.ts';
 
 export type OwnBackupsMachine = Parameters<typeof irreplaceableBackups>[0];
@@ -23,7 +23,12 @@ export async function findOwnBackups(
   const automatic: OwnBackups['automatic'][number][] = [];
   const others: string[] = [];
   for (const directory of new Set([settings.backup.directory, usualDirectory])) {
-    const usualBackups = (await isLocal(directory)) ? await backupsIn(machine, directory) : [];
+    const usualBackups = (await isLocal(directory))
+      ? [
+          ...(await backupsIn(machine, directory)),
+          ...(await movedBackupsIn(machine.local, directory)),
+        ]
+      : [];
     const usualNames = usualBackups.map(({ name }) => name);
     for (const name of (await machine.local.list(directory)).filter(mayHaveKeys)) {
       const file = join(directory, name);
@@ -33,6 +38,9 @@ export async function findOwnBackups(
       else automatic.push({ file, keyIds: Object.keys(list.files).flatMap(keyIdIn) });
     }
   }
+  // A server that was in another cluster before still has that one's key store.
+  for (const name of await machine.local.list(paths.keyStore))
+    if (name !== cluster.id) others.push(join(paths.keyStore, name));
   return { automatic, others };
 }
 

@@ -2,71 +2,88 @@ import { expect, test } from '@jest/globals';
 import { type Ip, parseIp, usualSettings } from '@krillmanager/core';
 import { removedBackups } from './removed-backups.ts';
 
-const [removed, a, b] = ['10.0.0.1', '10.0.0.2', '10.0.0.3'].map(parseIp) as [Ip, Ip, Ip];
+const [removed, self] = ['10.0.0.1', '10.0.0.2'].map(parseIp) as [Ip, Ip];
 const backup = (day: number, keyIds = ['K1'], ending = '.tgz') => ({
   file: `/b/backup-2027010${day}-000000${ending}`,
   keyIds,
 });
+const dayIn = (file: string) => Number(/2027010(\d)/.exec(file)?.[1]);
 
 interface Situation {
-  readonly onRemoved?: ReturnType<typeof backup>[];
-  readonly made?: ReturnType<typeof backup> | Error;
-  readonly storeOfB?: readonly string[];
+  readonly here?: ReturnType<typeof backup>[];
+  readonly damagedHere?: number;
+  readonly damagedThere?: number;
+  readonly isArbiter?: boolean;
+  readonly isShare?: boolean;
 }
 
-/** @returns the days of the deleted backups, and why others stay */
-async function remove({
-  onRemoved = [backup(1), backup(2)],
-  made = backup(5),
-  storeOfB,
-}: Situation) {
-  let deletedFiles: readonly string[] = [];
-  const { deleteOn } = removedBackups({
-    listOn: async () => ({ automatic: [...onRemoved, backup(3)], others: [] }),
-    deleteOn: async (_node, files) => {
-      deletedFiles = files;
+/** Today is day 5. @returns the days of the copied and of the deleted backups, and why others stay */
+async function remove({ here = [], damagedHere, damagedThere, isArbiter, isShare }: Situation) {
+  const [copied, deleted]: [string[], string[]] = [[], []];
+  const confirmed = [backup(1, ['K0', 'K1']), backup(2), backup(5)];
+  const { takeFrom } = removedBackups({
+    addresses: () => [self],
+    clock: { now: () => Date.parse('2027-01-05T12:00Z') },
+    isOwnDisk: async () => !isShare,
+    listHere: async () => ({ automatic: here, others: [] }),
+    // The backup of day 3 has appeared after the operator's confirmation.
+    listOn: async () => ({ automatic: [...confirmed, backup(3)], others: [] }),
+    deleteOn: async (_node, files) => deleted.push(...files),
+    verify: async (file) => {
+      if (dayIn(file) === damagedHere) throw new Error('damaged');
     },
-    backUp: async () =>
-      made instanceof Error ? Promise.reject(made) : { automatic: [backup(4), made], others: [] },
-    fetchKeys: async (node, ids) => {
-      if (node === a) throw new Error('down');
-      const stored = node === b ? storeOfB : ids;
-      return new Map(ids.filter((id) => stored?.includes(id)).map((id) => [id, 'key']));
+    copyFrom: async (_node, file, target) => {
+      if (dayIn(file) === damagedThere) throw new Error('damaged');
+      expect(target).toBe(
+        `/var/backups/krillmanager/backup-2027010${dayIn(file)}-000000.moved.tgz`,
+      );
+      copied.push(target);
     },
   });
-  // The backup of day 3 was made after the operator's confirmation.
-  const confirmed = onRemoved.map(({ file }) => file);
-  const reason = await deleteOn(removed, confirmed, { ...usualSettings, nodes: [a, b] }).catch(
+  const storage = { ...usualSettings.storage, ...(isArbiter && { arbiter: self }) };
+  const files = confirmed.map(({ file }) => file);
+  const reason = await takeFrom(removed, files, { ...usualSettings, storage }, () => {}).catch(
     (error: Error) => error.message,
   );
-  return [deletedFiles.map((file) => Number(file.at(17))), reason];
+  return [copied.map(dayIn), deleted.map(dayIn), reason];
 }
 
-const withFormerKey = [backup(1, ['K0', 'K1']), backup(2)];
-
-test.each<[string, Situation, number[], string | undefined]>([
-  ['the new backup has all keys', {}, [1, 2], undefined],
-  ['a store has the former key', { onRemoved: withFormerKey, storeOfB: ['K0'] }, [1, 2], undefined],
+const all = [1, 2, 5];
+test.each<[string, Situation, number[], number[], string | undefined]>([
+  ['this server has none', {}, all, all, undefined],
+  ['it has a day', { here: [backup(2)] }, [1, 5], all, undefined],
   [
-    'only the removed node has a former key',
-    { onRemoved: withFormerKey },
-    [2],
-    'no remaining node has one former key in them',
+    'it has taken that day from another node',
+    { here: [backup(2, ['K1'], '.moved.tgz')] },
+    [1, 5],
+    all,
+    undefined,
   ],
-  ['one is newer, by its clock', { onRemoved: [backup(1), backup(6)] }, [1], undefined],
-  ['no backup can be made', { made: new Error('disk full') }, [], 'disk full'],
+  ['it has today', { here: [backup(5)] }, all, all, undefined],
+  ['its backup of a day lacks a former key', { here: [backup(1)] }, all, all, undefined],
   [
-    'the new backup is incomplete',
-    { made: backup(5, ['K1'], '.incomplete.tgz') },
+    'that backup is incomplete',
+    { here: [backup(2, ['K1'], '.incomplete.tgz')] },
+    all,
+    all,
+    undefined,
+  ],
+  ['that backup is damaged', { here: [backup(2)], damagedHere: 2 }, all, all, undefined],
+  ['a copy fails', { damagedThere: 2 }, [1, 5], [1, 5], 'not copied: damaged'],
+  [
+    'it is the arbiter',
+    { isArbiter: true },
     [],
-    'this server has no complete backup on its own disk',
+    [],
+    'this server is the arbiter, which gets no keys',
   ],
   [
-    'the removed node exports its directory to the others',
-    { onRemoved: [backup(1), backup(5)] },
+    'its directory is a share',
+    { isShare: true },
     [],
-    'it shares that directory with this server',
+    [],
+    '/var/backups/krillmanager is on no disk of this server',
   ],
-])('deleted backups if %s', async (_what, situation, days, reason) => {
-  expect(await remove(situation)).toEqual([days, reason]);
+])('no day is lost if %s', async (_what, situation, copied, deleted, reason) => {
+  expect(await remove(situation)).toEqual([copied, deleted, reason]);
 });

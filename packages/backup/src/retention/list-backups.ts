@@ -9,12 +9,16 @@ export interface MadeBackup {
 
 export const backupNames = /^backup-(\d{4})(\d\d)(\d\d)-(\d\d)(\d\d)(\d\d)(?:\.incomplete)?\.tgz$/;
 
-/** A backup that lacks a key gets another name, so it replaces no complete one. */
+/** A backup that lacks a key or a command gets another name, so it replaces no complete one. */
 export const incompleteName = (file: string): string =>
   file.replace(/(?:\.tgz|\.tar\.gz)?$/, '.incomplete$&');
 
 export const isComplete = (name: string): boolean =>
   !/\.incomplete(?:\.tgz|\.tar\.gz)?$/.test(name);
+
+/** A backup from a removed node has a name of its own, so it neither collides with this node's nor counts among them. */
+export const movedName = (name: string): string => unmovedName(name).replace('.', '.moved.');
+export const unmovedName = (name: string): string => name.replace('.moved.', '.');
 
 /**
  * The backups beyond the newest `keep`. Only complete ones push out a complete one.
@@ -47,3 +51,12 @@ export async function backupsIn(
 /** Whether a backup of this time is missing, or at least so many hours old. */
 export const isOlder = (at: string | null, hours: number, nowMs: number): boolean =>
   at === null || nowMs - Date.parse(at) >= hours * hourMs;
+
+/** The archives that this node has taken over from removed ones. */
+export const movedBackupsIn = async (
+  local: Pick<HostFiles, 'list'>,
+  directory: string,
+): Promise<readonly MadeBackup[]> =>
+  (await local.list(directory))
+    .filter((name) => name !== unmovedName(name) && backupNames.test(unmovedName(name)))
+    .map((name) => ({ name, at: timeOfBackup(unmovedName(name)) }));

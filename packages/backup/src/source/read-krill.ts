@@ -10,6 +10,7 @@ import {
 } from '@krillmanager/core';
 import type { JobContext } from '@krillmanager/tasks';
 import type { BackupAdapters, KrillSource } from '../adapters.ts';
+import { GapInData } from '../archive/make-backup.ts';
 import { findKrill } from './find-krill.ts';
 import { postponedMessage, type SourceOptions } from './source-options.ts';
 
@@ -52,7 +53,8 @@ export async function readKrill<T>(
     } catch (error) {
       if (isBrickOnly) throw error;
       // An export from Krill would have the same data, and the same disk for the archive.
-      if (error instanceof UserError && error.hint !== undefined) throw error;
+      if (error instanceof UserError && error.hint !== undefined && !(error instanceof GapInData))
+        throw error;
       log(`! ${messageOf(error)}`);
     }
   }
@@ -66,7 +68,8 @@ export async function readKrill<T>(
     log(
       "! The volume cannot be read. This server's brick was complete, but it may lack the last changes.",
     );
-    return use(await machine.localBackupSource());
+    // Such a brick may have missed single files, and there is no better source.
+    return use({ ...(await machine.localBackupSource()), allowsGaps: true });
   }
   const answers = await askNodes();
   const goodNodes = settings.nodes.filter(

@@ -42,7 +42,7 @@ export function backupTasks(ports: BackupTaskPorts): readonly Task[] {
   ): Promise<readonly string[]> => {
     if (backup === undefined || ['awaited', 'unsynchronised'].includes(state.clockReport.state))
       return [];
-    if (!isComplete(backup.name)) return [`the last backup, ${backup.name}, lacks a key`];
+    if (!isComplete(backup.name)) return [`the last backup, ${backup.name}, is incomplete`];
     return keepBackup(backup.name, settingsOf(view), ports).catch(() => []);
   };
 

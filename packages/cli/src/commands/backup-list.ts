@@ -1,4 +1,5 @@
 import { isRemotePath } from '@krillmanager/backup/archive/fetch-backup';
+import { describeTrial, readLastTrial } from '@krillmanager/backup/inventory/last-trial';
 import type { StoredBackup } from '@krillmanager/backup/inventory/node-backups';
 import { findRemoteBackups } from '@krillmanager/backup/inventory/remote-backups';
 import { isComplete } from '@krillmanager/backup/retention/list-backups';
@@ -50,7 +51,19 @@ export async function backupListCommand(context: Context, onlyRemote?: string): 
   const ok = notListed.length === 0;
   const { cluster } = await localStore(machine.local).load();
   const noRows = ok ? 'There is no backup.\n' : '';
-  print({ ok, backups, notListed, notes }, tableText(backups, cluster?.id) || noRows);
+  // Without the volume, it is not known.
+  const lastTrial =
+    cluster && onlyRemote === undefined
+      ? await readLastTrial(machine.files).catch(() => undefined)
+      : undefined;
+  const trialLine =
+    lastTrial === undefined || backups.length === 0
+      ? ''
+      : `${printable(describeTrial(lastTrial))}\n`;
+  print(
+    { ok, backups, notListed, notes, lastTrial },
+    `${tableText(backups, cluster?.id) || noRows}${trialLine}`,
+  );
   for (const note of notes) log(`! ${note}`);
   for (const { place, reason } of notListed)
     log(`✗ the backups on ${place} are not known: ${reason}`);
@@ -98,7 +111,7 @@ function tableText(backups: readonly ListedBackup[], ownCluster: string | undefi
 function remarkOn(backup: ListedBackup, ownCluster: string | undefined): string {
   if (!backup.isRemote && backup.cluster === undefined) return 'damaged';
   const isForeign = !backup.isRemote && ownCluster !== undefined && backup.cluster !== ownCluster;
-  return [backup.isComplete ? [] : 'lacks a key', isForeign ? 'of another cluster' : []]
+  return [backup.isComplete ? [] : 'incomplete', isForeign ? 'of another cluster' : []]
     .flat()
     .join(', ');
 }

@@ -1,4 +1,5 @@
 import { isRemotePath, resolveBackup } from '@krillmanager/backup/archive/fetch-backup';
+import { describeLostChanges } from '@krillmanager/backup/archive/open-backup';
 import { verifyBackup } from '@krillmanager/backup/archive/verify-backup';
 import { findRemoteBackups } from '@krillmanager/backup/inventory/remote-backups';
 import {
@@ -15,22 +16,31 @@ import { newestSettings } from '../configuration/current-settings.ts';
 import type { Context } from '../run/context.ts';
 import { oldestFirst } from './backup-list.ts';
 
-/** Checks one backup, and changes nothing. Exits with 1 unless it is intact and has all keys. */
+/** Checks one backup, and changes nothing. Exits with 1 unless it is intact and complete. */
 export async function backupVerifyCommand(context: Context, name?: string): Promise<number> {
   context.machine.requireRoot('krillmanager backup verify');
   const { machine, log, print } = context;
   const proxy = (await newestSettings(machine))?.proxy;
   const file = await chooseBackup(name, proxy, context);
   log(`Checking ${file} …`);
-  const { missingKeys, ...details } = await machine.withWorkDirectory((work) =>
+  const details = await machine.withWorkDirectory((work) =>
     verifyBackup(file, work, { checkData: machine.checkData, proxy }),
   );
-  const ok = missingKeys.length === 0;
+  const { missingKeys, hsmKeys } = details;
+  const problems = [
+    ...(missingKeys.length > 0 ? [`it lacks ${describeKeys(missingKeys)}`] : []),
+    ...describeLostChanges(details),
+  ];
+  const ok = problems.length === 0;
+  const keysText =
+    hsmKeys.length === 0
+      ? 'has all keys'
+      : `has all keys but ${count(hsmKeys.length, 'key')} in an HSM. Whether the HSM still has them is not known`;
   const verdict = ok
-    ? `✓ ${file} is intact, and has all keys`
-    : `✗ ${file} is incomplete: it lacks ${describeKeys(missingKeys)}`;
+    ? `✓ ${file} is intact, and ${keysText}`
+    : `✗ ${file} is incomplete: ${problems.join('; ')}`;
   const origin = `It is from ${timeText(Date.parse(details.madeAt))}, and has ${count(details.objects, 'object')}.`;
-  print({ ok, file, ...details, missingKeys }, `${verdict}\n  ${origin}\n`);
+  print({ ok, file, ...details }, `${verdict}\n  ${origin}\n`);
   return ok ? exitCodes.ok : exitCodes.failed;
 }
 

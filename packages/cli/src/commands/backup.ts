@@ -19,6 +19,7 @@ import {
   exitCodes,
   hardwareSigners,
   kilobytes,
+  listNames,
   messageOf,
   missingKeyRemedy,
   UserError,
@@ -53,9 +54,10 @@ export async function backupCommand(context: Context, destination?: string): Pro
   if (!isNameGenerated) await confirmReplacing(file, context);
   const backup = await backUp({ file, isNameGenerated }, now, context);
   const size = `${kilobytes(backup.bytes)}, ${count(backup.objects, 'object')}`;
-  const { missingKeys } = backup;
+  const { missingKeys, gaps } = backup;
+  if (gaps) log(`✗ The backup is incomplete: this brick lacks ${listNames(gaps)}`);
   if (missingKeys) log(`✗ The backup is incomplete: it lacks ${describeKeys(missingKeys)}`);
-  const remoteName = missingKeys ? incompleteName(name) : name;
+  const remoteName = missingKeys || gaps ? incompleteName(name) : name;
   const archive = { file: backup.file, name: isNameGenerated ? basename(backup.file) : remoteName };
   if (shouldUpload) log(`Copying it to ${remote} …`);
   const upload = shouldUpload ? await copyTo(remote, archive, settings, context) : null;
@@ -69,9 +71,8 @@ export async function backupCommand(context: Context, destination?: string): Pro
     { ...backup, ...upload, ...(without.length > 0 && { without }) },
     `${backup.file}: ${size}. It contains private keys: keep it safe.\n${uploadLine}`,
   );
-  if (!missingKeys) return exitCodes.ok;
-  log(`  ${missingKeyRemedy}`);
-  return exitCodes.failed;
+  if (missingKeys) log(`  ${missingKeyRemedy}`);
+  return missingKeys || gaps || upload?.notCopied ? exitCodes.failed : exitCodes.ok;
 }
 
 /** What Krill needs after a restore, and what is not on the volume. */
@@ -100,9 +101,9 @@ async function copyTo(
     for (const note of notes) log(`! ${note}`);
     return { copy: `${remoteDirectoryOf(remote)}/${archive.name}`, offSite: isOffSite };
   } catch (cause) {
-    // `status` reports this as a fault. It must not fail a script that needs the archive.
+    // The result still names the archive, for a script that needs it.
     if (cause instanceof CleartextRemote) {
-      log(`! ${cause.message}\n  ${cause.hint}`);
+      log(`✗ ${cause.message}\n  ${cause.hint}; --local makes a backup without a copy`);
       return { offSite: false, notCopied: cause.message };
     }
     throw new UserError(`${archive.file} is written, but it was not copied: ${messageOf(cause)}`, {

@@ -1,4 +1,5 @@
-import { exitCodes, parseConfiguration, paths, UserError } from '@krillmanager/core';
+import { exitCodes, parseConfiguration, paths, rootOnly, UserError } from '@krillmanager/core';
+import { timeInName } from '@krillmanager/host';
 import { readAppliedText } from '../configuration/applied-text.ts';
 import { currentSettings } from '../configuration/current-settings.ts';
 import { openText } from '../configuration/edit-text.ts';
@@ -18,7 +19,12 @@ export async function editCommand(context: Context): Promise<number> {
     (await machine.local.read(paths.configuration)) === null ? null : paths.configuration;
   const editorFile = await openText(name, appliedText);
   let text = appliedText;
-  const howToApply = `krillmanager --config=${editorFile.file} init`;
+  /** An approval may take days, and a reboot empties /tmp. @returns the command that applies the text */
+  const keepText = async (): Promise<string> => {
+    const draftFile = `${paths.configuration}.draft-${timeInName(new Date(machine.clock.now()))}`;
+    await machine.local.write(draftFile, text, rootOnly);
+    return `krillmanager --config=${draftFile} init`;
+  };
   try {
     for (let code: number | null = null; ;) {
       text = await editorFile.edit();
@@ -29,13 +35,15 @@ export async function editCommand(context: Context): Promise<number> {
       } else code = await applyDraft(context, { name, text }, { file, applied });
       // Null: the operator wants to edit the text again.
       if (code === null) continue;
-      if (options.dryRun && text !== appliedText) log(`To apply your text later: ${howToApply}`);
-      else await editorFile.remove();
+      if (options.dryRun && text !== appliedText)
+        log(`To apply your text later: ${await keepText()}`);
+      await editorFile.remove();
       return code;
     }
   } catch (error) {
-    if (text === appliedText) await editorFile.remove();
-    else log(`Your text is kept. To try it again, once it is corrected: ${howToApply}`);
+    if (text !== appliedText)
+      log(`Your text is kept. To try it again, once it is corrected: ${await keepText()}`);
+    await editorFile.remove();
     throw error;
   }
 }

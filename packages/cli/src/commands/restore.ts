@@ -1,6 +1,15 @@
 import { withRestoreLease } from '@krillmanager/audit/hold/restore-lease';
 import { resolveBackup } from '@krillmanager/backup/archive/fetch-backup';
-import { count, exitCodes, notAMember, timeText, usageError } from '@krillmanager/core';
+import { recordTrial } from '@krillmanager/backup/inventory/last-trial';
+import {
+  count,
+  exitCodes,
+  messageOf,
+  notAMember,
+  removeSecrets,
+  timeText,
+  usageError,
+} from '@krillmanager/core';
 import { describeOthers } from '@krillmanager/restore/describe-others';
 import { describeMissing } from '@krillmanager/restore/server-files';
 import { currentSettings } from '../configuration/current-settings.ts';
@@ -18,7 +27,42 @@ export async function restoreCommand(context: Context, file?: string): Promise<n
     );
   }
   const restore = () => restoreData(context, file);
-  return context.options.dryRun ? restore() : withRestoreLease(context.machine, restore);
+  return context.options.dryRun
+    ? withVerdict(context, file, restore)
+    : withRestoreLease(context.machine, restore);
+}
+
+/** A trial is what proves a backup, so its result is kept: as an event, and for `backup list`. */
+async function withVerdict(
+  { machine, options, log }: Context,
+  given: string,
+  tryIt: () => Promise<number>,
+): Promise<number> {
+  const file = removeSecrets(given, []);
+  const record = async (failure: string | null): Promise<void> => {
+    const atMs = machine.clock.now();
+    const text = `restore --dry-run: ${failure === null ? `Krill works with ${file}` : `${file} has failed: ${failure}`}`;
+    await machine.recordEvent({
+      atMs,
+      kind: 'command',
+      code: 'restore',
+      text,
+      login: await machine.login(),
+    });
+    await recordTrial(machine.files, { atMs, file, ok: failure === null }).catch((error: unknown) =>
+      log(`! "backup list" will not show this trial: ${messageOf(error)}`),
+    );
+  };
+  const code = await tryIt().catch(async (error: unknown) => {
+    await record(messageOf(error));
+    throw error;
+  });
+  await record(null);
+  if (!options.json)
+    machine.stdout.write(
+      `✓ Krill works with ${file}, and it can be restored here. Nothing was changed.\n`,
+    );
+  return code;
 }
 
 /** `restore --dry-run` on a server without a cluster. The Krill that tries the data has no network. */

@@ -89,7 +89,7 @@ async function publicName(hostName: () => Promise<string>): Promise<string> {
   );
 }
 
-const staging = 'https://acme-staging-v02.api.letsencrypt.org/directory';
+export const stagingDirectory = 'https://acme-staging-v02.api.letsencrypt.org/directory';
 
 type Flags = NonNullable<ConfigurationSources['flags']>;
 
@@ -98,7 +98,7 @@ const flagsOf = (options: Options, { nodes }: Surroundings): Flags => [
     ? [{ path: ['tls'], value: { mode: 'private' }, from: '--private' }]
     : []),
   ...(options.useLetsEncryptStaging === true
-    ? [{ path: ['tls', 'directory'], value: staging, from: '--use-lets-encrypt-staging' }]
+    ? [{ path: ['tls', 'directory'], value: stagingDirectory, from: '--use-lets-encrypt-staging' }]
     : []),
   ...(nodes === undefined ? [] : [{ path: ['nodes'], value: nodes, from: '--slave-ips' }]),
 ];

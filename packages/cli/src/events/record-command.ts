@@ -1,4 +1,6 @@
-import { exitCodes, messageOf } from '@krillmanager/core';
+import { exitCodes, messageOf, removeSecrets } from '@krillmanager/core';
+import type { ChangedKey } from '@krillmanager/plan';
+import { changeLines } from '../render/plan-text.ts';
 import type { Context } from '../run/context.ts';
 
 /** These commands leave no event, because monitoring runs them all the time. `krillc` records itself. */
@@ -20,9 +22,11 @@ export async function withEvents(
 ): Promise<number> {
   const { machine, options } = context;
   if (readOnly.test(name) || options.dryRun || !machine.isRoot) return run();
-  const record = await recorder(context, name);
-  // No option takes a secret: those are in files. But a URL may have one, which the command refuses.
-  await record(['krillmanager', ...argv].join(' ').replaceAll(/(?<=:\/\/)[^\s/]+@/g, ''));
+  // No option takes a secret. But a URL may have one, even with a space, and the command's refusal may repeat it.
+  const passwords = argv.flatMap((word) => /:\/\/[^/:]*:(.{4,})@/s.exec(word)?.[1] ?? []);
+  const recordAsIs = await recorder(context, name);
+  const record = (text: string) => recordAsIs(removeSecrets(text, passwords));
+  await record(['krillmanager', ...argv].join(' '));
   try {
     const code = await run();
     if (code !== exitCodes.ok) await record(`${name} has failed with exit code ${code}`);
@@ -31,6 +35,17 @@ export async function withEvents(
     await record(`${name} has failed: ${messageOf(error)}`);
     throw error;
   }
+}
+
+/** One event for each key, because an event is short. @param changes without secrets */
+export async function recordChangedKeys(
+  context: Context,
+  name: string,
+  changes: readonly ChangedKey[],
+): Promise<void> {
+  if (changes.length === 0) return;
+  const record = await recorder(context, name);
+  for (const change of changes) await record(`${name} changes ${changeLines(change).join('')}`);
 }
 
 /** The lower-case words that are not the value of a preceding option. */

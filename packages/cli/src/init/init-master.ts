@@ -11,7 +11,6 @@ import {
   parseConfiguration,
   type Release,
   Secret,
-  serviceSettings,
   statusOfAll,
   timeoutsMs,
   UserError,
@@ -29,7 +28,7 @@ import { refuseNewRisks } from '@krillmanager/trial/refuse-risks';
 import { configuredPasswords } from '../configuration/configured-passwords.ts';
 import { currentSettings } from '../configuration/current-settings.ts';
 import type { Draft } from '../configuration/draft.ts';
-import { newerThanFile } from '../configuration/replaced-file.ts';
+import { newerThanFile } from '../configuration/outdated-file.ts';
 import { requestedSettings } from '../configuration/requested-settings.ts';
 import { changeCluster, refuse } from '../run/change-cluster.ts';
 import type { Context } from '../run/context.ts';
@@ -242,7 +241,6 @@ async function requestedCluster(context: Context, draft?: Draft) {
   const extraInputs = {
     ...given,
     ...(text !== null && { configuration: new Secret(text) }),
-    ...(draft?.applied && { replaces: serviceSettings(draft.applied) }),
   };
   const desired = desiredCluster(settings, release, { self, slaveTimeoutSeconds, ...extraInputs });
   // The settings of a backup were applied in its cluster, and must not stop its restore.

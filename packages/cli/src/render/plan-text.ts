@@ -1,5 +1,5 @@
+import { removeSecrets } from '@krillmanager/core';
 import { type ChangedKey, describe, type Plan, type PlanReview } from '@krillmanager/plan';
-import { removeSecrets } from '../report/remove-secrets.ts';
 import { fitItem } from './fit-terminal.ts';
 
 type Screen = Parameters<typeof fitItem>[2];
@@ -32,7 +32,7 @@ export function withoutSecrets(review: PlanReview): PlanReview {
 /** In a longer list or text, nobody would find the difference. */
 const longestLine = 100;
 
-function changeLines({ key, old: oldValue, new: newValue }: ChangedKey): readonly string[] {
+export function changeLines({ key, old: oldValue, new: newValue }: ChangedKey): readonly string[] {
   const line = `${key}: ${valueText(oldValue)} → ${valueText(newValue)}`;
   const [oldItems, newItems] = [itemsOf(oldValue), itemsOf(newValue)];
   const hasItems = oldItems.length > 1 || newItems.length > 1;

@@ -1,8 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { messageOf } from '@krillmanager/core';
+import { messageOf, removeSecrets } from '@krillmanager/core';
 import { type Archive, type Argv, ourselves, runCommand, writeArchive } from '@krillmanager/host';
-import { removeSecrets } from './remove-secrets.ts';
 import { program, type ReportPart } from './report-parts.ts';
 
 interface CollectedPart {

@@ -3,12 +3,11 @@ import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import { readdir, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { beforeEach, expect, test } from '@jest/globals';
-import { paths } from '@krillmanager/core';
+import { paths, removeSecrets } from '@krillmanager/core';
 import type { Argv } from '@krillmanager/host';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { knownSecrets } from './known-secrets.ts';
 import { makeReport } from './make-report.ts';
-import { removeSecrets } from './remove-secrets.ts';
 import { reportParts } from './report-parts.ts';
 
 let root: string;

@@ -2,12 +2,17 @@ import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { runAudit } from '@krillmanager/audit/run-audit';
 import { resolveBackup } from '@krillmanager/backup/archive/fetch-backup';
-import { type OpenedBackup, openBackup } from '@krillmanager/backup/archive/open-backup';
+import {
+  describeLostChanges,
+  type OpenedBackup,
+  openBackup,
+} from '@krillmanager/backup/archive/open-backup';
 import {
   type CaAudit,
   type ClusterSettings,
   clusterSchema,
   describeAudit,
+  exitCodes,
   isDeliberate,
   onVolume,
   openSettings,
@@ -77,13 +82,15 @@ export async function restoreData(context: Context, file: string): Promise<numbe
       ...change,
       others,
       removedOthers: gone,
+      lostChanges: backup.lostChanges,
       ...(conf && { keysLeft: Object.fromEntries(conf.left) }),
     };
     const { data, trustAnchor, madeAtMs, secrets } = backup;
     const from = { data, trustAnchor, madeAtMs, ...(inherits && { secrets }) };
     const id = randomUUID();
     const bytes = await bytesToRestore(data);
-    return changeCluster(context, {
+    let isVerified = true;
+    await changeCluster(context, {
       name: 'restore',
       scope: restoreOnly({
         id,
@@ -98,8 +105,11 @@ export async function restoreData(context: Context, file: string): Promise<numbe
         context.confirm({ what: "Replacing Krill's data", warnings: losses, word: 'restore' }),
       warn: (_step, what) => log(what),
       isConfirmed: ({ kind }) => kind === 'data.replace' || kind === 'parents.rejoin',
-      finish: (_desired, steps) => printRestored(context, result, steps),
+      finish: async (_desired, steps) => {
+        isVerified = await printRestored(context, result, steps);
+      },
     }).catch((error: unknown) => rollBack(context, id, newSettings?.former, error));
+    return isVerified ? exitCodes.ok : exitCodes.notVerified;
   });
 }
 
@@ -133,6 +143,7 @@ async function assessBackup(
   const former = await readFormerSettings(backup);
   const losses = [
     ...describeChange(change),
+    ...describeLostChanges(backup),
     ...(isForeign && hasRemotePeer ? [originalMustBeOff] : []),
     ...describeOthers(others, gone),
     ...describeMove(formerAddress ?? addressOfRepository(former, conf, settings), domains),
@@ -161,7 +172,7 @@ function addressOfRepository(
 }
 
 const inheritedSecretsWarning =
-  "the backup is from another cluster: its administrator's token, private TLS CA, certificate and ACME account replace those of this one";
+  "the backup is from another cluster: its administrator's token, private TLS CA, certificate and ACME account replace those of this one, unless this one has given them up";
 
 /**
  * @param former the settings from before, if the restore changes them
@@ -191,7 +202,11 @@ async function rollBack(
   });
 }
 
-/** "Restored." means that relying parties get the ROAs. @throws UserError if they do not */
+/**
+ * "Restored." means that relying parties get the ROAs.
+ * @returns false if that is not known
+ * @throws UserError if they do not
+ */
 async function printRestored(
   context: Context,
   change: DataChange & { readonly others: OtherParties; readonly removedOthers: readonly string[] },
@@ -233,10 +248,18 @@ async function printRestored(
     cleanupHints.push(`Then remove ${paths.volume}/${onVolume.formerSecrets}, too.\n`);
   const result = { event: 'finished', ok: true, steps, ...change, before: record?.before ?? null };
   const roas = describeAudit(audit.summary, null);
-  const headline = headlineOf(audit.cas, audit.summary.pending);
+  const doubt = describeDoubt(audit.cas, audit.summary.pending);
+  const headline =
+    doubt === null
+      ? 'Restored.'
+      : `Restored, but not verified. ${doubt}\nThe restore is complete: do not run it again.`;
   if (audit.summary.problems?.length)
     log('! not all that is configured is valid: see "krillmanager audit"');
-  print({ ...result, audit: audit.summary }, `${headline}\n${roas}.\n${cleanupHints.join('')}`);
+  print(
+    { ...result, verified: doubt === null, audit: audit.summary },
+    `${headline}\n${roas}.\n${cleanupHints.join('')}`,
+  );
+  return doubt === null;
 }
 
 /** A ROA may be invalid on purpose, for returned addresses or a suspended child. No restore makes it valid. */
@@ -244,11 +267,10 @@ const isRestored = ({ reasons, cannotSign }: CaAudit): boolean =>
   cannotSign === null && reasons.every(isDeliberate);
 
 /** An unreachable parent is no fault of the restore, and a second restore would not repair it. */
-function headlineOf(cas: readonly CaAudit[], pendingCount: number): string {
+function describeDoubt(cas: readonly CaAudit[], pendingCount: number): string | null {
   const ca = cas.find(({ unchecked }) => unchecked !== null);
-  if (ca === undefined) return pendingCount === 0 ? 'Restored.' : unpublishedHeadline;
-  return `Restored, but not verified. CA ${ca.handle} is not checked: ${ca.unchecked}\nRepair that, and run "krillmanager audit".`;
+  if (ca !== undefined)
+    return `CA ${ca.handle} is not checked: ${ca.unchecked}\nRepair that, and run "krillmanager audit".`;
+  if (pendingCount === 0) return null;
+  return 'Another repository has not published the data yet. "krillmanager status" shows a problem if that takes over an hour.';
 }
-
-const unpublishedHeadline =
-  'The data is in place, but another repository has not published it yet. "krillmanager status" shows a problem if that takes over an hour.';

@@ -5,7 +5,6 @@ import {
   parseConfiguration,
   paths,
   Secret,
-  servicesOf,
   UserError,
 } from '@krillmanager/core';
 import type { KrillConf } from '@krillmanager/krill-data';
@@ -42,7 +41,6 @@ export async function settingsChange(
         });
       })),
       configuration: new Secret(text),
-      replaces: servicesOf(current),
       ...(secrets !== null && { krillSecrets: new Secret(secrets) }),
     }),
     /** For a rollback. */

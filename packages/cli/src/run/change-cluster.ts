@@ -14,6 +14,7 @@ import {
   type Step,
 } from '@krillmanager/plan';
 import { requireOwnAddress } from '../configuration/current-settings.ts';
+import { recordChangedKeys } from '../events/record-command.ts';
 import { planText, stepsText, withoutSecrets } from '../render/plan-text.ts';
 import { withTicker } from '../render/ticker.ts';
 import { awaitLeader } from './await-leader.ts';
@@ -92,14 +93,15 @@ export async function changeCluster(caller: Context, command: ClusterCommand): P
       observe: async () => firstObservations.pop() ?? inspect(),
       check: (observed) => check(observed, desired),
       run: async (plan, observed) => {
-        if (!options.json)
-          machine.stderr.write(planText(plan, reviewOf(plan, observed, desired), machine.stderr));
+        const review = reviewOf(plan, observed, desired);
+        if (!options.json) machine.stderr.write(planText(plan, review, machine.stderr));
         confirmation ??= command.confirm?.();
         await confirmation;
         await requireConsent(
           context,
           plan.steps.filter((step) => !command.isConfirmed?.(step)),
         );
+        await recordChangedKeys(context, name, review?.changes ?? []);
         await runPlan(context, plan, lock, {
           desired,
           joinSecrets: observed.joinSecrets,

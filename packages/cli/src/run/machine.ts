@@ -1,4 +1,5 @@
 import { existsSync, mkdirSync } from 'node:fs';
+import { lstat, stat } from 'node:fs/promises';
 import type { Writable } from 'node:stream';
 import type { Role } from '@krillmanager/core';
 import { type Ip, messageOf, type NewEvent, openDirectory, paths } from '@krillmanager/core';
@@ -69,7 +70,10 @@ function addTerminalAndReleases(machine: Machine) {
 
     /** Reads a file that the operator has written. */
     readFile: readSmallFile,
-    /** The same for a file that only root may read. */
+    /** When anybody last wrote or moved a file, or the link to it. Unlike mtime, no copy carries that time over. */
+    fileChangedAtMs: async (path: string) =>
+      Math.max((await stat(path)).ctimeMs, (await lstat(path)).ctimeMs),
+    /** Reads a file that only root may read. */
     readSecretFile,
     withWorkDirectory: <T>(use: (work: string) => Promise<T>) =>
       withWorkDirectory(paths.state, use),

@@ -426,7 +426,7 @@ test('the newest backup is shown, and the newest copy off site', () => {
 });
 
 describe('damaged data of Krill', () => {
-  const krillDamage = 'cas/ca/command-7.json is empty';
+  const krillDamage = 'cas/ca/command-7.json is empty, and deleting empty files does not repair it';
   const backup = (day: number) => ({
     lastBackup: `2026-12-${day}T03:00:00Z`,
     lastBackupFile: `/b/backup-202612${day}-030000.tgz`,

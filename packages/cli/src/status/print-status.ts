@@ -35,7 +35,12 @@ export function statusText(status: ClusterStatus): string {
     '',
     ...table(rows),
     '',
-    ...table(services.map(({ name, running, desired }) => [name, `${running}/${desired}`])),
+    ...table(
+      services.map(({ name, running, desired, starting }) => [
+        name,
+        `${running}/${desired}${starting ? `, ${starting} starting` : ''}`,
+      ]),
+    ),
     ...(cluster.id === null || origins ? [] : ['', `  ${describeAudit(status.audit, Date.now())}`]),
     ...(status.publishers ? [`  ${count(status.publishers, 'publisher')}`] : []),
     ...(status.backup === null ? [] : [lastBackup(status.backup)]),
@@ -86,7 +91,7 @@ function ago(at: string): string {
 const driftLine = ({ file, keys }: ConfigurationDrift): string =>
   keys === null
     ? `  ! ${file} is not valid: see "krillmanager config check"`
-    : `  ! ${file} differs from what was applied (${keys.join(', ')}): "krillmanager init" applies it, unless "krillmanager edit" has replaced it since`;
+    : `  ! ${file} differs from what was applied (${keys.join(', ')}): "krillmanager init" applies it, unless the settings have changed since it was written`;
 
 const nodeNotes = (nodes: ClusterStatus['nodes']): readonly string[] =>
   foldNotes(nodes).map(({ where, text }) => `  ! ${where === '' ? '' : `${where}: `}${text}`);

@@ -1,9 +1,12 @@
 import { stat } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { rethrowAs, usageError } from '@krillmanager/core';
 import {
+  explainFullDisk,
   hashFile,
   type InstalledRelease,
   installedRelease,
+  isFullDisk,
   orWhenMissing,
 } from '@krillmanager/host';
 import { runInstall, unpackRelease } from './change-release.ts';
@@ -29,12 +32,15 @@ export async function openRelease(file: string, work: string): Promise<ReleaseAr
       'install it on each server, one after the other, with "apt-get install FILE". Then run "krillmanager upgrade" without a file',
     );
   }
-  const unusable = `${file} cannot be installed`;
+  const explain = (hint: string) => (error: unknown) =>
+    isFullDisk(error)
+      ? explainFullDisk(dirname(work), 'the unpacked release')(error)
+      : rethrowAs(`${file} cannot be installed`, hint)(error);
   const directory = await unpackRelease(file, work).catch(
-    rethrowAs(unusable, 'name the archive krillmanager-VERSION.tar.gz of a release'),
+    explain('name the archive krillmanager-VERSION.tar.gz of a release'),
   );
   await runInstall(directory, '--dry-run').catch(
-    rethrowAs(unusable, 'take another copy of the archive, or the one for this server'),
+    explain('take another copy of the archive, or the one for this server'),
   );
   return { file, sha256: await hashFile(file), release: await installedRelease(directory) };
 }

@@ -41,7 +41,7 @@ async function tryOnCopy(context: Context, work: string): Promise<void> {
   const backUp = async (name: string, source: KrillSource) => {
     const [file, opened] = [join(work, `${name}.tgz`), join(work, name)];
     const about = { configuration: null, release: release.release, cluster: '', now: new Date() };
-    await makeBackup(file, { ...source, ...about, progress: () => undefined });
+    await makeBackup(file, { ...source, ...about, allowsGaps: true, progress: () => undefined });
     await mkdir(opened);
     return openBackup(file, opened);
   };

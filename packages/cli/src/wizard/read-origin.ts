@@ -1,5 +1,9 @@
 import { join } from 'node:path';
-import { type OpenedBackup, openBackup } from '@krillmanager/backup/archive/open-backup';
+import {
+  describeLostChanges,
+  type OpenedBackup,
+  openBackup,
+} from '@krillmanager/backup/archive/open-backup';
 import {
   type ClusterSettings,
   type Ip,
@@ -81,7 +85,7 @@ export async function readOrigin(
   return {
     ...origin,
     file,
-    notes: [...warnings, ...origin.notes].map(printable),
+    notes: [...describeLostChanges(backup), ...warnings, ...origin.notes].map(printable),
     madeAtMs: backup.madeAtMs,
     objects: (await readRepository(backup.data))?.objects.size ?? 0,
     isLive: others.withParents.length > 0 || origin.configuration.krill.mode === 'third-party',

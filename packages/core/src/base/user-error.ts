@@ -11,9 +11,14 @@ export const exitCodes = {
   notConverged: 5,
   /** With --exit-code: a dry run has found a difference. */
   differs: 6,
+  /** `restore` is complete, but could not check that the ROAs are valid. */
+  notVerified: 7,
 } as const;
 
-type FailureExitCode = (typeof exitCodes)[Exclude<keyof typeof exitCodes, 'ok' | 'differs'>];
+type FailureExitCode = (typeof exitCodes)[Exclude<
+  keyof typeof exitCodes,
+  'ok' | 'differs' | 'notVerified'
+>];
 
 export interface UserErrorDetails {
   /** The next action, as a command if there is one. */

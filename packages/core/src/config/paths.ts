@@ -81,6 +81,7 @@ export const onVolume = {
   configuration: 'config/krillmanager.yaml',
   /** What `edit` has replaced. Files of servers that still have it are outdated. */
   replacedSettings: 'config/replaced.json',
+  lastChange: 'config/last-change.json',
   /** The events of commands, from all servers. Below `config`, they are in every backup. */
   commands: 'config/commands',
   /** Empty unless a node is joining. */
@@ -141,6 +142,7 @@ export const onVolume = {
   audit: 'status/audit.json',
   /** The last comparison of the ROAs with BGP. */
   routes: 'status/routes.json',
+  lastTrial: 'status/last-trial.json',
   hold: 'status/hold.json',
   /** Renewed by a `restore` that runs during a hold. */
   restoring: 'status/restoring.json',

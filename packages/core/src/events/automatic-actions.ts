@@ -182,8 +182,9 @@ const table = {
   },
   'key-restart': {
     does: 'Restarts Krill',
-    trigger: "its signer's own key was put back",
-    limit: 'not while Krill is stopped, or a command changes the cluster',
+    trigger:
+      "its signer's own key was put back, and Krill has registered a second signer meanwhile",
+    limit: 'not while Krill is stopped, the Swarm has no leader, or a command changes the cluster',
     budget: { count: 3, perMs: hourMs },
     isPausable: true,
   },

@@ -615,7 +615,7 @@ const table = {
     ofCluster: true,
   },
   'data-damaged': {
-    means: "Files of Krill's data are empty",
+    means: "Files of Krill's data are empty or missing",
     manual: 'runbooks/data-damaged.md',
     explains: ['krill-ends', 'krill-not-running', ...ofAudit],
     ofCluster: true,

@@ -72,11 +72,12 @@ export interface Ports {
   /** The backups of a node that is being removed. Both calls throw an Error with the reason if they fail. */
   readonly backups: {
     readonly listOn: (node: Ip) => Promise<NodeBackups>;
-    /** Makes a new backup here, and deletes those of these files that the cluster then can spare. */
-    readonly deleteOn: (
+    /** Moves these files to this server, or deletes those whose day it has. @throws Error if one of them stays */
+    readonly takeFrom: (
       node: Ip,
       files: readonly string[],
-      remaining: Pick<ClusterSettings, 'nodes' | 'backup'>,
+      remaining: Pick<ClusterSettings, 'backup' | 'storage'>,
+      progress: (line: string) => void,
     ) => Promise<void>;
   };
   /** Prepares this server, which is in no cluster yet, for these nodes: its ports, names and glusterd. */

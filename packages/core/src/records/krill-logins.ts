@@ -5,7 +5,7 @@
  * - Keys: those of krill.conf that the operator sets, in `krill.settings` and `krill.secretsFile`.
  * - Stored users: what `users add` and `users remove` have decided. They are on the volume, and in
  *   no file of the operator. So `init` cannot change them, however old its file is.
- * - Revoked: the fingerprints of former admin tokens, and of passwords that the keys no longer have.
+ * - Revoked: the fingerprints of former admin tokens and TLS CAs, and of passwords that the keys no longer have.
  *
  * Invariant: a stored user, also a removed one, overrides the user of that name in the keys.
  */

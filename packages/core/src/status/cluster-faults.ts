@@ -9,6 +9,7 @@ import {
   exceptShutOut,
   hasComponent,
   hasFault,
+  isStarting,
   type NodeStatus,
 } from './node-status.ts';
 
@@ -166,7 +167,7 @@ function damagedData(answers: Answers): Fault | null {
     .toSorted((a, b) => String(b.lastBackup).localeCompare(String(a.lastBackup)));
   return fault(
     'data-damaged',
-    `Krill's data is damaged: ${damage}, and deleting empty files does not repair it`,
+    `Krill's data is damaged: ${damage}`,
     newest === undefined
       ? 'no node has a backup: fetch your newest one, and run "krillmanager restore FILE"'
       : `the newest backup is of ${newest.lastBackup}: on ${newest.ip}, run "krillmanager restore ${newest.lastBackupFile}"`,
@@ -213,7 +214,7 @@ export function serviceFaults(
   if (name === 'krill') return [{ ...missingKrill(answers, mayRunKrill), node: null }];
   const remedy = `if it stays so, see "krillmanager logs agent" and ${logs}`;
   return [...answers]
-    .filter(([, status]) => !hasComponent(status, name))
+    .filter(([, status]) => !hasComponent(status, name) && !isStarting(status, name))
     .map(([node]) => ({ ...fault('service-missing', `${name} does not run`, remedy), node }));
 }
 

@@ -9,7 +9,13 @@ import { markIfOutdated } from './audit.ts';
 import { clusterFaults, serviceFaults } from './cluster-faults.ts';
 import type { SetupProgress } from './next-steps.ts';
 import { answersOfCluster, isSpared, nodeRows } from './node-rows.ts';
-import { type Answers, hasComponent, type NodeStatus, refusalFault } from './node-status.ts';
+import {
+  type Answers,
+  hasComponent,
+  isStarting,
+  type NodeStatus,
+  refusalFault,
+} from './node-status.ts';
 import { withPlainErrors } from './plain-errors.ts';
 
 export type ClusterSummary = ReturnType<typeof summarise>;
@@ -193,14 +199,20 @@ function newestBackup({ nodes }: NodeStatus, answers: Answers) {
 }
 
 const runs = (status: NodeStatus | undefined, name: string): boolean =>
-  hasComponent(status, name) || (name === 'krill' && status?.runsUnlistedKrill === true);
+  hasComponent(status, name) ||
+  isStarting(status, name) ||
+  (name === 'krill' && status?.runsUnlistedKrill === true);
 
 function servicesOf(own: NodeStatus, answers: Answers, nodes: number) {
-  const service = (name: string, desired: number) => ({
-    name,
-    running: [...answers.values()].filter((status) => runs(status, name)).length,
-    desired: own.stopped ? 0 : desired,
-  });
+  const service = (name: string, desired: number) => {
+    const starting = [...answers.values()].filter((status) => isStarting(status, name)).length;
+    return {
+      name,
+      running: [...answers.values()].filter((status) => runs(status, name)).length,
+      desired: own.stopped ? 0 : desired,
+      ...(starting > 0 && { starting }),
+    };
+  };
   const serving = servingNames(publishes(own)).map((name) => service(name, nodes));
   return own.origins ? serving : [service('krill', 1), ...serving];
 }

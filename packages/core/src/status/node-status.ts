@@ -136,12 +136,19 @@ export const statusSchema = recordOf(() => ({
     ready: flag,
   }),
   /** The product's containers on this node. */
-  parts: list({ name: text, id: text, running: flag, healthy: flag, startedAt: orUnknown(text) }),
+  parts: list({
+    name: text,
+    id: text,
+    running: flag,
+    healthy: flag,
+    starting: orUnknown(flag),
+    startedAt: orUnknown(text),
+  }),
   /** Why Krill does not start although Swarm placed it here; absent if nothing prevents it. */
   krillRefusal: record(krillRefusalSchema).optional(),
   /** Another program listens on Krill's port here. */
   krillPortTaken: flag.optional(),
-  /** The empty files in the data of the Krill that runs or ran here, in words. */
+  /** The empty or missing files in the data of the Krill that runs or ran here, in words. */
   krillDamage: text.optional(),
   /** The progress of a Krill that starts here and does not answer yet, as a sentence. */
   krillStart: orUnknown(text),
@@ -199,6 +206,10 @@ export type Domains = ServiceSettings['domains'];
 export const hasComponent = (status: NodeStatus | null | undefined, name: string): boolean =>
   status?.parts.some((part) => part.name === name && part.running && part.healthy) ?? false;
 
+/** Its first run is too short to tell it from a crash loop. That is no fault, but not healthy either. */
+export const isStarting = (status: NodeStatus | undefined, name: string): boolean =>
+  status?.parts.some((part) => part.name === name && part.starting === true) ?? false;
+
 /** The node serves, and has Docker, the volume and the Swarm. A stopped node serves nothing. */
 export const isHealthy = ({ serving, stopped, copies, storage, swarm }: NodeStatus): boolean =>
   (stopped === true || (serving.healthy && serving.ready)) &&
@@ -211,11 +222,6 @@ export const refusalFault = ({ code, because, todo }: KrillRefusal): Fault => ({
   what: `Krill is not started: ${because}`,
   todo,
 });
-
-/** @param files paths below Krill's data directory; one at least */
-export function describeEmptyFiles([first, ...others]: readonly string[]): string {
-  return others.length === 0 ? `${first} is empty` : `${first} and ${others.length} more are empty`;
-}
 
 /** What the cluster has shut out, by any node's answer. */
 export const shutOutIn = (answers: ReadonlyMap<Ip, NodeStatus>): ShutOut | undefined =>

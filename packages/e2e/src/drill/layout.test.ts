@@ -48,5 +48,5 @@ test.each([
 
 test('an arbiter rules out only a lost file', () => {
   const omissions = allFaults.filter((fault) => !suitsShape(fault, { nodes: 3, arbiter: true }));
-  expect(omissions).toEqual(faultsNamed('lost-file'));
+  expect(omissions).toEqual(faultsNamed('lost-file', 'lost-command'));
 });

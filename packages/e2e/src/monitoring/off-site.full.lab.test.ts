@@ -110,7 +110,7 @@ test('a remote that is set already gets no backup, is a fault, and stops nothing
   const section = expect.stringContaining('type = crypt\n  remote = vault:');
   expect(await run('/opt/krillmanager/current/install')).toMatchObject({ code: 0, said: section });
   const backup = await run('krillmanager backup --json');
-  expect(backup).toMatchObject({ code: 0, said: section });
+  expect(backup).toMatchObject({ code: 1, said: section });
   expect(JSON.parse(backup.stdout)).toMatchObject({
     offSite: false,
     notCopied: expect.any(String),

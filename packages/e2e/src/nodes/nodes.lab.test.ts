@@ -59,7 +59,7 @@ describe('another list of nodes', () => {
     const { code, stderr } = await lab.tryExec('h1', argv);
     expect(code).toBe(3);
     expect(stderr).toMatch(
-      /remove 10.93.0.2 from the cluster: it stops serving.* It loses \w+ backups? in/s,
+      /remove 10.93.0.2 from the cluster: it stops serving.* This server takes over its \w+ backups? in/s,
     );
     expect((await cluster.status('h1')).nodes).toHaveLength(5);
   });
@@ -78,6 +78,12 @@ describe('another list of nodes', () => {
         expect.stringContaining(`keeps ${paths.backups}/mine.tgz.`),
       ]);
       expect(await lab.sh('h2', `ls ${paths.backups}`)).toBe('mine.tgz\n');
+      expect(
+        await lab.sh(
+          'h1',
+          `krillmanager backup verify $(ls ${paths.backups}/*.moved.tgz | head -1)`,
+        ),
+      ).toContain('is intact');
       await cluster.awaitHealthy();
       expect(await lab.sh('h1', `cat ${paths.keyStore}/*/${id}`)).toBe(text);
       expect(await lab.sh('h2', `ls ${paths.keyStore}`)).toBe('');

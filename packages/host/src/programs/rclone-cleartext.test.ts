@@ -59,6 +59,7 @@ test.each([
   ['type = alias; remote = vault,no_data_encryption:', '"vault" has no_data_encryption'],
   [`${crypt}; password = <->`, 'the password of "it"'],
   [`${crypt}; password = <>; password2 = <->`, 'the password of "it"'],
+  [`${crypt}; password = <>; password2 = <ab>`, 'the password of "it"'],
 ])('cleartext: %s', async (options, why) => {
   expect((await find(options))?.why).toContain(why);
 });

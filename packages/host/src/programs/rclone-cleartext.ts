@@ -68,9 +68,9 @@ function flawOfCrypt(name: string, options: Options): string | null {
   const { no_data_encryption = '', password = '', password2 = '' } = options;
   if (!/^(?:0|f|false|)$/i.test(no_data_encryption)) return `"${name}" has no_data_encryption`;
   // On a terminal, "rclone obscure -" reads nothing, and obscures the password "-".
-  const isSecret = (obscured: string) =>
-    Buffer.byteLength(obscured, 'base64url') > obscuringBytes + 1;
-  return [password, password2].some(isSecret)
+  const lengthOf = (obscured: string) => Buffer.byteLength(obscured, 'base64url') - obscuringBytes;
+  // Without a password, rclone ignores the salt, and its key is all zeros.
+  return lengthOf(password) > 1 || (lengthOf(password) === 1 && lengthOf(password2) > 1)
     ? null
     : `the password of "${name}" is empty or one character, such as "-"`;
 }

@@ -9,13 +9,14 @@ import { putData, spreadOverDirectories } from './put-data.ts';
 
 const krill = { uid: 1012, gid: 1012 };
 testIfRoot(
-  "Krill's user gets all directories and files, and nothing that Krill makes again",
+  "Krill's user gets all directories and files, but neither the key of its logins nor what it makes again",
   async () => {
     await put('old', {
       ...data,
       'repo/rrdp/notification.xml': {},
       'archive_cas/old': {},
       'krill.conf': {},
+      'login_sessions/main_key': {},
     });
     const to = join(root, 'volume');
     await putData(join(root, 'old'), to, krill, () => undefined);

@@ -18,6 +18,7 @@ import {
   parseOrNull,
   paths,
   printable,
+  removeSecrets,
   rootOnly,
 } from '@krillmanager/core';
 
@@ -94,7 +95,7 @@ export function eventLog(local: HostFiles, clock: Pick<Clock, 'now'>) {
     },
     add: (event: NewEvent): void => {
       lastId = Math.max(lastId + 1, Math.floor(clock.now()));
-      const text = printable(event.text).slice(0, maxEventLength);
+      const text = removeSecrets(printable(event.text), []).slice(0, maxEventLength);
       const line = `${JSON.stringify({ ...event, text, id: lastId })}\n`;
       if (
         current === null ||

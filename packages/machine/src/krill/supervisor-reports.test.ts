@@ -24,7 +24,7 @@ beforeEach(() => {
 
 const ends = (what: string) => fault('krill-ends', what, 'see its log');
 const report = (...problems: readonly string[]): Promise<void> =>
-  reportFaults({ ...krillPathsBelow('/'), troubles: file() }, problems.map(ends), []);
+  reportFaults({ ...krillPathsBelow('/'), troubles: file() }, problems.map(ends), null);
 
 test('problems of the supervisor are read while they last', async () => {
   expect(await read()).toEqual(nothing);

@@ -25,7 +25,7 @@ import {
   onVolume,
   type Ports,
   paths,
-  readReplaced,
+  readLastChange,
   Secret,
   type SwarmMembership,
   timeoutsMs,
@@ -253,8 +253,7 @@ async function observeFinish({ files, local, isAcmeDue }: Ports): Promise<Observ
   const text = await files.read(onVolume.configuration);
   return {
     configuration: text === null ? null : new Secret(text),
-    // The settings that `edit` has replaced. Files on other servers may still have them.
-    replaced: await readReplaced(files),
+    lastChange: await readLastChange(files),
     isRecovering: (await local.read(paths.recovery)) !== null,
     // If this cannot be read, plan an ACME order. It reports the cause without failing `init`.
     isAcmeDue: await isAcmeDue().catch(() => true),

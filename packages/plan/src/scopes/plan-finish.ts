@@ -1,4 +1,4 @@
-import { nextReplaced, servicesOf } from '@krillmanager/core';
+import { settingsHashOf } from '@krillmanager/core';
 import { planFastHeal } from '../plans/plan-fast-heal.ts';
 import type { Desired } from '../state/desired.ts';
 import { isVolumeUnreadable, type Observed } from '../state/observed.ts';
@@ -40,21 +40,24 @@ function planFinish(
   const shouldOrder = isAcmeDue && settings.tls.mode === 'acme' && !settings.stopped;
   return [
     ...(finish?.isRecovering ? [{ kind: 'recovery.end' } as const] : []),
-    ...(isConfigurationStored(finish, desired) ? [] : [{ kind: 'configuration.keep' } as const]),
+    ...(isConfigurationStored(earlierSteps, finish, desired)
+      ? []
+      : [{ kind: 'configuration.keep' } as const]),
     ...(shouldOrder ? [{ kind: 'acme.order' } as const] : []),
   ];
 }
 
-/**
- * The volume stores the applied configuration file, and a history of the settings that `edit` has
- * replaced. By that history, `init` recognises an outdated file on another server.
- */
-function isConfigurationStored(stored: Observed['finish'], desired: Desired): boolean {
-  const { configuration: fileToApply, replaces: settingsBeforeEdit = null, settings } = desired;
+/** The volume has the applied configuration file, and the time of the last change, by which `init` recognises an outdated file. */
+function isConfigurationStored(
+  earlierSteps: readonly Step[],
+  stored: Observed['finish'],
+  { configuration, settings }: Desired,
+): boolean {
   const isFileCurrent =
-    fileToApply === undefined || fileToApply.reveal() === stored?.configuration?.reveal();
-  const history = stored?.replaced ?? [];
-  const historyUpdate = nextReplaced(history, settingsBeforeEdit, servicesOf(settings));
-  const isHistoryCurrent = historyUpdate === null;
-  return isFileCurrent && isHistoryCurrent;
+    configuration === undefined || configuration.reveal() === stored?.configuration?.reveal();
+  // A cluster from 2.0.0 has no time until its next change.
+  const isTimeCurrent = stored?.lastChange
+    ? stored.lastChange.settingsHash === settingsHashOf(settings)
+    : !earlierSteps.some(({ kind }) => kind === 'settings.publish');
+  return isFileCurrent && isTimeCurrent;
 }

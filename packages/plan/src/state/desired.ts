@@ -5,7 +5,6 @@ import type {
   Ip,
   Release,
   Secret,
-  ServiceSettings,
   ServingSpec,
   VolumeSpec,
 } from '@krillmanager/core';
@@ -36,6 +35,4 @@ export interface Desired {
   readonly acmeFiles?: AcmeFiles;
   /** The file that `init` applies. Its comments may be secret. */
   readonly configuration?: Secret;
-  /** The settings that `edit` replaces. */
-  readonly replaces?: ServiceSettings;
 }

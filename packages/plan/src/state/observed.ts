@@ -6,6 +6,7 @@ import {
   type ClusterSettings,
   type Ip,
   type KrillState,
+  type LastChange,
   type MemberRecord,
   type NodeFacts,
   type NodeStatus,
@@ -13,7 +14,6 @@ import {
   type PoolPeer,
   type RestoreRecord,
   type Secret,
-  type ServiceSettings,
   type ServiceState,
   type StorageTrust,
   type SwarmMembership,
@@ -97,7 +97,7 @@ export interface Observed {
 /** What the last steps of `init` depend on. */
 export interface ObservedFinish {
   readonly configuration: Secret | null;
-  readonly replaced: readonly ServiceSettings[];
+  readonly lastChange: LastChange | null;
   readonly isRecovering: boolean;
   readonly isAcmeDue: boolean;
 }

@@ -10,11 +10,13 @@
 import {
   type AcmeFiles,
   acmeAccountSchema,
+  addRevoked,
   agentUnit,
   type ClusterRecord,
   type ClusterSettings,
   certificateDays,
   clusterSchema,
+  contentHash,
   count,
   type KeyPair,
   keepAppliedText,
@@ -23,11 +25,10 @@ import {
   paths,
   readableToAll,
   readRecord,
-  recordReplaced,
+  recordLastChange,
   roleOf,
   rootOnly,
   Secret,
-  servicesOf,
   timeoutsMs,
   UserError,
   until,
@@ -106,7 +107,12 @@ export const clusterHandlers: Handlers<ClusterStep> = {
     describe: () =>
       "replace the cluster's TLS CA: clients that trust it need the new one, and the agents make new keys",
     ask: () => ({ title: "Replacing the cluster's keys and Krill's token", word: 'replace keys' }),
-    apply: async (_step, { ports }) => void (await createTlsCa(ports)),
+    apply: async (_step, { ports }) => {
+      // So that no restore brings it back.
+      const formerKey = await ports.files.read(onVolume.tlsCaKey);
+      if (formerKey !== null) await addRevoked(ports.files, [contentHash(formerKey.trim())]);
+      await createTlsCa(ports);
+    },
   },
   'certificate.issue': {
     describe: ({ names }) =>
@@ -134,10 +140,10 @@ export const clusterHandlers: Handlers<ClusterStep> = {
   },
   'configuration.keep': {
     describe: () => 'store the configuration file for "krillmanager edit"',
-    apply: async (_step, { ports: { files }, desired: { configuration, replaces, settings } }) => {
+    apply: async (_step, { ports: { files, clock }, desired: { configuration, settings } }) => {
       if (configuration !== undefined) await keepAppliedText(configuration.reveal(), files);
-      // Remember the settings that `edit` replaces: other servers' files may still have them.
-      await recordReplaced(files, replaces ?? null, servicesOf(settings));
+      // Only now, because settings that Krill refuses are rolled back, and then outdate no file.
+      await recordLastChange(files, settings, clock.now());
     },
   },
   'recovery.end': {

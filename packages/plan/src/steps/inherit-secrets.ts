@@ -73,9 +73,14 @@ export async function inheritSecrets(
   ports: SecretPorts,
 ) {
   const { files } = ports;
-  await inheritLogins(readBackup, ports);
+  const revoked = await readRevoked(files);
+  const isRevoked = (secret: string | null) =>
+    secret !== null && revoked.includes(contentHash(secret.trim()));
+  const token = await readBackup(onVolume.krillToken);
+  await inheritLogins(isRevoked(token) ? null : token, readBackup, ports);
   const [tlsCa, key] = [await readBackup(onVolume.tlsCa), await readBackup(onVolume.tlsCaKey)];
-  if (tlsCa === null || key === null) return;
+  // Up to 2.0.0, `replace-keys` recorded only the token that it gave up with a TLS CA.
+  if (tlsCa === null || key === null || isRevoked(key) || isRevoked(token)) return;
   await files.write(onVolume.tlsCaKey, key, rootOnly);
   await files.write(onVolume.tlsCa, tlsCa, readableToAll);
   const { mode } = settings.tls;
@@ -86,11 +91,13 @@ export async function inheritSecrets(
   await inheritCertificate(readBackup, tlsCa, settings, ports);
 }
 
-/** An older backup brings back no token that this cluster has replaced, and no user that it has removed. */
-async function inheritLogins(readBackup: ReadBackup, { files }: SecretPorts): Promise<void> {
-  const token = await readBackup(onVolume.krillToken);
-  if (token !== null && !(await readRevoked(files)).includes(contentHash(token.trim())))
-    await files.write(onVolume.krillToken, token, krillOnly);
+/** An older backup brings back no user that this cluster has removed. */
+async function inheritLogins(
+  token: string | null,
+  readBackup: ReadBackup,
+  { files }: SecretPorts,
+): Promise<void> {
+  if (token !== null) await files.write(onVolume.krillToken, token, krillOnly);
   const users = await readBackup(onVolume.krillUsers);
   if (users !== null && (await files.read(onVolume.krillUsers)) === null)
     await files.write(onVolume.krillUsers, users, krillOnly);

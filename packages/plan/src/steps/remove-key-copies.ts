@@ -6,10 +6,10 @@ import type { StepContext } from './handler.ts';
 const directoryOf = (file: string): string => file.slice(0, file.lastIndexOf('/'));
 
 export const describeBackups = (files: readonly string[]): string =>
-  `It loses ${count(files.length, 'backup')} in ${[...new Set(files.map(directoryOf))].join(' and ')}, after a new one was made here`;
+  `This server takes over its ${count(files.length, 'backup')} in ${[...new Set(files.map(directoryOf))].join(' and ')}`;
 
 /**
- * Moves a node's key store (its copies of Krill's keys) to a remaining node, and deletes the confirmed backups there. A
+ * Moves a node's key store (its copies of Krill's keys) to a remaining node, and the confirmed backups to this one. A
  * failure does not stop the node's removal. A warning lists the files that stay.
  */
 export async function removeKeyCopies(
@@ -17,12 +17,10 @@ export async function removeKeyCopies(
   confirmedBackups: readonly string[],
   { ports: { keys, backups }, desired: { settings }, progress, warn }: StepContext,
 ): Promise<void> {
-  // The key store moves first, so that the remaining nodes have the former keys that old backups contain.
   await keys.handOver(node).catch((error: unknown) => warn?.(keyStoreWarning(node, error)));
   let reason = '';
   if (confirmedBackups.length > 0) {
-    progress('making a backup');
-    await backups.deleteOn(node, confirmedBackups, settings).catch((error: unknown) => {
+    await backups.takeFrom(node, confirmedBackups, settings, progress).catch((error: unknown) => {
       reason = ` (${messageOf(error)})`;
     });
   }
@@ -32,7 +30,7 @@ export async function removeKeyCopies(
   );
   if (keptFiles.length > 0)
     warn?.(
-      `${node} keeps ${keptFiles.join(', ')}${reason}. Backups have private keys: move them, or wipe that disk`,
+      `${node} keeps ${keptFiles.join(', ')}${reason}. They have private keys: move them, or wipe that disk`,
     );
   if (settings.backup.remote) warn?.(`the backups of ${node} in ${settings.backup.remote} stay`);
 }

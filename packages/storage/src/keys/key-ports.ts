@@ -83,6 +83,14 @@ export function keyPorts(machine: AskingMachine, brick: string = paths.brick) {
       const check = (view: string) => checkKeys(join(view, onVolume.krillData), hasHsm);
       return (await withoutLinks(brick, check)).missingKeys;
     },
+    /** Whether Krill has registered a second signer, because it could not read the first one's key. Only for a job. */
+    hasSecondSigner: async (): Promise<boolean> => {
+      const { readSigners } = await import('@krillmanager/krill-data');
+      const signers = await withoutLinks(brick, (view) =>
+        readSigners(join(view, onVolume.krillData)),
+      );
+      return signers.filter(({ isHsm }) => !isHsm).length > 1;
+    },
     listOn,
     fetchFrom,
     /** Fetches the requested keys from all nodes that answer. Empty on a server that is no member. */

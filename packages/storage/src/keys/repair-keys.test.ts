@@ -17,19 +17,34 @@ async function nodeWithout(owner: KrillKey['owner'], { stopped = false, isStored
   await localStore(local).save(cluster, { ...settings, ...(stopped && { stopped }) });
   const store = keyStore(local, cluster.id);
   for (const { id, text } of isStored ? [key, formerKey] : []) await store.offer(id, text);
-  const state = { log: [] as string[], isBehind: false, isLocked: false, isUsed: true };
+  const state = {
+    log: [] as string[],
+    isBehind: false,
+    isLocked: false,
+    isUsed: true,
+    hasLeader: true,
+    hasSecondSigner: true,
+  };
   const aheadOf = () => (state.isBehind ? settings.nodes.slice(0, 1) : []);
   const machine = {
     local,
     files: volume,
     addresses: () => settings.nodes.slice(0, 1),
-    agents: { status: async () => ({ brick: { complete: true, aheadOf: aheadOf() }, faults: [] }) },
+    agents: {
+      status: async () => ({
+        brick: { complete: true, aheadOf: aheadOf() },
+        faults: [],
+        leadsSwarm: state.hasLeader,
+        parts: [{ name: 'krill', running: true }],
+      }),
+    },
     clock: { now: () => 0 },
     holdKrill: async () => ({ release: async () => undefined }),
     survivors: { stopKrill: async () => void state.log.push('stop Krill') },
     keys: {
       openStore: async () => store,
       brickFiles: volume,
+      hasSecondSigner: async () => state.hasSecondSigner,
       findCopies: async () => new Map(),
       findMissing: async () =>
         volume.exists(keyFile) || !state.isUsed ? [] : [{ id: key.id, owner }],
@@ -52,7 +67,11 @@ async function nodeWithout(owner: KrillKey['owner'], { stopped = false, isStored
 
 test("only the key in use is put back, as Krill's file, with an event and no restart", async () => {
   const { volume, state, repair, events } = await nodeWithout('repository');
-  expect(await repair()).toEqual({ lostKeys: [], isRestartDue: false });
+  expect(await repair()).toMatchObject({
+    lostKeys: [],
+    restoredKeys: [{ id: key.id }],
+    isRestartDue: false,
+  });
   expect([...volume.files]).toEqual([
     [
       keyFile,
@@ -101,6 +120,35 @@ test("Krill restarts once for its signer's key, but only after a pause", async (
 
 test('a stopped Krill gets its key, and stays stopped', async () => {
   const { volume, state, repair } = await nodeWithout('signer', { stopped: true });
-  expect(await repair()).toEqual({ lostKeys: [], isRestartDue: false });
+  expect(await repair()).toMatchObject({
+    lostKeys: [],
+    restoredKeys: [{ id: key.id }],
+    isRestartDue: false,
+  });
   expect([volume.exists(keyFile), state.log]).toEqual([true, ['lock', 'unlock']]);
 });
+
+test('the restart waits for a leader that can start the next Krill', async () => {
+  const { volume, state, repair } = await nodeWithout('signer');
+  state.hasLeader = false;
+  expect([(await repair())?.isRestartDue, volume.exists(keyFile)]).toEqual([true, true]);
+  expect(state.log).not.toContain('stop Krill');
+  state.hasLeader = true;
+  expect((await repair())?.isRestartDue).toBe(false);
+  expect(state.log).toContain('stop Krill');
+});
+
+test.each([
+  [false, []],
+  [true, ['stop Krill']],
+])(
+  'a Krill that still has its signer goes on, unless it registers a second one just then: %s',
+  async (isLate, stops) => {
+    const { state, repair } = await nodeWithout('signer');
+    state.hasSecondSigner = false;
+    await repair();
+    state.hasSecondSigner = isLate;
+    await repair();
+    expect(state.log.filter((line) => line === 'stop Krill')).toEqual(stops);
+  },
+);

@@ -23,7 +23,9 @@ import {
   onVolume,
   paths,
   repairOfBricks,
+  restartObstacle,
   rootOnly,
+  statusOfAll,
   type VolumeFiles,
   withErrorContext,
 } from '@krillmanager/core';
@@ -49,6 +51,8 @@ export type KeyContext = JobContext<Machine> & Pick<LockContext, 'lockCluster'>;
 export interface KeyReport {
   /** The keys that Krill uses, and of which no reachable node has an intact copy. */
   readonly lostKeys: readonly KrillKey[];
+  /** The keys in use that this run has put back. */
+  readonly restoredKeys: readonly KrillKey[];
   readonly isRestartDue: boolean;
 }
 
@@ -59,9 +63,13 @@ export async function repairKeys(
 ): Promise<KeyReport | null> {
   const [settings, store] = [await loadSettings(machine.local), await machine.keys.openStore()];
   await storeKeptKeys(store, machine.keys.brickFiles);
-  const isRestartDue = async () => (await machine.local.read(paths.restartDue)) !== null;
+  // A Krill that had read its signer's key before the loss needs no restart.
+  const isRestartDue = async () =>
+    (await machine.local.read(paths.restartDue)) !== null && machine.keys.hasSecondSigner();
   let damage = await findDamage(machine, settings, store);
   if (damage === null) return null;
+  // The mark outlasts the run that has made it, because Krill may be registering that signer just then.
+  if (!(await isRestartDue())) await machine.local.remove(paths.restartDue);
   if (damage.copies.size > 0 || (mayRestart && (await isRestartDue()))) {
     const lock = await lockCluster({ holder: repairOfBricks, isLocal: false });
     try {
@@ -76,7 +84,8 @@ export async function repairKeys(
   }
   const { missingKeys, copies } = damage;
   const lostKeys = missingKeys.filter(({ id }) => !copies.has(id));
-  return { lostKeys, isRestartDue: await isRestartDue() };
+  const restoredKeys = missingKeys.filter(({ id }) => copies.has(id));
+  return { lostKeys, restoredKeys, isRestartDue: await isRestartDue() };
 }
 
 interface Damage {
@@ -135,7 +144,9 @@ async function putBack({ files, local, clock }: Machine, damage: Damage): Promis
 async function restartKrill(machine: Machine): Promise<void> {
   const { local, clock } = machine;
   if (isPaused('key-restart', await readPause(local), clock.now())) return;
-  if ((await loadSettings(local)).stopped !== true) {
+  const { stopped, nodes } = await loadSettings(local);
+  if (stopped !== true) {
+    if (restartObstacle(await statusOfAll(nodes, machine.agents)) !== null) return;
     const text = "restarting Krill, because its signer's key was put back";
     await leaveEvent(local, { atMs: clock.now(), kind: 'action', code: 'key-restart', text });
     await machine.survivors.stopKrill();

@@ -1,5 +1,15 @@
 import type { Readable } from 'node:stream';
-import { hourMs, type Ip, ipOfHost, minuteMs, type VolumeMount } from '@krillmanager/core';
+import {
+  type Agents,
+  hourMs,
+  type Ip,
+  ipOfHost,
+  minuteMs,
+  restartObstacle,
+  statusOfAll,
+  UserError,
+  type VolumeMount,
+} from '@krillmanager/core';
 import { loadMembership, orWhenMissing } from '@krillmanager/host';
 import type { AskingMachine } from '@krillmanager/peers/cluster-port/ask-agent';
 import { requestNode } from '@krillmanager/peers/cluster-port/request-node';
@@ -19,7 +29,9 @@ export const hasSurvivors = ({ running, absent }: RunningBricks): boolean =>
   absent.size > 0 && running.size > absent.size;
 
 /** The running bricks, each through the agent of its node. */
-export function survivorPorts(machine: AskingMachine & { readonly mount: VolumeMount }) {
+export function survivorPorts(
+  machine: AskingMachine & { readonly mount: VolumeMount; readonly agents: Agents },
+) {
   const ask = requestNode(machine);
   return {
     find: async (): Promise<RunningBricks> => {
@@ -39,9 +51,14 @@ export function survivorPorts(machine: AskingMachine & { readonly mount: VolumeM
       ask(node, '/brick-entries', 5 * minuteMs, entryPaths),
     change: async (node: Ip, change: BrickChange): Promise<void> =>
       void (await ask(node, '/change-brick', hourMs, change)).resume(),
-    /** Asks all nodes. Only Krill's locks show that it has stopped. */
+    /** Asks all nodes. Only Krill's locks show that it has stopped. @throws UserError if nothing could start the next Krill */
     stopKrill: async (): Promise<void> => {
       const { settings } = await loadMembership(machine.local);
+      const obstacle = restartObstacle(await statusOfAll(settings.nodes, machine.agents));
+      if (obstacle !== null)
+        throw new UserError(`the repair has to stop Krill, and waits because ${obstacle}`, {
+          hint: 'see "krillmanager status"',
+        });
       for (const node of settings.nodes)
         ask(node, '/stop-krill', 5000, null).then(
           (answer) => answer.resume(),

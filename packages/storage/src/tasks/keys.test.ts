@@ -14,6 +14,7 @@ async function nodeWith(hasDataBrick: boolean | null) {
     runs: 0,
     handovers: 0,
     lostKeys: [] as KrillKey[],
+    restoredKeys: [] as KrillKey[],
     isGood: true,
   };
   const store = keyStore(new FakeHostFiles(), 'cluster', () => true);
@@ -37,7 +38,9 @@ async function nodeWith(hasDataBrick: boolean | null) {
     },
     jobs: jobDoes(repairKeysJob, async () => {
       state.runs += 1;
-      return state.isGood ? { lostKeys: state.lostKeys, isRestartDue: false } : null;
+      return state.isGood
+        ? { lostKeys: state.lostKeys, restoredKeys: state.restoredKeys, isRestartDue: false }
+        : null;
     }),
   });
   await tasks.poll();
@@ -109,4 +112,16 @@ test('a lost key stays a fault while the brick is behind, and ends with its CA',
   expect((await tasks.after(6 * minuteMs)).faults).toMatchObject(lost);
   state.isGood = true;
   expect((await tasks.after(2 * minuteMs)).faults).toEqual([]);
+});
+
+test('a key that vanishes again after its repair is put back again, and is a fault until it stays', async () => {
+  const { state, tasks } = await nodeWith(true);
+  Object.assign(state, {
+    fingerprint: 'without',
+    restoredKeys: [{ id: 'AB12', owner: 'repository' }],
+  });
+  expect((await tasks.after(2 * minuteMs)).faults).toEqual([]);
+  expect((await tasks.after(2 * minuteMs)).faults).toMatchObject([{ code: 'key-lost' }]);
+  Object.assign(state, { fingerprint: 'with', restoredKeys: [] });
+  expect([(await tasks.after(2 * minuteMs)).faults, state.runs]).toEqual([[], 4]);
 });

@@ -37,6 +37,7 @@ function storeNewKeys({ keys }: StorageTaskPorts): Task {
 function watchKeys({ actions, collectEvents, jobs, keys, monotonicMs }: StorageTaskPorts): Task {
   let lastReport: (KeyReport & { readonly fingerprint: string; readonly atMs: number }) | null =
     null;
+  let vanishingKeys: KeyReport['restoredKeys'] = [];
   return {
     name: 'keys',
     everyMs: 2 * minuteMs,
@@ -51,13 +52,20 @@ function watchKeys({ actions, collectEvents, jobs, keys, monotonicMs }: StorageT
       });
       // A lost key also stops being a fault when its CA is deleted.
       const maxAgeMs = lastReport?.lostKeys.length ? 5 * minuteMs : dayMs;
+      // After a repair, the fingerprint is that of the damage. So it would hide the same loss a second time.
       const isCurrent =
-        lastReport?.fingerprint === fingerprint && atMs - lastReport.atMs < maxAgeMs;
+        lastReport?.fingerprint === fingerprint &&
+        lastReport.restoredKeys.length === 0 &&
+        atMs - lastReport.atMs < maxAgeMs;
       if (!isCurrent || (lastReport?.isRestartDue && mayRestart)) {
         const report = await jobs.run(repairKeysJob, { mayRestart }).finally(collectEvents);
-        if (report !== null) lastReport = { ...report, fingerprint, atMs };
+        if (report !== null) {
+          const formerIds = new Set(lastReport?.restoredKeys.map(({ id }) => id));
+          vanishingKeys = report.restoredKeys.filter(({ id }) => formerIds.has(id));
+          lastReport = { ...report, fingerprint, atMs };
+        }
       }
-      return lastReport === null ? {} : findingsOf(lastReport);
+      return lastReport === null ? {} : findingsOf(lastReport, vanishingKeys);
     },
     explain: failsAfter(5 * minuteMs, 'keys'),
   };
@@ -80,13 +88,27 @@ function repairStore({ keys }: StorageTaskPorts): Task {
   };
 }
 
-function findingsOf({ lostKeys, isRestartDue }: KeyReport): Findings {
+function findingsOf(
+  { lostKeys, isRestartDue }: KeyReport,
+  vanishingKeys: KeyReport['restoredKeys'],
+): Findings {
   const what = `no running node has an intact copy of ${describeKeys(lostKeys)}`;
   const remedy =
     'start the nodes that are down, or take the key from a backup: see "krillmanager explain key-lost"';
-  const restartNote = `Krill's restart for its signer's key is paused, or over its budget: it may be unable to sign until then`;
+  const restartNote = `Krill's restart for its signer's key waits for a leader of the Swarm, is paused, or is over its budget: it may be unable to sign until then`;
   return {
-    faults: lostKeys.length > 0 ? [fault('key-lost', what, remedy)] : [],
+    faults: [
+      ...(lostKeys.length > 0 ? [fault('key-lost', what, remedy)] : []),
+      ...(vanishingKeys.length > 0
+        ? [
+            fault(
+              'key-lost',
+              `${describeKeys(vanishingKeys)} had to be put back twice in a row`,
+              'find the program that deletes or changes files in the brick, such as a virus scanner',
+            ),
+          ]
+        : []),
+    ],
     notes: isRestartDue ? [restartNote] : [],
   };
 }

@@ -10,6 +10,7 @@ import {
   hasComponent,
   mebibyte,
   minuteMs,
+  restartObstacle,
   statusOfAll,
   timeoutsMs,
   volumeName,
@@ -64,9 +65,8 @@ async function remountUnderLock(ports: StorageTaskPorts, settings: ClusterSettin
 }
 
 async function findObstacle({ agents, pool }: StorageTaskPorts, { nodes }: ClusterSettings) {
-  const answers = [...(await statusOfAll(nodes, agents))];
-  if (!answers.some(([, { leadsSwarm }]) => leadsSwarm))
-    return 'the Swarm has no leader that could start Krill again';
+  const obstacle = restartObstacle(await statusOfAll(nodes, agents));
+  if (obstacle !== null) return obstacle;
   const volume = await pool.volume(volumeName).catch(() => null);
   return volume === null ? 'glusterd does not answer here' : null;
 }

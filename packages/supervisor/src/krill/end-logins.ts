@@ -1,12 +1,12 @@
 /**
  * Ends open logins that their users should no longer have.
  *
- * A login of Krill is a token with a name and a role, encrypted with one key for all users. It never
- * expires, and Krill does not check whether its user still exists. So only a new key ends a login, and
+ * A login of Krill is a token with a name and a role, encrypted with one key for all users.
+ * Krill does not check whether its user still exists. So only a new key ends a login at once, and
  * that ends all others, too. Krill makes a key at its start if there is none.
  *
  * Invariant: the file beside the key lists all who may have got a token under that key. It is in the
- * same directory, so that a backup and a restore keep the two together.
+ * same directory, so that the two are removed together.
  */
 
 import { mkdir, readdir, rm } from 'node:fs/promises';

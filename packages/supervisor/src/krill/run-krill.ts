@@ -1,14 +1,8 @@
 import { rm, stat, writeFile } from 'node:fs/promises';
-import {
-  comparesWithBgp,
-  describeEmptyFiles,
-  krillPortOf,
-  manifestRenewalMs,
-  messageOf,
-} from '@krillmanager/core';
+import { comparesWithBgp, krillPortOf, manifestRenewalMs, messageOf } from '@krillmanager/core';
 import { orWhenMissing, repeat, unlessAborted } from '@krillmanager/host';
 import { ifAnswered } from '@krillmanager/krill-api';
-import { findEmptyFiles } from '@krillmanager/krill-data';
+import { describeDamage, findRecentDamage } from '@krillmanager/krill-data';
 import type { LockKeeper } from '@krillmanager/krill-locks/lock-keeper';
 import { actionsOf } from '../actions.ts';
 import { openExportSocket } from '../export/export-socket.ts';
@@ -151,17 +145,16 @@ async function reportExit(
   // A full disk, too little memory or a hang is no reason for a restore, whatever file is empty.
   const hasOtherCause = code === failedWriteCode || how === 'SIGKILL' || how === killedForHang;
   // A single crash may happen, and the search would delay the next Krill.
-  const emptyFiles = isRepeated && !hasOtherCause ? await findEmptyFiles(paths.data, signal) : [];
-  const faults = emptyFiles.length > 0 ? [] : await crashFaults(paths).catch(() => []);
-  await reportFaults(paths, faults, emptyFiles).catch(() => undefined);
-  if (emptyFiles.length === 0) return;
-  throw new RefusalAfterStart(
-    'data-damaged',
-    `its data is damaged: ${describeEmptyFiles(emptyFiles)}`,
-    {
-      todo: 'run "krillmanager restore FILE" with the newest backup, and do not delete empty files',
-    },
-  );
+  const damage =
+    isRepeated && !hasOtherCause
+      ? describeDamage(await findRecentDamage(paths.data, signal))
+      : null;
+  const faults = damage !== null ? [] : await crashFaults(paths).catch(() => []);
+  await reportFaults(paths, faults, damage).catch(() => undefined);
+  if (damage === null) return;
+  throw new RefusalAfterStart('data-damaged', `its data is damaged: ${damage}`, {
+    todo: 'run "krillmanager restore FILE" with the newest backup',
+  });
 }
 
 function killNow(krill: KrillProcess, { lost }: LockKeeper, { paths, log }: Supervision): void {

@@ -65,12 +65,14 @@ test('a Krill that ends repeatedly on empty files is refused, with their names',
   expect(await stage.start().ended).toBe(1);
   stage.start();
   expect(await stage.refusal()).toMatchObject({
-    because: 'its data is damaged: cas/ca/command-7.json and 1 more are empty',
+    because:
+      'its data is damaged: cas/ca/command-7.json and one other file are empty, and deleting empty files does not repair it',
     todo: expect.stringContaining('krillmanager restore'),
   });
   expect(JSON.parse(await troubles())).toMatchObject({
     faults: [],
-    damage: 'cas/ca/command-7.json and 1 more are empty',
+    damage:
+      'cas/ca/command-7.json and one other file are empty, and deleting empty files does not repair it',
   });
 });
 

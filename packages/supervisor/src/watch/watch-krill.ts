@@ -1,7 +1,12 @@
 import { rm } from 'node:fs/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Fault, fault, messageOf, repositoryUris } from '@krillmanager/core';
-import { findEmptyFiles, findHalfDeleted, listCas } from '@krillmanager/krill-data';
+import {
+  describeDamage,
+  findHalfDeleted,
+  findRecentDamage,
+  listCas,
+} from '@krillmanager/krill-data';
 import { oldKeyRevoker } from '../exchanges/revoke-old-keys.ts';
 import { krillCapabilities } from '../krill/krill-capabilities.ts';
 import { serviceUriOf } from '../krill/krill-configuration.ts';
@@ -29,7 +34,7 @@ export async function watchKrill(
   const repository = publishes ? repositoryUris(settings).rsync : null;
   const revokeOldKeys = oldKeyRevoker({ api, paths, repository, log: logLine });
   let answerCount = 0;
-  let emptyFiles: readonly string[] = [];
+  let damage: string | null = null;
   let halfDeletedCas: readonly string[] = [];
   /** What a check cannot find out stays as it was last known. */
   let krillFaults: readonly Fault[] = [];
@@ -48,7 +53,7 @@ export async function watchKrill(
   const search = async (): Promise<void> => {
     searchState = 'running';
     const isDone = await searches.attempt(async () => {
-      emptyFiles = await findEmptyFiles(paths.data, exitSignal);
+      damage = describeDamage(await findRecentDamage(paths.data, exitSignal));
       halfDeletedCas = await findHalfDeleted(paths.data, await listCas(paths.data));
     });
     searchState = isDone ? 'done' : 'due';
@@ -58,7 +63,6 @@ export async function watchKrill(
     if (faults !== null) {
       krillFaults = faults;
       answerCount += 1;
-      // Krill runs with some kinds of damage. The search may take long, so no check waits for it.
       if (searchState === 'due') void search();
     }
     if (faults !== null && can.delaysRevocation)
@@ -82,8 +86,11 @@ export async function watchKrill(
       ...krillFaults,
       ...oldKeys.faults,
     ];
-    await reportFaults(paths, faults, emptyFiles, [...otherFindings.notes, ...oldKeys.notes]);
+    await reportFaults(paths, faults, damage, [...otherFindings.notes, ...oldKeys.notes]);
   };
+  // Krill runs with some kinds of damage. The search begins at once, because Krill's next change takes the number of a gap.
+  // It may take long, so no check waits for it.
+  void search();
   for (;;) {
     // The first two checks come sooner, because the second one repairs what an earlier Krill left unpublished.
     const pauseMs = answerCount < 2 ? pollIntervalMs / 4 : pollIntervalMs;

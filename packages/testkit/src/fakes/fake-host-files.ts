@@ -4,6 +4,8 @@ import type { FileAccess, FileEncoding, HostFiles } from '@krillmanager/core';
 export class FakeHostFiles implements HostFiles {
   readonly files = new Map<string, { readonly bytes: Buffer; readonly access: FileAccess }>();
   readonly directories = new Map<string, FileAccess>();
+  readonly writtenAtMs = new Map<string, number>();
+  now = (): number => 0;
 
   async read(path: string, encoding: FileEncoding = 'utf8'): Promise<string | null> {
     return this.files.get(path)?.bytes.toString(encoding) ?? null;
@@ -16,6 +18,7 @@ export class FakeHostFiles implements HostFiles {
     encoding: FileEncoding = 'utf8',
   ): Promise<void> {
     this.files.set(path, { bytes: Buffer.from(content, encoding), access });
+    this.writtenAtMs.set(path, this.now());
   }
 
   async directory(path: string, access: FileAccess): Promise<void> {

@@ -10,6 +10,7 @@ import {
   hasComponent,
   type Ip,
   isInHeadline,
+  isStarting,
   mayRunKrill,
   type NodeStatus,
   namesItsNodes,
@@ -175,10 +176,15 @@ const rememberedHostname = (ip: Ip, histories: ReadonlyMap<Ip, History>): string
 function servicesOf(answer: NodeStatus): { readonly text: string; readonly tone: Tone } {
   if (answer.stopped === true) return { text: 'stopped', tone: 'note' };
   const names = servingNames(answer.mode !== 'third-party');
-  const unhealthyNames = names.filter((name) => !hasComponent(answer, name));
-  return unhealthyNames.length === 0
-    ? { text: 'all run', tone: 'ok' }
-    : { text: `unhealthy: ${unhealthyNames.join(', ')}`, tone: 'bad' };
+  const startingNames = names.filter((name) => isStarting(answer, name));
+  const unhealthyNames = names.filter(
+    (name) => !hasComponent(answer, name) && !startingNames.includes(name),
+  );
+  if (unhealthyNames.length > 0)
+    return { text: `unhealthy: ${unhealthyNames.join(', ')}`, tone: 'bad' };
+  return startingNames.length > 0
+    ? { text: `starting: ${startingNames.join(', ')}`, tone: 'note' }
+    : { text: 'all run', tone: 'ok' };
 }
 
 function certificateOf({ certificate }: NodeStatus, nowMs: number) {

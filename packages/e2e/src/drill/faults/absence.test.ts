@@ -22,12 +22,13 @@ test('the seed lets each node with a brick be the absent one', () => {
   expect([270_102, 270_103, 270_104].map(absentHostFor)).toEqual(['h1', 'h2', 'h3']);
 });
 
-test('the faults beside an absent node exist, are short, and only two destroy anything', () => {
+test('the faults beside an absent node exist, are short, and only three destroy anything', () => {
   expect(among.map(({ name }) => name).toSorted()).toEqual(
     Object.keys(weightsBesideAbsence).toSorted(),
   );
   expect(among.filter((fault) => fault.destroys || fault.isAlone || fault.lastsAt)).toMatchObject([
     { name: 'lost-file' },
+    { name: 'lost-command' },
     { name: 'damaged-file' },
   ]);
 });

@@ -47,6 +47,7 @@ export const weightsBesideAbsence: Readonly<Record<string, number>> = {
   'power-one': 8,
   'power-all': 4,
   'lost-file': 3,
+  'lost-command': 3,
   'damaged-file': 3,
   'kill-brick': 2,
   cable: 2,

@@ -4,7 +4,8 @@ import { brickHosts, type Layout, type Targets, withBrick, withData } from '../l
 import { type DrillFault, run, type Scene } from './faults.ts';
 
 const data = `${paths.brick}/krill/data`;
-const oldCommand = 'cas/benchmark-0/command-1.json';
+const caDirectory = 'cas/benchmark-0';
+const oldCommand = `${caDirectory}/command-1.json`;
 /** As if the bricks were last compared a day ago, and the share with command-1.json were next. */
 const dayPasses = `echo '{"atMs":0,"nextShare":1}' >${paths.local}/compared.json`;
 
@@ -92,6 +93,36 @@ export const damages: readonly DrillFault[] = [
       ...(await copiesDiffer('keys', { 'ls -tr $file | head -1': withData })(cluster, layout)),
       ...(await copiesDiffer(oldCommand, { 'sha256sum $file': withData })(cluster, layout)),
     ],
+  },
+  {
+    // A power cut, after which fsck has removed a command that Krill still needs, and that is not its last one.
+    name: 'lost-command',
+    needs: 3,
+    needsThreeCopies: true,
+    destroys: true,
+    endsServing: true,
+    isLast: true,
+    does: 'boot',
+    targets: withData,
+    strike: async (scene) => {
+      const { cluster, hosts } = scene;
+      // Two new ones, because Krill no longer needs those before its snapshot.
+      for (const option of ['--add', '--remove'])
+        await cluster.krillc(
+          hosts[0],
+          'roas',
+          'update',
+          '--ca',
+          'benchmark-0',
+          option,
+          '10.0.0.0/24 => 69998',
+        );
+      const file = `$(ls -v ${data}/${caDirectory}/command-*.json | tail -2 | head -1)`;
+      await run(scene, hosts[0], `find ${paths.brick} -samefile ${file} -delete; sync`);
+      await cluster.lab.kill(hosts[0]);
+      return () => cluster.lab.boot(hosts[0]);
+    },
+    remains: copiesDiffer(caDirectory, { 'ls $file | grep ^command-': withData }),
   },
   {
     // A power cut, after which a key or an old command has wrong bytes.

@@ -12,11 +12,11 @@ const forms: readonly RegExp[] = [
   // An option of a program: --token VALUE
   /(--[\w-]*(?:token|secret|password)\s+)[^\s"'\\]+/gi,
   // A variable, a field of JSON or YAML, or a part of an address: TOKEN=VALUE, "token": "VALUE"
-  /((?:token|secret|password|passwd|_pass|(?:hmac|eab|access)_?key)\\?["']?\s*[=:]\s*\\?["']?)[^\s"'\\&,}]+/gi,
+  /((?:token|secret|password|passwd|_pass|\bpass|(?:hmac|eab|access)_?key)\\?["']?\s*[=:]\s*\\?["']?)[^\s"'\\&,}]+/gi,
   // The private numbers of a JSON Web Key, as in an ACME account.
   /(\\?"(?:d|p|q|dp|dq|qi|k)\\?"\s*:\s*\\?")[\w-]{16,}/g,
-  // A user's password in an address.
-  /(\/\/[^\s/:@]*:)[^\s/@]+(?=@)/g,
+  // A user's password in a URL. Nobody may have encoded its "/" or "@", but ":443/" is a port.
+  /(\/\/[^\s/:@]*:)(?!\d+\/)\S+(?=@)/g,
 ];
 
 /**
