@@ -4,12 +4,17 @@
  * Invariant: Krill only supplies routes. They are judged here, because Krill would consider each CA alone.
  */
 import { type Route, routeValidator } from '@krillmanager/audit/origin-validation';
-import { count, listNames } from '@krillmanager/core';
+import { listNames } from '@krillmanager/core';
 import { type BgpCheck, findAnnouncedRoutes } from './check-bgp.ts';
 import { heldRoas, type ObservedCas, type RoaStep } from './plan-roas.ts';
 import type { ApplyTarget, Progress } from './ports.ts';
 import { type Roa, roaText } from './roa.ts';
 import { isAmongRoutes, routeText } from './routes-record.ts';
+
+export interface OwnRoute extends Route {
+  /** The change itself has taken it off the list. It may become invalid only with a consent, but may then stay so. */
+  readonly isFormer?: true;
+}
 
 export interface RouteEffect {
   /** For each CA whose VRPs change. */
@@ -27,7 +32,7 @@ export interface RouteEffect {
 interface RoaChange {
   readonly steps: readonly RoaStep[];
   readonly observed: ObservedCas;
-  readonly ownRoutes: readonly Route[] | null;
+  readonly ownRoutes: readonly OwnRoute[] | null;
 }
 
 export async function checkRoutes(
@@ -64,12 +69,12 @@ function routeJudge(steps: readonly RoaStep[], observed: ObservedCas) {
     ...current.filter((roa) => !removedKeys.has(keyOf(roa))),
     ...steps.flatMap(({ added }) => added),
   ]);
-  return (routes: readonly Route[]) => {
+  return (routes: readonly OwnRoute[]) => {
     const { invalid = [], stillInvalid = [] } = Object.groupBy(
       routes.filter((route) => stateAfter(route) === 'invalid'),
       (route) => (stateNow(route) === 'invalid' ? 'stillInvalid' : 'invalid'),
     );
-    return { invalid, stillInvalid };
+    return { invalid, stillInvalid: stillInvalid.filter(({ isFormer }) => !isFormer) };
   };
 }
 
@@ -95,7 +100,7 @@ export function describeRouteEffect({ bgp, routes }: RouteEffect): readonly stri
 export function warnOfInvalidRoutes({ routes }: RouteEffect): readonly string[] {
   const texts = routes?.stillInvalid.map(routeText) ?? [];
   if (texts.length === 0) return [];
-  return [`your routes have ${count(texts.length, 'invalid one')} already: ${listNames(texts)}`];
+  return [`of your routes, these are invalid already: ${listNames(texts)}`];
 }
 
 /** The sentence for the last line, so that a green job does not pass for a check. Empty if all was checked. */

@@ -2,7 +2,8 @@ import { expect, test } from '@jest/globals';
 import { joinAspas } from './aspa.ts';
 import { readEarlierVersions } from './earlier-versions.ts';
 import { aspaKind, roaKind } from './payload-kinds.ts';
-import { consentLine, findPendingConsent } from './pipeline/file-lines.ts';
+import { findAppliedVersion } from './pipeline/applied-version.ts';
+import { consentLine, pendingConsent } from './pipeline/file-lines.ts';
 
 const roas = (...rows: string[]) =>
   Buffer.from(['ca,asn,prefix,max_length,comment', ...rows].join('\n'));
@@ -56,11 +57,13 @@ test.each([
 ])('%s', async (_, versions, asnInKrill, counts) => {
   const files = versions.map((rows) => roas(...rows));
   const file = { bytes: files[0] as Buffer, onlyCa: undefined };
-  const pending = await findPendingConsent(
+  const applied = await findAppliedVersion(
     roaKind,
     file,
     files,
     new Set([`a 10.0.0.0/8 => ${asnInKrill}`]),
   );
-  expect(pending.map(consentLine)).toEqual(counts ? [consent] : []);
+  expect(pendingConsent(file.bytes, applied.bytes).map(consentLine)).toEqual(
+    counts ? [consent] : [],
+  );
 });

@@ -24,7 +24,8 @@ export async function readEarlierVersions<Payload extends OfCa, Step extends OfC
     try {
       // Versions share most rows, and a history has thousands. So each row is parsed once.
       const lines = decodeList(bytes)
-        .split(/\r\n?|\n/)
+        .replaceAll(/\r\n?/g, '\n')
+        .split('\n')
         .filter((line) => !knownRows.has(line));
       const file = kind.parse(Buffer.from(lines.join('\n')), onlyCa);
       for (const row of file.rows) {

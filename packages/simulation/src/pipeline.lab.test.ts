@@ -135,8 +135,9 @@ test('a consent travels with its change, past a skipped job, and allows no later
   await commit(
     'sed -i s/64512/64513/ roas.csv; echo "# allow-invalid 10.0.0.0/24 from AS64512" >>roas.csv',
   );
-  await commit(`echo ${host(3)} >>roas.csv`);
+  await commit(`echo ${host(3)} >>roas.csv`, { message: 'Later' });
   expect(await job('apply')).toMatchObject({ code: 0 });
+  expect(await inClone('krillmanager roas history AS64513')).toMatch(/, Later Bob .*, Change\n/);
   await commit('sed -i s/,64513,/,64512,/ roas.csv');
   expect(await job('apply')).toMatchObject({ code: 0 });
   await commit('sed -i s/,64512,/,64521,/ roas.csv');
@@ -150,6 +151,18 @@ test('routes.csv protects a route that RIS has not seen', async () => {
   );
   expect(await job('check')).toEqual(ending(3, /Your routes: 10.0.0.3\/32 from AS64496 would/));
   await commit('git revert -n HEAD');
+});
+
+test('a change cannot switch off the check of its own routes', async () => {
+  await commit("printf 'asn,prefix\\n64496,10.0.0.3/32\\n' >routes.csv");
+  const consent = /^# allow-invalid 10.0.0.3\/32 from AS64496$/m;
+  await commit("git checkout -q --detach; sed -i 's/64496,10.0.0.3/64469,10.0.0.3/' ro*.csv", {
+    branch: 'refs/heads/typo',
+  });
+  expect(await job('check', 'typo')).toEqual(ending(3, consent));
+  await commit('git checkout -q main; git merge -q origin/typo; git rm -q routes.csv');
+  expect(await job('apply')).toEqual(ending(3, consent));
+  await commit('git checkout -q HEAD~2 roas.csv');
 });
 
 test('an emergency ROA stays, while the removal of a skipped job and an addition pass', async () => {
@@ -185,7 +198,7 @@ test('the check of a branch that is behind shows only its own change, and no job
   expect(await job('check', 'behind')).toEqual(ending(0, /1 to add, 0 to remove/));
   expect(await job('apply', 'behind')).toEqual(ending(2, /not part of the default branch/));
   await commit(`echo ${host(8)} >>roas.csv`, { branch: 'refs/heads/behind' });
-  expect(await job('check', 'behind')).toEqual(ending(2, /conflict/));
+  expect(await job('check', 'behind')).toEqual(ending(2, /conflict .* in roas.csv/));
   await inClone('git checkout -q main');
 });
 

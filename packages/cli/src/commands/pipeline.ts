@@ -9,15 +9,13 @@ import type { CaFile } from '@krillmanager/roas/ca-file';
 import { describeUnchecked } from '@krillmanager/roas/check-routes';
 import { readEarlierVersions } from '@krillmanager/roas/earlier-versions';
 import { aspaKind, type OfCa, type PayloadKind, roaKind } from '@krillmanager/roas/payload-kinds';
-import {
-  consentLine,
-  findPendingConsent,
-  ignoredCasIn,
-} from '@krillmanager/roas/pipeline/file-lines';
+import { findAppliedVersion } from '@krillmanager/roas/pipeline/applied-version';
+import { consentLine, ignoredCasIn, pendingConsent } from '@krillmanager/roas/pipeline/file-lines';
 import { openRevision, type Revision } from '@krillmanager/roas/pipeline/git-history';
+import { readOwnRoutes } from '@krillmanager/roas/pipeline/own-routes';
 import type { FilePlan } from '@krillmanager/roas/plan-file';
 import type { ApplyTarget } from '@krillmanager/roas/ports';
-import { parseRouteFile } from '@krillmanager/roas/route-file';
+
 import { errorResult, errorText } from '../render/report-error.ts';
 import { aboutFile } from '../roas/about-file.ts';
 import { applyPlan, observeAndPlan } from '../roas/apply-plan.ts';
@@ -127,15 +125,16 @@ async function runFile<Payload extends OfCa, Step extends OfCa>(
     const isChange = plan.steps.length > 0 && !context.options.dryRun;
     if (isChange && !(await revision.isNewest())) throw new NewerCommit();
     unchecked = plan.routeEffect === null ? '' : describeUnchecked(plan.routeEffect);
+    const versions = revision.branchVersions(path);
+    const applied = await findAppliedVersion(
+      kind,
+      { bytes, onlyCa },
+      versions,
+      appliedKeys(kind, plan),
+    );
     const code = await applyPlan({ ...context, print }, target, kind, plan, {
-      message: isChange ? await commitMessage(job, path) : undefined,
-      consent: () =>
-        findPendingConsent(
-          kind,
-          { bytes, onlyCa },
-          revision.branchVersions(path),
-          appliedKeys(kind, plan),
-        ),
+      message: isChange ? await commitMessage(job, path, applied.pendingCount) : undefined,
+      consent: pendingConsent(bytes, applied.bytes),
       howToConsent: (missing) =>
         `add this to ${path}, also if an earlier change has left the same line there:\n${missing.map(consentLine).join('\n')}`,
     });
@@ -154,9 +153,8 @@ async function planWithHistory<Payload extends OfCa, Step extends OfCa>(
   file: CaFile<Payload>,
 ): Promise<FilePlan<Payload, Step>> {
   const path = pathOf(kind);
-  const routes = kind.noun === 'ROA' ? await revision.read(routesPath) : null;
-  const ownRoutes = routes && (await aboutFile(routesPath, async () => parseRouteFile(routes)));
-  context.busy(`Reading the history of ${path}`);
+  const ownRoutes = kind.noun === 'ROA' ? await ownRoutesOf(revision) : null;
+  context.log(`Reading the history of ${path}.`);
   // A version that no job could read was never applied.
   const history = await readEarlierVersions(
     kind,
@@ -179,6 +177,14 @@ async function planWithHistory<Payload extends OfCa, Step extends OfCa>(
   return { ...plan, notes: [...plan.notes, ...handOverNotes] };
 }
 
+const ownRoutesOf = (revision: Revision) =>
+  aboutFile(routesPath, async () =>
+    readOwnRoutes(
+      await revision.read(routesPath),
+      await revision.readBefore(routesPath, pathOf(roaKind)),
+    ),
+  );
+
 function appliedKeys<Payload extends OfCa, Step extends OfCa>(
   { keysOf }: PayloadKind<Payload, Step>,
   { observed, unlisted }: FilePlan<Payload, Step>,
@@ -187,9 +193,13 @@ function appliedKeys<Payload extends OfCa, Step extends OfCa>(
   return new Set(currentKeys).difference(new Set(unlisted.flatMap(keysOf)));
 }
 
-async function commitMessage({ context, target, revision }: Job, path: string) {
+async function commitMessage(
+  { context, target, revision }: Job,
+  path: string,
+  commitCount: number,
+) {
   if (await keepsMessages(context, target))
-    return shortenMessage(await revision.lastChange(path), context.log);
+    return shortenMessage(await revision.lastChanges(path, commitCount), context.log);
   context.log('! this Krill lacks the patch "authors", so its history does not name the commit');
   return undefined;
 }
@@ -199,7 +209,8 @@ function conclude({ print }: BusyContext, [roas, aspas]: readonly [Outcome, Outc
   const exitCode = roas.code || aspas.code;
   const verdictOf = ({ path, code }: Outcome): string => {
     if (code === exitCodes.ok) return `${path} has passed.`;
-    return code === exitCodes.differs ? `${path} differs from Krill.` : `${path} has failed.`;
+    const isDifferent = code === exitCodes.differs || code === exitCodes.notConverged;
+    return isDifferent ? `${path} differs from what Krill publishes.` : `${path} has failed.`;
   };
   const ok = exitCode === exitCodes.ok;
   const lastLine = `${ok ? '✓' : '✗'} ${verdictOf(roas)} ${verdictOf(aspas)} ${roas.unchecked}`;

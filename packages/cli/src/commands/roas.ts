@@ -129,7 +129,7 @@ export const applyCommand =
       const plan = await observeAndPlan(context, target, kind, order);
       return applyPlan(context, target, kind, plan, {
         message,
-        consent: async () => consent,
+        consent,
         howToConsent: (missing) => `add ${missing.map(consentOption).join(' ')}`,
       });
     };

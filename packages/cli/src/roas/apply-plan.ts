@@ -7,6 +7,7 @@ import { withNewAttempts } from '@krillmanager/roas/plan-again';
 import { type FileOrder, type FilePlan, planFile } from '@krillmanager/roas/plan-file';
 import type { ApplyTarget } from '@krillmanager/roas/ports';
 import { FailureWithResult } from '../render/report-error.ts';
+import { allWritten } from '../render/write-text.ts';
 import { canAsk } from '../run/confirm.ts';
 import type { BusyContext } from './context.ts';
 import {
@@ -20,8 +21,7 @@ import {
 /** What the operator has said about a plan: by options, or in a pipeline by lines of the file and by its commit. */
 interface Approval {
   readonly message: string | undefined;
-  /** Asked only if the plan needs one. */
-  readonly consent: () => Promise<readonly Consent[]>;
+  readonly consent: readonly Consent[];
   /** Completes "if that is intended, …". */
   readonly howToConsent: (missing: readonly Consent[]) => string;
 }
@@ -53,8 +53,7 @@ export async function applyPlan<Payload extends OfCa, Step extends OfCa>(
   if (plan.file.cas.size === 0) log('! the file has no rows, so it removes nothing');
 
   const risks = { endangered: routeEffect?.endangered ?? [], isLargeRemoval: removal.aboveLimits };
-  const isRisky = risks.endangered.length > 0 || risks.isLargeRemoval;
-  const missing = isRisky ? findMissingConsent(risks, await approval.consent()) : [];
+  const missing = findMissingConsent(risks, approval.consent);
   const refusal = missing.length > 0 && refusalOf(plan, missing, approval, result);
 
   const hasDifference = steps.length > 0 || removal.aboveLimits;
@@ -80,6 +79,7 @@ export async function applyPlan<Payload extends OfCa, Step extends OfCa>(
     const text = textOf([...planLines, ...warnings, unchecked]) || 'nothing to do\n';
     const isRefused = refusal && !options.exitCode;
     if (!isRefused || !options.json) print(result, text);
+    await allWritten();
     if (isRefused) throw refusal;
     return options.exitCode && (hasDifference || leftovers.length > 0)
       ? exitCodes.differs
@@ -90,6 +90,8 @@ export async function applyPlan<Payload extends OfCa, Step extends OfCa>(
     // With --json, standard output has only the result.
     if (options.json) log(planLines.join('\n'));
     else print(result, textOf(planLines));
+    // In a job's log, what follows on standard error must not overtake a long plan.
+    await allWritten();
     if (refusal && (options.yes || !canAsk(options, context.stderr))) throw refusal;
     const titles = steps.flatMap((step) => kind.describe(step).slice(0, 1));
     const word = wordFor(missing, removal.aboveLimits);

@@ -4,7 +4,7 @@
  * Invariant: they come from the branch as the remote has it now, and never from the job's own checkout. So a late or
  * retried job cannot undo a newer commit, and a check sees what was merged since its branch began.
  */
-import { minuteMs, rethrowAs, usageError } from '@krillmanager/core';
+import { listNames, minuteMs, rethrowAs, usageError } from '@krillmanager/core';
 
 export interface Revision {
   /** Such as "commit 1f3a9c2e of the default branch". */
@@ -17,8 +17,10 @@ export interface Revision {
   readonly allVersions: (path: string) => AsyncIterable<Buffer>;
   /** The file as the branch itself has had it, newest first. */
   readonly branchVersions: (path: string) => AsyncIterable<Buffer>;
-  /** The author, hash and message of the branch's last commit that has changed the file. */
-  readonly lastChange: (path: string) => Promise<string>;
+  /** The file as it was before the newest change of `changedPath`. */
+  readonly readBefore: (path: string, changedPath: string) => Promise<Buffer | null>;
+  /** The author, hash and message of so many of the branch's last commits that have changed the file. */
+  readonly lastChanges: (path: string, commitCount: number) => Promise<string>;
 }
 
 /**
@@ -64,13 +66,19 @@ export async function openRevision(
       : `the merge of ${headName} into ${name} at ${tipName}`,
     isNewest: async () =>
       (await gitText('ls-remote', 'origin', reference)).includes(`${tip}\t${reference}`),
-    read: async (path) => (await Array.fromAsync(readFiles([tree], path)))[0] ?? null,
+    read: (path) => readFile(tree, path),
     allVersions: (path) => versionsIn(path, '--full-history', tip, head),
     branchVersions: (path) => versionsIn(path, '--first-parent', tip),
-    lastChange: (path) =>
+    readBefore: async (path, changedPath) => {
+      if ((await gitText('diff', '--name-only', tip, tree, '--', changedPath)) !== '')
+        return readFile(tip, path);
+      const change = await gitText('rev-list', '-1', '--first-parent', tip, '--', changedPath);
+      return readFile(`${change}^`, path);
+    },
+    lastChanges: (path, commitCount) =>
       gitText(
         'log',
-        '-1',
+        `-${commitCount}`,
         '--first-parent',
         '--abbrev=8',
         '--format=%an <%ae>, %h, %B',
@@ -82,54 +90,55 @@ export async function openRevision(
 }
 
 async function mergedTree(tip: string, head: string, branchName: string): Promise<string> {
-  const { exitCode, stdout } = await git(['merge-tree', '--write-tree', tip, head], {
-    accept: [1],
-  });
-  if (exitCode === 0) return stdout.toString().trim();
+  const { exitCode, stdout } = await git(
+    ['merge-tree', '--write-tree', '--name-only', '--no-messages', tip, head],
+    { accept: [1] },
+  );
+  const [tree = '', ...conflicts] = stdout.trim().split('\n');
+  if (exitCode === 0) return tree;
   throw usageError(
-    `this checkout has a conflict with ${branchName}`,
+    `this checkout has a conflict with ${branchName}, in ${listNames(conflicts)}`,
     'rebase it, or merge that branch into it',
   );
 }
 
-/** So many of the largest files fit into the 100 MB that a program may print. */
-const versionsPerCall = 5;
+const readFile = async (commit: string, path: string): Promise<Buffer | null> =>
+  (await Array.fromAsync(readFiles([commit], path)))[0] ?? null;
 
 /** The file in each of the commits that has it. */
 async function* readFiles(commits: readonly string[], path: string): AsyncGenerator<Buffer> {
-  for (let first = 0; first < commits.length; first += versionsPerCall) {
-    const names = commits
-      .slice(first, first + versionsPerCall)
-      .map((commit) => `${commit}:./${path}\n`);
-    const { stdout } = await git(['cat-file', '--batch'], { input: names.join('') });
-    // Each answer is "NAME missing", or "HASH TYPE SIZE" and the content. A line break follows both.
-    for (let at = 0; at < stdout.length;) {
-      const contentAt = stdout.indexOf('\n', at) + 1;
-      const [, type, size] = stdout.toString('utf8', at, contentAt - 1).split(' ');
-      at = size === undefined ? contentAt : contentAt + Number(size) + 1;
-      if (type === 'blob') yield stdout.subarray(contentAt, at - 1);
+  const { streamProgram } = await import('@krillmanager/host/programs/start-program');
+  const input = commits.map((commit) => `${commit}:./${path}\n`).join('');
+  const running = streamProgram(['git', 'cat-file', '--batch'], { input });
+  let unread = Buffer.alloc(0);
+  // Each answer is "NAME missing", or "HASH TYPE SIZE" and the content. A line break follows both.
+  for await (const chunk of running.stdout) {
+    unread = Buffer.concat([unread, chunk]);
+    while (unread.includes('\n')) {
+      const contentAt = unread.indexOf('\n') + 1;
+      const [, type, size] = unread.toString('utf8', 0, contentAt - 1).split(' ');
+      const end = size === undefined ? contentAt : contentAt + Number(size) + 1;
+      if (end > unread.length) break;
+      if (type === 'blob') yield unread.subarray(contentAt, end - 1);
+      unread = unread.subarray(end);
     }
   }
+  const { failed, shortMessage } = await running;
+  if (failed) await explainFailure(new Error(shortMessage));
 }
 
-const gitText = async (...argv: string[]): Promise<string> =>
-  (await git(argv)).stdout.toString().trim();
+const explainFailure = rethrowAs(
+  'cannot read the files from git',
+  'nothing was changed; a pipeline needs git 2.38 or later, and a clone that can fetch its branch from "origin"',
+);
 
-async function git(
-  argv: readonly string[],
-  options: { input?: string; accept?: readonly number[] } = {},
-) {
+const gitText = async (...argv: string[]): Promise<string> => (await git(argv)).stdout.trim();
+
+async function git(argv: readonly string[], options: { accept?: readonly number[] } = {}) {
   // Imported late: the client loads each module from its source, and its other commands start no program.
   const { runCommand } = await import('@krillmanager/host/run');
-  const { exitCode, stdout } = await runCommand(['git', ...argv], {
+  return runCommand(['git', ...argv], {
     ...options,
-    encoding: 'latin1',
     timeoutMs: 10 * minuteMs,
-  }).catch(
-    rethrowAs(
-      'cannot read the files from git',
-      'nothing was changed; a pipeline needs git 2.38 or later, and a clone that can fetch its branch from "origin"',
-    ),
-  );
-  return { exitCode, stdout: Buffer.from(stdout, 'latin1') };
+  }).catch(explainFailure);
 }

@@ -19,6 +19,7 @@ test.each([
   ['other, .Example.net.', 'example.net', true],
   ['other example.net', 'example.net.', true],
   ['ample.net', 'example.net', false],
+  ['*.example.net', 'krill.example.net', false],
   ['*', 'example.net', true],
   [',', 'example.net', false],
   ['192.0.2.0/24', '192.0.2.7', true],

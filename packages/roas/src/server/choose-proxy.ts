@@ -51,7 +51,7 @@ function isExcepted(hostname: string, exceptions: string): boolean {
 }
 
 const isInDomain = (host: string, entry: string): boolean =>
-  `.${host}`.endsWith(`.${entry.replaceAll(/^\*?\.|\.$/g, '')}`);
+  `.${host}`.endsWith(`.${entry.replaceAll(/^\.|\.$/g, '')}`);
 
 function isInNetwork(address: string, entry: string): boolean {
   const [family, width] = isIP(address) === 4 ? (['ipv4', 32] as const) : (['ipv6', 128] as const);

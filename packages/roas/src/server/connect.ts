@@ -131,12 +131,17 @@ function explainLogin({ url, user, environment }: ServerAccess, cause: unknown):
   if (!(cause instanceof KrillApiError)) {
     const code = errorCode(cause) ?? '';
     const proxy = url.startsWith('https:') ? chooseProxy(url, environment) : null;
-    return /CERT|SELF_SIGNED|UNABLE_TO_VERIFY/.test(code)
-      ? failure(`the TLS certificate of ${url} is not trusted: ${messageOf(cause)}`, tlsHint)
-      : failure(
-          `cannot reach ${url}${proxy ? ` through the proxy ${proxy.host}` : ''}: ${messageOf(cause) || code}`,
-          proxy ? 'check the URL, HTTPS_PROXY and NO_PROXY' : 'check the URL, and the firewall',
-        );
+    const route = `${url}${proxy ? ` through the proxy ${proxy.host}` : ''}`;
+    if (/CERT|SELF_SIGNED|UNABLE_TO_VERIFY/.test(code)) {
+      const hint = proxy?.protocol === 'https:' ? `${tlsHint}. ${proxyTlsHint}` : tlsHint;
+      return failure(`the TLS certificate of ${route} is not trusted: ${messageOf(cause)}`, hint);
+    }
+    return failure(
+      `cannot reach ${route}: ${messageOf(cause) || code}`,
+      proxy
+        ? 'check the URL, HTTPS_PROXY and NO_PROXY. Status 407 means that the proxy wants a login: write it as http://USER:PASSWORD@HOST:PORT'
+        : 'check the URL, and the firewall',
+    );
   }
   // Krill's own refusals have a label. So this one is from NGINX's access list.
   if (cause.status === 403 && cause.label === null)
@@ -157,3 +162,4 @@ function explainLogin({ url, user, environment }: ServerAccess, cause: unknown):
 
 const tlsHint =
   "give --ca-file or KRILL_HTTPS_ROOT_CERTS: the private TLS CA that has signed it for this host name, or the server's own certificate. A plain Krill has that in ssl/cert.pem";
+const proxyTlsHint = "The proxy's own private CA belongs in NODE_EXTRA_CA_CERTS";
