@@ -1,4 +1,4 @@
-import { readdir, rm } from 'node:fs/promises';
+import { cp, readdir, readFile, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
@@ -25,6 +25,12 @@ test('Krill loses the commands after a gap, and only the missing one once the ga
     ({ length }) => length === 1,
     minuteMs,
   );
+  // Krill stores its snapshots soon after each start. No gap before them matters.
+  await eventually(
+    () => readFile(join(krill.data, 'pubd_objects/0/snapshot.json'), 'utf8'),
+    (text) => JSON.parse(text).revision > 0,
+    minuteMs,
+  );
   for (const asn of [1, 2])
     await krill.api.updateRoas(ca, {
       added: [{ asn, prefix: '10.0.0.0/24', max_length: 24 }],
@@ -48,9 +54,13 @@ test('Krill loses the commands after a gap, and only the missing one once the ga
   };
 
   const command = await removeLastButOne(`cas/${ca}`, 'command');
+  await cp(data, `${data}.unread`, { recursive: true });
   krill = await startLocalKrill(settings, directory);
   expect(await origins()).toEqual([64_512]);
   await krill.stop();
+  expect((await findDamage(data)).gaps).toMatchObject([{ file: command }]);
+  await rm(data, { recursive: true });
+  await rename(`${data}.unread`, data);
 
   const changeSet = await removeLastButOne('pubd_objects/0', 'wal');
   const { gaps } = await findDamage(data);
