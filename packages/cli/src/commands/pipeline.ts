@@ -17,6 +17,7 @@ import type { FilePlan } from '@krillmanager/roas/plan-file';
 import type { ApplyTarget } from '@krillmanager/roas/ports';
 
 import { errorResult, errorText } from '../render/report-error.ts';
+import { allWritten } from '../render/write-text.ts';
 import { aboutFile } from '../roas/about-file.ts';
 import { applyPlan, observeAndPlan } from '../roas/apply-plan.ts';
 import { keepsMessages, shortenMessage } from '../roas/check-message.ts';
@@ -141,6 +142,8 @@ async function runFile<Payload extends OfCa, Step extends OfCa>(
     return { path, code, result, unchecked };
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
+    // In a job's log, the error must not overtake a long plan.
+    await allWritten();
     context.log(errorText(error).trimEnd());
     return { path, code: error.exitCode, result: errorResult(error), unchecked };
   }

@@ -7,7 +7,6 @@ import { withNewAttempts } from '@krillmanager/roas/plan-again';
 import { type FileOrder, type FilePlan, planFile } from '@krillmanager/roas/plan-file';
 import type { ApplyTarget } from '@krillmanager/roas/ports';
 import { FailureWithResult } from '../render/report-error.ts';
-import { allWritten } from '../render/write-text.ts';
 import { canAsk } from '../run/confirm.ts';
 import type { BusyContext } from './context.ts';
 import {
@@ -79,7 +78,6 @@ export async function applyPlan<Payload extends OfCa, Step extends OfCa>(
     const text = textOf([...planLines, ...warnings, unchecked]) || 'nothing to do\n';
     const isRefused = refusal && !options.exitCode;
     if (!isRefused || !options.json) print(result, text);
-    await allWritten();
     if (isRefused) throw refusal;
     return options.exitCode && (hasDifference || leftovers.length > 0)
       ? exitCodes.differs
@@ -90,8 +88,6 @@ export async function applyPlan<Payload extends OfCa, Step extends OfCa>(
     // With --json, standard output has only the result.
     if (options.json) log(planLines.join('\n'));
     else print(result, textOf(planLines));
-    // In a job's log, what follows on standard error must not overtake a long plan.
-    await allWritten();
     if (refusal && (options.yes || !canAsk(options, context.stderr))) throw refusal;
     const titles = steps.flatMap((step) => kind.describe(step).slice(0, 1));
     const word = wordFor(missing, removal.aboveLimits);

@@ -51,7 +51,8 @@ export async function runClient(argv: readonly string[]): Promise<number> {
       code = await run(context, ...command.args);
     });
   });
-  await program.parseAsync(argv, { from: 'user' }).catch((error: unknown) => {
+  await program.parseAsync(argv, { from: 'user' }).catch(async (error: unknown) => {
+    await allWritten();
     const isCommanders = error instanceof CommanderError;
     // Commander throws for requested help too, which is no error.
     if (isCommanders && error.exitCode === 0) return;
