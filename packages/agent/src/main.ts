@@ -7,7 +7,8 @@ import { runAgent } from './run-agent.ts';
 /** The main function of krillmanager-agent.service. Its log goes to the journal. */
 export async function agentMain(): Promise<number> {
   const stop = new AbortController();
-  for (const name of ['SIGTERM', 'SIGINT'] as const) process.once(name, () => stop.abort());
+  // The listeners stay. While a child runs, execa kills a process that has none left.
+  for (const name of ['SIGTERM', 'SIGINT'] as const) process.on(name, () => stop.abort());
   const logger = pino({ base: null, timestamp: false }, pino.destination(1));
   await runAgent(openMachine(), await installedRelease(), logger, stop.signal);
   return 0;

@@ -206,7 +206,8 @@ export async function runKrillSupervisor(argv: readonly string[]): Promise<numbe
   const paths = krillPathsBelow('/');
   const [clusterId = ''] = argv;
   const stop = new AbortController();
-  for (const name of ['SIGTERM', 'SIGINT'] as const) process.once(name, () => stop.abort());
+  // The listeners stay. While a child runs, execa kills a process that has none left.
+  for (const name of ['SIGTERM', 'SIGINT'] as const) process.on(name, () => stop.abort());
   // Krill inherits these variables, and this process takes Krill's locks by them.
   if (krillCapabilities().keepsScratchLocal) Object.assign(process.env, localScratch);
   else void watchMounts(stop);

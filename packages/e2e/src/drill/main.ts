@@ -97,7 +97,7 @@ async function main(options: ReturnType<typeof readOptions>): Promise<number> {
   const drill = await Drill.open(cluster, hosts, seed, history, { mirrors, absent });
   log(`The drill begins. Each round gets a line when it ends. The history is in ${history.file}`);
   const early = new AbortController();
-  process.once('SIGTERM', () => early.abort());
+  process.on('SIGTERM', () => early.abort());
   const result = await runDrill(drill, { ...options, log, stop: early.signal }).finally(() =>
     drill.close(),
   );

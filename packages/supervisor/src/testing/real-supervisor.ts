@@ -7,7 +7,7 @@ import { supervise } from '../supervise.ts';
 /** A supervisor for a real Krill on any directory: ROOT CLUSTER */
 const [root = '', clusterId = ''] = process.argv.slice(2);
 const stop = new AbortController();
-process.once('SIGTERM', () => stop.abort());
+process.on('SIGTERM', () => stop.abort());
 
 // Node writes its cache at the exit, but tests kill this process.
 flushCompileCache();

@@ -11,7 +11,7 @@ import { supervise, volumeErrorExitCode } from '../supervise.ts';
 /** A supervisor with the `krill` in PATH, and Krill's answers in files: ROOT CLUSTER [fuse] */
 const [root = '', clusterId = '', volume] = process.argv.slice(2);
 const stop = new AbortController();
-process.once('SIGTERM', () => stop.abort());
+process.on('SIGTERM', () => stop.abort());
 
 /** All hosts of a lab share this clock. */
 const monotonicMs = (): bigint => process.hrtime.bigint() / 1_000_000n;
