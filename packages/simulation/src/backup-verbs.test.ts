@@ -55,6 +55,7 @@ test('list finds backups by their content, and marks a damaged one', async () =>
   expect(stdout.trimEnd().split('\n').slice(1)).toEqual([
     expect.stringMatching(`^  2020-01-01 01:00 +1 kB +${h1} +${directory}/${older} +damaged$`),
     expect.stringMatching(`${h1} +${file}$`),
+    expect.stringContaining('No backup was tried yet'),
   ]);
   expect([code, stderr]).toEqual([0, expect.stringContaining('backup.remote is not set')]);
 });

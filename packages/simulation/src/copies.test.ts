@@ -95,9 +95,9 @@ test('status is never well while a growth is unfinished', async () => {
     const { bricks, peers } = await seenFrom(world, h1);
     const plan = await krillmanager(world, h1, `--slave-ips=${h2},${h3} init --dry-run --json`);
     await initWith(world, [h1, h2, h3]);
-    // Its first steps change nothing that counts. Its last ones only make later heals faster.
+    // Its first steps change nothing that counts. Its last ones only record the change, and make later heals faster.
     const hasGrown = plan.json.steps.every(({ kind }: { kind: string }) =>
-      ['volume.set', 'volume.enableGranularHeal'].includes(kind),
+      ['configuration.keep', 'volume.set', 'volume.enableGranularHeal'].includes(kind),
     );
     if (bricks.length + peers.length === 1 || hasGrown) continue;
     expect({ at, todo: json.faults.map(({ todo }: { todo: string }) => todo).join() }).toEqual({

@@ -44,7 +44,7 @@ export const comeback = (host: LabHost, isReplaced: boolean): DrillFault => ({
  * and end with both survivors' data in place. Power cuts prevail, because they let the bricks differ.
  */
 export const weightsBesideAbsence: Readonly<Record<string, number>> = {
-  'power-one': 8,
+  'power-one': 9,
   'power-all': 4,
   'lost-file': 3,
   'lost-command': 3,

@@ -44,6 +44,7 @@ export function localFilesOf({ bricks }: Cluster) {
   return {
     read: async (path: string) => files[path] ?? null,
     write: async () => undefined,
+    remove: async () => undefined,
     directory: async () => undefined,
   };
 }
