@@ -21,7 +21,7 @@ jobs:
     steps:
       # Without git, the checkout would be no clone.
       - run: apt-get update && apt-get install --yes --no-install-recommends ca-certificates git
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false

@@ -64,8 +64,8 @@ compile() {
   if [ "$1" != krill ] || [ -n "$(trial_suffix)" ]; then
     what+=(--config profile.release.opt-level=0 --config profile.release.lto=false)
   fi
-  # A third of Krill's crates are only for logins. "hsm" stays, because it changes what Krill stores.
-  [ "$1$krill_kind$(trial_suffix)" != krillpatched-trial ] || what+=(--no-default-features --features hsm)
+  # Without that, each login would take seconds.
+  [ "$1$(trial_suffix)" != krill-trial ] || what+=(--config profile.release.package.scrypt.opt-level=3)
   # Paths of the machine that builds have no place in what is shipped. The compiled dependencies
   # stay, for the next patch and for the Krill of scripts/earlier-release.
   if RUSTFLAGS="--remap-path-prefix=${CARGO_HOME:-$HOME/.cargo}=/cargo" CARGO_TARGET_DIR=$cache/cargo-target \

@@ -7,12 +7,12 @@ check_with_validator() {
   lab exec h1 cat /var/lib/krillmanager/serving/tls/authority.pem >"$shared/ca.pem"
   lab exec h1 cat /var/lib/krillmanager/serving/ta/ta.tal >"$shared/testbed.tal"
   local number
-  for ((number = 1; number <= nodes; number++)); do check_host "h$number" "$LAB_NET.$number"; done
+  for ((number = 1; number <= nodes; number++)); do check_host "h$number"; done
 }
 
 check_host() {
   local rrdp rsync
-  rrdp=$(validate "$2") rsync=$(validate "$2" -R)
+  rrdp=$(validate "$1") rsync=$(validate "$1" -R)
   # Fewer are fine on a later run, because the lab is there to be played with.
   [[ $rrdp -gt 0 && $rrdp -eq $rsync ]] ||
     fail "rpki-client finds $rrdp valid ROA payloads over RRDP and $rsync over rsync on $1" \
@@ -20,18 +20,15 @@ check_host() {
   say "rpki-client says: $rrdp valid ROA payloads on $1, over RRDP and over rsync"
 }
 
-# validate ADDRESS [-R]: prints how many VRPs rpki-client gets from the host with this address. Its
+# validate HOST [-R]: prints how many VRPs rpki-client gets from that host. Its
 # cache is empty at first. With -R it uses rsync only.
 validate() {
   local scratch
   scratch=$(mktemp -d)
   mkdir "$scratch/cache" "$scratch/out"
   chmod 755 "$scratch" && chmod 777 "$scratch/cache" "$scratch/out"
-  printf '127.0.0.1 localhost\n%s krill.lab rrdp.lab rsync.lab\n' "$1" >"$scratch/hosts"
-  # shellcheck disable=SC2016
-  SSL_CERT_FILE=$shared/ca.pem unshare --mount --propagation private bash -c '
-    mount --bind "$1/hosts" /etc/hosts
-    exec rpki-client -c $3 -t "$2" -d "$1/cache" "$1/out"' validate "$scratch" "$shared/testbed.tal" "${2-}" >"$scratch/log" 2>&1 || true
+  SSL_CERT_FILE=$shared/ca.pem lab outside "$1" \
+    rpki-client -c "${@:2}" -t "$shared/testbed.tal" -d "$scratch/cache" "$scratch/out" >"$scratch/log" 2>&1 || true
   tail -n +2 "$scratch/out/csv" 2>/dev/null | wc -l
   rm -rf "$scratch"
 }

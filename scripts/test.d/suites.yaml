@@ -1,7 +1,7 @@
 # All suites. The suite NAME is the file NAME.lab.test.ts, or NAME.full.lab.test.ts if the name "lab" leaves it out.
 #
 # needs     root; krill: a real one on loopback; hosts: the lab; vm: an emulated machine, with nothing beside it;
-#           optimised: the Krill of a release, which has logins; unpatched (a second Krill), routinator, pebble, syft: these are compiled first
+#           optimised: the Krill of a release; unpatched (a second Krill), routinator, pebble, syft: these are compiled first
 #           clone: KRILLMANAGER_KRILL_CLONE names a clone of Krill
 # releases  earlier releases that it builds from the history
 # replacesCluster  scripts/test runs it where hosts cannot run
@@ -104,7 +104,7 @@ interrupted-krill:
   minutes: 2
   proves: A real Krill is killed within a call (with `--full`, at each write of each call in a CA's life), or a write fails, or a name is too long. It keeps what it has accepted, and publishes what it lists
   paths:
-    - packages/krill-data/src/{start,check-data,empty-files,tasks}
+    - packages/krill-data/src/{start,check-data,find-damage,tasks}
     - packages/supervisor/src/testing/kill-at-write
     - docker/{krill,images.lock.json}
 krills-own-tests:
@@ -151,7 +151,7 @@ real-krill:
     - docker/{krill,images.lock.json}
     - packages/supervisor/src/{watch/watch-hang,watch/detect-hang,watch/krill-activity,trial}
 users:
-  needs: [krill, optimised]
+  needs: [krill]
   minutes: 1
   proves: With a real Krill, the role for ROAs changes nothing else. A new password, a removal and a new admin token end what was valid, and a restart does not
   paths:
@@ -190,7 +190,7 @@ revoke-old-key:
   paths:
     - "{packages/cli/src/commands/revoke-old-key,docker/krill}"
 roas:
-  needs: [krill, optimised]
+  needs: [krill]
   minutes: 1
   proves: "`roas` and `aspas` on a node, with a real Krill and krillsync's hold, up to 10,000 rows. The history has authors and messages"
   paths:
@@ -198,14 +198,14 @@ roas:
     - packages/{roas,cli/src/roas,cli/src/commands/roas,krill-api,krill-data/src/payload-commands,krillsync/src/checks,rrdp/src/changes}
     - docker/krill/patches/data/{16-short-comments,19-authors}
 roas-in-ci:
-  needs: [krill, optimised]
+  needs: [krill]
   minutes: 3
   proves: "The client that npm installs from git, as a user without root. Logins, TLS, a lost Krill, an overtaken job, the hold, and a Krill without our patches"
   paths:
     - packages/{roas,cli/src/roas,cli/src/commands/roas,krill-api}
     - "{bin,package.json,docs/roas-in-ci.md,docker/krill/patches/data/19-authors,docker/krill/patches/speed/26-configured-roas}"
 pipeline:
-  needs: [krill, optimised]
+  needs: [krill]
   minutes: 2
   proves: "The manual's jobs for GitLab and GitHub, with git, real logins and a BGP dump on loopback: a typo, a revert, an emergency change and late jobs"
   paths:
@@ -382,7 +382,7 @@ leaving:
 moved-krill:
   needs: [hosts, optimised, routinator]
   minutes: 4
-  proves: A Krill 0.9.6 is migrated by the wizard, and a Krill 0.13.1 by `restore`. Then one with users, an HSM, long manifests and RRDP at `/`
+  proves: A Krill 0.9.6 is migrated by the wizard, and a Krill 0.13.1 by `restore`. A Krill 0.16.2 is tried and migrated. Then one with users, an HSM, long manifests and RRDP at `/`
   paths:
     - packages/{restore,cli/src/restore,cli/src/wizard/read-origin,krill-data/src/restore}
     - packages/{krill-data/src/version,testkit/src/fixtures}
@@ -564,8 +564,8 @@ hold:
   proves: An update that removes a whole CA is held on all nodes, also on an emptied, a replaced and a new one, and accepted. A FORT that keeps running gets it. A new origin AS and a transfer need no `accept`. `roas apply` removes many ROAs
   paths:
     - packages/audit/src/{here,jobs,hold/review-hold,run-audit,tasks/audit,tasks/hold}
-    - packages/cli/src/{commands/accept,commands/audit,roas/apply-file}
-    - packages/roas/src/{change-cas,node-target}
+    - packages/cli/src/{commands/accept,commands/audit,roas/apply-plan}
+    - packages/roas/src/{execute-plan,node-target}
     - packages/{core/src/status/held-,krillsync/src/checks,rrdp/src/changes}
     - packages/{krillsync/src/source/hold-peers,plan/src/plans/plan-serving}
 ipv6:

@@ -63,11 +63,17 @@ export async function askSecret(
 ): Promise<Secret> {
   // A prompt's own validation would keep the wrong text, which nobody can correct unseen.
   for (;;) {
-    const line = await ask((context) => password({ message, mask: true }, context));
+    // The prompt would show a tick for any answer.
+    const line = await ask((context) =>
+      password({ message, mask: true }, { ...context, clearPromptOnDone: true }),
+    );
     const secret = new Secret(line.trim().split(/\s/).at(-1) ?? '');
     const problem = await fault(secret);
-    if (problem === null) return secret;
-    log(styleText('red', fitTerminal(`> ${problem}`)));
+    if (problem === null) {
+      log(`${styleText('green', '✔', { stream: process.stderr })} ${message} accepted`);
+      return secret;
+    }
+    log(styleText('red', fitTerminal(`✗ ${problem}`), { stream: process.stderr }));
   }
 }
 

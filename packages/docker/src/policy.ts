@@ -20,7 +20,7 @@ export const settleTimeoutMs = 20_000;
 export const handoverTimeoutMs = 60_000;
 export const pollMs = 200;
 
-/** The newest API version that we have tested. Docker 29 accepts no client below 1.44. */
+/** The newest API version that we have tested. The first releases of Docker 29 accept no client below 1.44, and 29.10 takes 1.40 again. */
 export const newestApi = '1.44';
 
 export const swarmPort = 2377;

@@ -56,5 +56,5 @@ export {
   readPendingPublishing,
   readSchedulersTime,
 } from './tasks.ts';
-export { byVersion, readKrillVersion } from './version.ts';
+export { byVersion, lowerKrillVersion, readKrillVersion } from './version.ts';
 export { findWithdrawals } from './withdrawals.ts';

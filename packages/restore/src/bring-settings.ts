@@ -134,7 +134,7 @@ export async function checkKrillConf(
 }
 
 /**
- * Lets a real Krill read the users that a backup brings. It may be built without logins, or lack their roles.
+ * Lets a real Krill read the users that a backup brings. It may lack their roles.
  * @param secrets the text of `krill.secretsFile`
  * @throws UserError
  */

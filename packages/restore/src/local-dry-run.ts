@@ -31,6 +31,7 @@ import {
   copyForTrial,
   findGone,
   findOtherParties,
+  lowerKrillVersion,
   moveService,
 } from '@krillmanager/krill-data';
 import { tryKrillOffline } from '@krillmanager/trial/try-krill-offline';
@@ -65,7 +66,8 @@ export const localDryRun =
     const { containers } = ports;
     const { data } = backup;
     const { domains, uris } = settings;
-    await convertData(backup, work, { containers, release, settings });
+    const krillVersion = await lowerKrillVersion(backup, release.krillVersion);
+    await convertData({ data, krillVersion }, work, { containers, release, settings });
     await checkManifests(data);
     const hasHsm = hardwareSigners(settings).length > 0;
     const keyWarnings = await completeKeys(backup, hasHsm, ports.keys);

@@ -257,17 +257,3 @@ test('a login lasts twelve hours', async () => {
   expect([await isValidAfter(11), await isValidAfter(13)]).toEqual([true, false]);
   expect(await isValid(await logIn('eve'))).toBe(true);
 });
-
-test('a build without logins says so', async () => {
-  const directory = await mkdtemp(`${root}/without-logins-`);
-  // Its words, from src/config.rs.
-  const message = 'Could not parse config: expected "admin-token", found: "config-file"';
-  await writeFile(`${directory}/krill`, `#!/bin/sh\necho '${message}' >&2; exit 1`, {
-    mode: 0o755,
-  });
-  const { PATH } = process.env;
-  process.env['PATH'] = `${directory}:${PATH}`;
-  await expect(
-    add('eve --role admin').finally(() => Object.assign(process.env, { PATH })),
-  ).rejects.toThrow('this Krill was built without logins');
-});

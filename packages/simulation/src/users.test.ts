@@ -96,8 +96,8 @@ test('bad input changes nothing', async () => {
       message: expect.stringContaining(String(message)),
     });
   }
-  const replace = () => ({ tryKrillOffline: async () => 'it has no logins' });
-  await expect(krillmanager(world, h1, addCi, { replace })).rejects.toThrow('it has no logins');
+  const replace = () => ({ tryKrillOffline: async () => 'it lacks a role' });
+  await expect(krillmanager(world, h1, addCi, { replace })).rejects.toThrow('it lacks a role');
   expect([restarts(world), await onTheVolume(world, onVolume.krillUsers)]).toEqual([0, null]);
 });
 
@@ -220,18 +220,18 @@ test('a restore gives a new cluster the users, and brings back no removed user o
   expect(await tokens()).toEqual([newToken, backedUpToken]);
 });
 
-test('a build without logins refuses a backup with users before it changes anything', async () => {
+test('a backup with users that Krill refuses changes nothing', async () => {
   const [world, newWorld] = [await cluster(), await cluster()];
   const directory = temporaryDirectory();
   await krillmanager(world, h1, `backup ${directory}/plain.tgz`);
   await krillmanager(world, h1, addCi);
   await krillmanager(world, h1, `backup ${directory}/users.tgz`);
-  const replace = () => ({ tryKrillOffline: async () => 'it has no logins' });
+  const replace = () => ({ tryKrillOffline: async () => 'it lacks a role' });
   const restore = (name: string, into = newWorld, option = '--yes') =>
     krillmanager(into, h1, `restore ${option} ${directory}/${name}.tgz`, { replace });
-  await expect(restore('users')).rejects.toThrow('it has no logins');
+  await expect(restore('users')).rejects.toThrow('it lacks a role');
   await expect(restore('users', freshWorld({ nodes: 1 }), '--dry-run')).rejects.toThrow(
-    'no logins',
+    'lacks a role',
   );
   expect(await onTheVolume(newWorld, onVolume.restore)).toBeNull();
   expect((await restore('plain')).code).toBe(0);

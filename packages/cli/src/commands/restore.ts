@@ -68,17 +68,24 @@ async function withVerdict(
 /** `restore --dry-run` on a server without a cluster. The Krill that tries the data has no network. */
 async function tryBackup({ machine, options, log, print }: Context, file: string): Promise<number> {
   log(`This server has no cluster. Trying ${file} with a Krill that has no network …`);
-  const { madeAtMs, objects, others, notes, missing } = await machine.withWorkDirectory((work) =>
+  const origin = await machine.withWorkDirectory((work) =>
     readOrigin(resolveBackup(file), work, machine, options.krillConf),
   );
+  const { madeAtMs, counts, objects, others, notes, missing } = origin;
+  const roas = counts.roas === null ? 'an unknown number of ROAs' : count(counts.roas, 'ROA');
+  const nextStep =
+    origin.text === null
+      ? 'To migrate, stop the old Krill, and take a new copy: this one lacks what that Krill does from now on.'
+      : 'To restore it here, run "krillmanager init --wizard".';
   const lines = [
-    `Krill works with this data. It is from ${timeText(madeAtMs)}, and publishes ${count(objects, 'object')}.`,
-    'Nothing was changed, and no parent was contacted. To restore it here, run "krillmanager init --wizard".',
     ...[...missing.map(describeMissing), ...notes, ...describeOthers(others, [])].map(
       (line) => `  ${line}`,
     ),
+    `${missing.length > 0 ? '! Krill works with this data, but this server lacks the files above.' : '✓ Krill works with this data.'} It is from ${timeText(madeAtMs)}, has ${count(counts.cas, 'CA')} and ${roas}, and publishes ${count(objects, 'object')}.`,
+    'Nothing was changed, and no parent or repository was contacted.',
+    nextStep,
   ];
   const madeAt = new Date(madeAtMs).toISOString();
-  print({ ok: true, madeAt, objects, others, missing, notes }, `${lines.join('\n')}\n`);
+  print({ ok: true, madeAt, ...counts, objects, others, missing, notes }, `${lines.join('\n')}\n`);
   return exitCodes.ok;
 }

@@ -1,4 +1,4 @@
-import { type Secret, UserError } from '@krillmanager/core';
+import { filterNodes, type Ip, type Secret, UserError } from '@krillmanager/core';
 import { readJoinSecrets } from '@krillmanager/host';
 import { joinSecretHint, provenSecret, UnprovenSecret } from '@krillmanager/plan';
 import { askSecret, isTerminal } from '../ask.ts';
@@ -39,14 +39,33 @@ export async function askJoinSecrets(
 ): Promise<boolean> {
   const unproven = findings.filter((finding) => finding instanceof UnprovenSecret);
   if (unproven.length === 0 || unproven.length < findings.length || !mayAsk(context)) return false;
+  await askSecretsOf(
+    context,
+    unproven.map(({ node }) => node),
+  );
+  return true;
+}
+
+/** Those of the servers that wait for a master, and whose secret this command lacks. */
+export async function findUnproven(context: Context, nodes: readonly Ip[]): Promise<readonly Ip[]> {
   const { agents, seal } = context.machine;
-  for (const { node } of unproven) {
+  const secrets = await knownJoinSecrets(context);
+  return filterNodes(nodes, async (node) => {
+    const facts = (await agents.plainFacts(node))?.unverified;
+    const isWaiting = facts?.recruit !== undefined && facts.cluster === null;
+    return isWaiting && provenSecret(facts, secrets, seal) === undefined;
+  });
+}
+
+export async function askSecretsOf({ machine }: Context, nodes: readonly Ip[]): Promise<void> {
+  const { agents, seal } = machine;
+  for (const node of nodes) {
     // Asked each time, because the operator may have run the slave's command again meanwhile.
     const problemWith = async (secrets: readonly Secret[]): Promise<string | null> => {
       const facts = (await agents.plainFacts(node))?.unverified;
       if (facts === undefined) return `${node} does not answer any more`;
       if (provenSecret(facts, secrets, seal)) return null;
-      return `${node} has another one. "krillmanager --slave=1 init" there prints it again`;
+      return `that is the wrong secret: ${node} has another one. "krillmanager --slave=1 init" there prints it again`;
     };
     // Slaves with the same file have the same secret.
     if ((await problemWith(pastedSecrets)) === null) continue;
@@ -54,5 +73,4 @@ export async function askJoinSecrets(
       await askSecret(`Join secret of ${node}:`, (secret) => problemWith([secret])),
     );
   }
-  return true;
 }

@@ -21,6 +21,7 @@ const usual = {
   nodes: [],
   cas: [],
   madeAtMs: 0,
+  counts: { cas: 0, roas: 0 },
   objects: 0,
   isLive: false,
   others: { withParents: [], children: [], publishers: [] },
@@ -78,6 +79,8 @@ const pages = pagesFor({
   resolve: async (name) => known[name] ?? [],
   isPrivate: process.env['PRIVATE'] !== undefined,
   isAnswering: async (ip) => ip !== '192.0.2.9',
+  findUnproven: async () => [],
+  askJoinSecrets: async () => {},
   addressTowards: async () => parseIp('192.0.2.1'),
   certificateFault: async ({ tls }) =>
     tls.mode === 'own' && tls.key === '/wrong.key' ? 'it is not the key of the certificate' : null,

@@ -18,7 +18,7 @@ export const afterServers = servers.length;
 export const pagesFor = (server: Surroundings): readonly Page<Answers>[] =>
   [
     ...servers,
-    join,
+    ...join,
     backup,
     arbiter,
     ...krill,

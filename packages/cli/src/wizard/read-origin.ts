@@ -38,6 +38,7 @@ import {
   findServerFiles,
   type ServerFiles,
 } from '@krillmanager/restore/server-files';
+import { readRoas } from '@krillmanager/roas/read-roas';
 import { appliedText } from '../configuration/applied-text.ts';
 import { isPublicName } from '../configuration/read-configuration.ts';
 import type { CommandMachine } from '../run/machine.ts';
@@ -52,6 +53,8 @@ export interface BackupOrigin extends ServerFiles {
   /** All CAs of a plain Krill. */
   readonly cas: readonly string[];
   readonly madeAtMs: number;
+  /** The CAs, and the ROAs that they are configured with. Null if some CA's cannot be read. */
+  readonly counts: { readonly cas: number; readonly roas: number | null };
   /** Objects in Krill's own repository. */
   readonly objects: number;
   /** Its Krill talks to a parent or a repository elsewhere. */
@@ -87,10 +90,23 @@ export async function readOrigin(
     file,
     notes: [...describeLostChanges(backup), ...warnings, ...origin.notes].map(printable),
     madeAtMs: backup.madeAtMs,
+    counts: await countRoas(backup.data),
     objects: (await readRepository(backup.data))?.objects.size ?? 0,
     isLive: others.withParents.length > 0 || origin.configuration.krill.mode === 'third-party',
     others,
   };
+}
+
+async function countRoas(data: string): Promise<BackupOrigin['counts']> {
+  const cas = await listCas(data);
+  let roas: number | null = 0;
+  try {
+    for (const ca of cas) roas += (await readRoas({ data }, ca)).length;
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    roas = null;
+  }
+  return { cas: cas.length, roas };
 }
 
 type OriginDetails = ServerFiles &
@@ -105,6 +121,8 @@ async function ownOrigin(
   const found = await findServerFiles(parseConfiguration({ file: { name: file, text } }), read);
   return { ...found, text, nodes: settings.nodes, cas: [], conf: null };
 }
+
+const withoutKrillConf = 'it has no krill.conf, so no user, token or signer is migrated';
 
 async function plainOrigin(backup: OpenedBackup, krillConf?: string): Promise<OriginDetails> {
   const cas = await listCas(backup.data);
@@ -126,7 +144,7 @@ async function plainOrigin(backup: OpenedBackup, krillConf?: string): Promise<Or
     files: new Map(conf?.secrets ? [[secretsFile, new Secret(conf.secrets)]] : []),
     missing: await findMissingKrillFiles(configuration),
     missingDnsHook: null,
-    notes: describeKrillConf(conf),
+    notes: conf === null ? [withoutKrillConf] : describeKrillConf(conf),
     text: null,
     nodes: [],
     cas,

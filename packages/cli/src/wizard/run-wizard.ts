@@ -42,6 +42,7 @@ import { fitTerminal } from '../render/fit-terminal.ts';
 import { withTicker } from '../render/ticker.ts';
 import { restoreData } from '../restore/restore-data.ts';
 import { type Context, contextOf } from '../run/context.ts';
+import { askSecretsOf, findUnproven } from '../run/join-secrets.ts';
 import type { CommandMachine } from '../run/machine.ts';
 import { type Answers, fileOf, filesOf, firstAnswers } from './answers.ts';
 import { askPages } from './ask-pages.ts';
@@ -79,7 +80,8 @@ Enter takes the answer in brackets. Esc goes back. Ctrl-C stops, and nothing is 
 `;
 
 /** Asks for all that a configuration needs, shows file and plan, and applies them. */
-export async function runWizard({ machine, options, log }: Context): Promise<number> {
+export async function runWizard(given: Context): Promise<number> {
+  const { machine, options, log } = given;
   if (!isTerminal()) {
     throw usageError('--wizard needs a terminal', `write ${paths.configuration} instead`);
   }
@@ -89,7 +91,7 @@ export async function runWizard({ machine, options, log }: Context): Promise<num
     (await textIn(file)) ?? (settings && (await readAppliedText(settings, machine)));
   const current = formerText === null ? null : parse(file, formerText);
   const members = settings?.nodes ?? [];
-  const server = await observe(machine, options, members);
+  const server = await observe(given, members);
   const pages = pagesFor(server);
   const slaveList = await parseSlaveOption(options, current, server);
   log(fitTerminal(welcome));
@@ -117,8 +119,9 @@ export async function runWizard({ machine, options, log }: Context): Promise<num
     );
     if (code === null) continue;
     if (backup !== null) await restoreBackup(context, backup);
-    if (!options.dryRun)
-      log(`\nThe same without questions:\n  ${equivalentCommand(file, context.options, answers)}`);
+    if (options.dryRun) return code;
+    log(`\nThe same without questions:\n  ${equivalentCommand(file, context.options, answers)}`);
+    for (const line of describeOpenSteps(parse(file, text))) log(line);
     return code;
   }
 }
@@ -142,6 +145,22 @@ async function parseSlaveOption(
   requireQuorum(nodes, current?.storage ?? {});
   return slaves;
 }
+
+/** What the wizard does not ask about, and what an operator would otherwise find out in an outage. */
+const describeOpenSteps = ({ backup, access }: Configuration): readonly string[] => [
+  ...(backup.remote === undefined
+    ? [
+        '\n! Backups are only on these servers. Copy them off site:',
+        `  ${paths.release}/docs/backup-and-restore.md#off-site`,
+      ]
+    : []),
+  ...(access.monitoring.length === 0
+    ? [
+        '\n! Nobody is paged yet if something fails. Set that up:',
+        `  ${paths.release}/docs/monitoring.md#be-paged-without-prometheus`,
+      ]
+    : []),
+];
 
 const describeRestore = ({ file, madeAtMs, others }: BackupOrigin, nowMs: number): string =>
   [
@@ -199,11 +218,8 @@ async function newestBackups(): Promise<readonly string[]> {
     .toReversed();
 }
 
-async function observe(
-  machine: CommandMachine,
-  options: Options,
-  members: readonly Ip[],
-): Promise<Surroundings> {
+async function observe(context: Context, members: readonly Ip[]): Promise<Surroundings> {
+  const { machine, options } = context;
   const addresses = machine.addresses();
   const { agents, network } = machine;
   const name = await network.hostName().catch(() => '');
@@ -222,6 +238,8 @@ async function observe(
     isPrivate: options.private === true,
     // A node of another cluster refuses the request. It must not be prepared anew.
     isAnswering: async (ip) => (await agents.plainFacts(ip)) !== null || network.isForeign(ip),
+    findUnproven: (ips) => findUnproven(context, ips),
+    askJoinSecrets: (ips) => askSecretsOf(context, ips),
     addressTowards: (ip) =>
       ownClusterAddress(
         options.advertise ?? ownListed([members], addresses),

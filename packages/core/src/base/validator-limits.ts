@@ -3,7 +3,7 @@
  * of rpki-client 8.2 to 9.8, Routinator and FORT (docs/host-a-customer.md has the table).
  */
 
-/** rpki-client before 9.3 takes 4,000,000 bytes, and counts the white space around the base64. */
+/** rpki-client before 9.3, and its main branch again, takes 4,000,000 bytes. It counts the white space around the base64. */
 export const objectMaxBytes = 3_999_990;
 /** The size at which to warn. A manifest or CRL grows slowly, so its publisher still has time to act. */
 export const objectWarningBytes = 3_000_000;

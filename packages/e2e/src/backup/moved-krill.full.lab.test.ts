@@ -85,6 +85,37 @@ test('an older Krill is refused, and nothing changes', async () => {
   await awaitHealthyButForExpiry();
 });
 
+test('a Krill 0.16.2 is tried from a pipe, and moves in with its child and its ASPA', async () => {
+  await lab.down();
+  await lab.up(1);
+  await cluster.install('h1');
+  await lab.push('h1', oldKrillData('0.16.2'), '/root/krill.tar.xz');
+  const [trial = ''] = blocksOf('moving-in.md', 'sh');
+  const verdict = await lab.sh(
+    'h1',
+    `mkdir /var/lib/krill; tar -xf /root/krill.tar.xz -C /var/lib/krill; mv /var/lib/krill/krill.conf /etc
+     ${trial.replace('ssh root@OLD ', '')}`,
+    { timeoutMs: 5 * minuteMs },
+  );
+  expect(verdict).toMatch(
+    /does not come along.*✓ Krill works .* 3 CAs and 3 ROAs.*take a new copy/s,
+  );
+
+  await migrateByWizard(lab, '/root/krill.tar.xz', {
+    isLive: false,
+    hasFile: false,
+    name: 'krill.lab',
+  });
+  await cluster.awaitHealthy();
+  await cluster.trust('h1');
+  expect(await cluster.vrpsOn('h1')).toEqual([
+    '192.0.2.0/24 => AS64496',
+    '198.51.100.0/24 => AS64497',
+    '2001:db8::/32 => AS64496',
+  ]);
+  expect(await lab.sh('h1', 'krillmanager aspas export')).toContain('example,64496,64500');
+});
+
 test('a Krill with users, an HSM, long manifests and RRDP at / moves in, and loses nothing', async () => {
   await lab.down();
   await lab.up(1);

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
 import { minuteMs } from '@krillmanager/core';
 import type { LabHost } from '@krillmanager/testkit/lab';
+import { runProgram } from '@krillmanager/testkit/run-program';
 import { eventually } from '@krillmanager/testkit/until';
 import { nextSecond, testValidators } from '../clients/every-validation.ts';
 import { Cluster } from '../harness/cluster.ts';
@@ -13,11 +14,13 @@ const cluster = new Cluster({ dir, net: '10.60.0', net6: 'fd60::' });
 const { lab } = cluster;
 const hosts: readonly LabHost[] = ['h1', 'h2', 'h3'];
 
+let farewell: string;
+
 jest.setTimeout(5 * minuteMs);
 
 beforeAll(async () => {
   await lab.down();
-  await cluster.quickstart();
+  farewell = await cluster.quickstart();
 }, 40 * minuteMs);
 
 afterAll(() => lab.down());
@@ -230,4 +233,20 @@ describe('two at once', () => {
       stderr: expect.stringContaining('already a member of a cluster'),
     });
   });
+});
+
+test("the quickstart's last lines add a user, who applies a ROA from outside", async () => {
+  const [add = '', ...others] =
+    /^Add a user.*\n((?: {2}.*\n)+)/m.exec(farewell)?.[1]?.split('\n') ?? [];
+  const script = `cd ${import.meta.dirname}/../../../..; echo 'a long password' | ${add}\n${others.join('\n')}`;
+  const { code, stdout, stderr } = await runProgram('bash', ['-ec', script], {
+    env: { ...process.env, LAB_DIR: dir, LAB_NET: '10.60.0', LAB_NET6: 'fd60::' },
+    stdin: 'a long password\n',
+    timeoutMs: 4 * minuteMs,
+  });
+  expect({ code, stderr }).toEqual({ code: 0, stderr });
+  expect(stdout).toContain('RRDP serves these ROAs');
+  await seen('h2', (vrps) => vrps.includes('10.0.0.0/24 => AS64999'));
+  const metrics = await lab.sh('h2', 'curl -fsS http://127.0.0.1:9655/metrics');
+  expect(metrics).toMatch(/^krillmanager_publication_delay_seconds \d/m);
 });

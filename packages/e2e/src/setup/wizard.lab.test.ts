@@ -48,6 +48,7 @@ async function answerPages(
   shown: Terminal,
   { isPrivate = false, secrets = [] as readonly (readonly [string, string])[] } = {},
 ): Promise<void> {
+  for (const [question, line] of secrets) await shown.answer(question, line);
   await shown.answer('Krill:');
   await shown.answer('Repository:');
   await shown.answer('Name of your CA', 'example');
@@ -66,7 +67,6 @@ async function answerPages(
   await shown.shows('is down for:');
   shown.press('down');
   shown.press('enter');
-  for (const [question, line] of secrets) await shown.answer(question, line);
   await shown.shows('Go on with this plan?');
 }
 
@@ -94,6 +94,7 @@ test('the wizard takes a fresh server to a running Krill', async () => {
   await shown.shows('The same without questions', 5 * minutes);
   expect(await shown.end()).toBe(0);
   expect(shown.text).toContain('KRILLMANAGER_KRILL_BGP is not saved');
+  expect(shown.text).toMatch(/Backups are only on these servers.*#off-site.*Nobody is paged/s);
   expect((await cluster.awaitHealthy('h1')).krill.node).toBe(cluster.ip('h1'));
   expect(await lab.exec('h1', [...initWithoutBgp, '--dry-run'])).toContain('nothing to do');
   expect(await cluster.krillConf('h1')).toContain('bgp_riswhois_enabled = false');
@@ -174,7 +175,11 @@ describe('the three commands that form a cluster', () => {
     const secrets = [pasteFrom('h2', 'h3'), again, pasteFrom('h3')];
     await answerPages(shown, { isPrivate: true, secrets });
     shown.press('interrupt');
-    expect(await ended(shown, 3)).toContain('mode: private');
+    const screen = await ended(shown, 3);
+    expect(screen).toContain('mode: private');
+    expect(
+      screen.match(/✗ that is the wrong secret|✔ Join secret/g)?.map(([mark]) => mark),
+    ).toEqual(['✗', '✔', '✔']);
   });
 
   test('the master asks for all but the servers, and forms the cluster', async () => {

@@ -85,8 +85,11 @@ describe.each([
   beforeEach(() => start(hosts));
 
   test('is bridged whatever error or redirect it answers, and stays hidden', async () => {
-    origin = answers(200, '<notification/>');
-    await cache.ask(notification);
+    origin = answers(200, '<notification/>', {
+      ...xml,
+      'cache-control': 'max-age=1, stale-if-error=1',
+    });
+    expect((await cache.ask(notification)).headers['cache-control']).toMatch(/stale-if-error=900$/);
     for (const status of [301, 302, 308, 400, 401, 408, 410, 444, 501, 503, 521, 599]) {
       origin = answers(status, 'origin.lab is down', { location: 'https://origin.lab/login' });
       const [cached, missing] = [await afterExpiry(), await cache.ask(snapshot)];

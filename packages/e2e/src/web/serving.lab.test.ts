@@ -104,7 +104,9 @@ describe('what relying parties get over RRDP', () => {
   );
 
   test('caches are told how long each is good', async () => {
-    expect((await ask(notification)).headers['cache-control']).toMatch(/^public, max-age=60, /);
+    expect((await ask(notification)).headers['cache-control']).toMatch(
+      /^public, max-age=60, .*stale-if-error=900$/,
+    );
     expect((await ask(snapshot())).headers['cache-control']).toBe(
       'public, max-age=86400, immutable',
     );

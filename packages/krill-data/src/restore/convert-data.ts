@@ -36,7 +36,9 @@ export async function convertData(
   if (krillVersion !== null && byVersion(krillVersion, release.krillVersion) > 0) {
     throw new UserError(
       `the data is from Krill ${krillVersion}, and this release has ${release.krillVersion}`,
-      { hint: 'Krill cannot read the data of a later version: install a later release first' },
+      {
+        hint: `nothing was changed; Krill cannot read the data of a later version. Build a release with Krill ${krillVersion}, as docs/which-krill.md shows`,
+      },
     );
   }
   await keepFromMappingKeys(join(data, layout.signers));

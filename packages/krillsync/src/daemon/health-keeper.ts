@@ -57,10 +57,19 @@ export function healthKeeper(setup: Setup) {
     if (error !== null) log.info('the problem is over', { was: error });
     const isNewVersion = session !== oldHealth.session || serial !== oldHealth.serial;
     const since = isNewVersion ? isoNow() : oldHealth.since;
+    const delaySeconds = isNewVersion ? (result.delaySeconds ?? undefined) : oldHealth.delaySeconds;
     const noFault = { ok: true, error: null, fault: null, errorSince: null };
     const tree = rsync && readState(stateDir).trees.get(currentTree(rsync.dir) ?? '');
     const version = { session, serial, servedRanges: rangesWith(oldHealth.servedRanges, result) };
-    health = { ...oldHealth, ...noFault, ...version, objects, since, skipped: tree?.skipped };
+    health = {
+      ...oldHealth,
+      ...noFault,
+      ...version,
+      objects,
+      since,
+      delaySeconds,
+      skipped: tree?.skipped,
+    };
     if (result.result === 'updated') log.info('serving a new state', result);
     if (isNewVersion || error !== null) report();
   };

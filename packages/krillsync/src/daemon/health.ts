@@ -16,6 +16,8 @@ export interface Health {
   readonly objects?: number | null;
   /** When this process first served that serial. */
   readonly since: string | null;
+  /** How long the last update took from the publication server to this one's clients. Undefined if it is not known. */
+  readonly delaySeconds?: number | undefined;
   /** Oldest first. Empty without `--max-removal`. */
   readonly servedRanges: readonly ServedRange[];
   /** When a node of a cluster last had no content to compare an update with. Undefined: never. */

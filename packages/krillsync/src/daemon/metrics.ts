@@ -14,6 +14,7 @@ export function daemonMetrics(setup: Setup, compressor: Compressor | undefined) 
   const failures = { source: 0, local: 0 };
   let [updates, snapshots, bytes, seconds] = [0, 0, 0, 0];
   let [successAt, changeAt, seenAt] = [0, 0, 0];
+  let delaySeconds: number | undefined;
   let validity: Validity | undefined;
   let lastResult: UpdateResult | undefined;
   const now = (): number => setup.now() / 1000;
@@ -32,6 +33,7 @@ export function daemonMetrics(setup: Setup, compressor: Compressor | undefined) 
       if (result.tree === 'snapshot') snapshots += 1;
       bytes += result.bytes;
       seconds = durationSeconds;
+      delaySeconds = result.delaySeconds ?? undefined;
       changeAt = now();
     },
     failed(fault: ErrorKind): void {
@@ -52,6 +54,11 @@ export function daemonMetrics(setup: Setup, compressor: Compressor | undefined) 
         ['snapshot_trees_total', 'Trees made without deltas.', snapshots],
         ['fetched_bytes_total', 'Bytes of snapshots and deltas.', bytes],
         ['update_duration_seconds', 'Length of the last update.', seconds],
+        [
+          'publication_delay_seconds',
+          'From the source until the last update was served.',
+          delaySeconds,
+        ],
         ['last_change_timestamp_seconds', 'Last update.', changeAt],
         ['last_success_timestamp_seconds', 'Last check without error.', successAt],
         ['source_seen_timestamp_seconds', 'Last answer of the source.', seenAt],

@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
@@ -118,6 +118,22 @@ describe('--watch', () => {
     startAnew(['--rrdp-dir', '/dev/null/rrdp']);
     expect(await once(daemon, 'exit')).toEqual([1, null]);
     expect(log).toContain('/dev/null/rrdp');
+  });
+
+  test('reports how long the oldest change of an update has waited', async () => {
+    repository.commit();
+    await until(() => existsSync(healthFile()) && health().serial === 1);
+    expect(health().delaySeconds).toBeUndefined();
+    daemon.kill('SIGSTOP');
+    repository.publish('rsync://repo.example.net/repo/b.roa', 'b').commit();
+    const writtenAt = Date.now() / 1000 - 600;
+    for (const delta of globSync(`${scene.sourceDir}/**/2/**/delta.xml`))
+      utimesSync(delta, writtenAt, writtenAt);
+    repository.publish('rsync://repo.example.net/repo/c.roa', 'c').commit();
+    daemon.kill('SIGCONT');
+    await until(() => health().serial === 3);
+    expect(health().delaySeconds).toBeGreaterThanOrEqual(600);
+    expect(health().delaySeconds).toBeLessThanOrEqual(Date.now() / 1000 - writtenAt + 1);
   });
 
   test('serves metrics, and looks at everything again on SIGHUP', async () => {

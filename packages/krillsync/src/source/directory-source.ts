@@ -62,6 +62,7 @@ async function openedFile(
   return {
     location: file,
     mtime: Math.floor(stats.mtimeMs / 1000),
+    mtimeMs: stats.mtimeMs,
     chunks: () => chunks(file, handle, stats.size),
     [Symbol.asyncDispose]: () => closeRead(handle),
   };

@@ -9,6 +9,8 @@ export interface SourceFile extends AsyncDisposable {
   readonly location: string;
   /** Whole seconds since 1970, the same for every node. Undefined if the source gives none. */
   readonly mtime: number | undefined;
+  /** The same time more exactly, if the source has that. */
+  readonly mtimeMs?: number;
   /** A chunk is valid until the next one is requested. */
   chunks(): AsyncIterable<Buffer>;
 }

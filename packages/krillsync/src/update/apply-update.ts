@@ -2,6 +2,7 @@
 // placed (moved to its public path), and is served once the notification names it. A lost delta is one
 // that cannot be offered.
 import { trimDeltas } from '@krillmanager/rrdp/notification';
+import type { Version } from '@krillmanager/rrdp/rrdp-root';
 import { ignoreObjects } from '@krillmanager/rrdp/scan-objects';
 import { refuse } from '@krillmanager/rrdp/source-error';
 import { clearHeld } from '../checks/hold-files.ts';
@@ -37,6 +38,8 @@ export interface UpdateResult {
   readonly bytes: number;
   /** From reading the notification until clients got the new version. */
   readonly milliseconds: number | null;
+  /** From the publication server's oldest file that was new here until clients got it. Null if that is not known. */
+  readonly delaySeconds: number | null;
   /** Why old trees and files were removed early, or would have to be. Null if space suffices. */
   readonly shortage: string | null;
 }
@@ -57,6 +60,7 @@ export async function applyUpdate(setup: Setup, context: UpdateContext): Promise
   writeState(setup.stateDir, withFiles({ ...state, trees }, staged, false));
   const isSwitched = await switchOver(setup, served, files, offer.bytes, ready);
   const milliseconds = Math.round(performance.now() - context.began);
+  const delaySeconds = isSwitched ? delayOf(staged, served?.notification, setup.now()) : null;
   const hasChanged = isSwitched || staged.length > 0;
   // If nothing has changed, this was reported before, and cron sends a mail for each warning.
   if (lost) {
@@ -71,11 +75,20 @@ export async function applyUpdate(setup: Setup, context: UpdateContext): Promise
       result: hasChanged ? 'updated' : 'unchanged',
       bytes: staged.reduce((sum, { size }) => sum + size, 0),
       milliseconds: hasChanged ? milliseconds : null,
+      delaySeconds,
       tree: ready?.from ?? null,
     },
   );
   clearStaging(setup.rrdpDir);
   return outcome;
+}
+
+/** A first copy has no delay: its deltas were not waiting for this server. */
+function delayOf(staged: readonly StagedFile[], served: Version | undefined, nowMs: number) {
+  if (served === undefined) return null;
+  const isNew = (file: StagedFile) => !('serial' in file) || Number(file.serial) > served.serial;
+  const times = staged.filter(isNew).flatMap(({ writtenAtMs }) => writtenAtMs ?? []);
+  return times.length === 0 ? null : Math.max(0, Math.round(nowMs - Math.min(...times))) / 1000;
 }
 
 /** Stages all files, within the update's deadline. @throws SourceError after the deadline. */
@@ -177,7 +190,7 @@ function withFiles(state: State, staged: readonly StagedFile[], arePlaced: boole
 export async function finish(
   setup: Setup,
   { offer, sourceOffer, state, because }: UpdateContext,
-  outcome: Pick<UpdateResult, 'result' | 'bytes' | 'milliseconds' | 'tree'>,
+  outcome: Pick<UpdateResult, 'result' | 'bytes' | 'milliseconds' | 'delaySeconds' | 'tree'>,
 ): Promise<UpdateResult> {
   const { rsync, next } = setup;
   const { session, serial, deltas } = offer.notification;

@@ -42,6 +42,8 @@ export interface StagedFile extends FileReference {
   /** The number of publish elements in it, including similar text in comments. */
   readonly publishes: number;
   readonly hasUnusualPath?: true | undefined;
+  /** When the publication server wrote it. Absent if the source does not say. */
+  readonly writtenAtMs?: number;
 }
 
 export type VersionFiles = ReturnType<typeof versionFiles>;

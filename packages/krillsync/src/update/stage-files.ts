@@ -67,9 +67,12 @@ export async function stageFiles(
       : (staging.take(reference) ?? (await fetch(reference)));
     sizes.take(reference.uri, fetchedFile?.size ?? state.files.get(reference.path)?.size ?? 0);
     if (!fetchedFile) return undefined;
-    const { mtime = Infinity, ...fetched } = fetchedFile;
+    const { mtime = Infinity, mtimeMs = mtime * 1000, ...fetched } = fetchedFile;
     const hasTime = mtime <= setup.now() / 1000 + timeAheadMaxSeconds;
-    return { file: { ...reference, ...fetched }, hasTime };
+    return {
+      file: { ...reference, ...fetched, ...(hasTime && { writtenAtMs: mtimeMs }) },
+      hasTime,
+    };
   };
   const snapshot = await stage(offered.snapshot);
   const files: StagedFile[] = snapshot ? [snapshot.file] : [];
@@ -220,7 +223,7 @@ async function copy(
     const why = foreignContent(head) ?? `has hash ${hash}, the notification says ${expected}`;
     throw new SourceMoved(`${nameWithLocation(uri, file.location)} ${why}`);
   }
-  return { size, publishes: finder.count, mtime: file.mtime };
+  return { size, publishes: finder.count, mtime: file.mtime, mtimeMs: file.mtimeMs };
 }
 
 async function writeAll(handle: FileHandle, chunk: Buffer): Promise<void> {

@@ -85,4 +85,5 @@ export interface Copied {
   readonly publishes: number;
   /** The time at the source, in seconds since 1970. Undefined if the source gives none. */
   readonly mtime: number | undefined;
+  readonly mtimeMs?: number | undefined;
 }

@@ -107,7 +107,13 @@ async function serve(
   const context = { ...plan, ...attempt, served, offer, state, sourceOffer, began };
   if (plan.do === 'nothing') {
     clearStaging(setup.rrdpDir);
-    const unchanged = { result: 'unchanged', bytes: 0, milliseconds: null, tree: null } as const;
+    const unchanged = {
+      result: 'unchanged',
+      bytes: 0,
+      milliseconds: null,
+      delaySeconds: null,
+      tree: null,
+    } as const;
     return finish(setup, context, unchanged);
   }
   setup.log.debug(`updating: ${plan.because}`);

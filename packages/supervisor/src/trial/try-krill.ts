@@ -13,9 +13,6 @@ import {
 import { krillEnvironment } from '../krill/krill-configuration.ts';
 import { scratchKeys, withScratchKrill } from './scratch-krill.ts';
 
-const noLogins =
-  'this Krill was built without logins (its feature "multi-user"), as that of the quickstart is. Install a release from "scripts/build"';
-
 /** Krill retries an HSM for 30 s. */
 const trialMs = 90_000;
 
@@ -37,8 +34,6 @@ export async function tryKrill(trial: KrillTrial, { work, kept }: TrialDirectori
   await cp(kept, data, { recursive: true });
   const signerCount = await countSigners(data);
   const refusal = await runKrill(trial, secrets, work);
-  // A Krill with login support would list further values of auth_type in this message.
-  if (refusal?.includes('expected "admin-token", found')) return noLogins;
   if (refusal !== null) {
     return secretValues(secrets).reduce((text, each) => text.replaceAll(each, '[secret]'), refusal);
   }

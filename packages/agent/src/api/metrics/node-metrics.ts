@@ -108,6 +108,11 @@ function contentMetrics({
     single('objects', 'Objects that rsync clients get.', numberIn(health['objects'])),
     single('published_timestamp_seconds', 'Last-Modified of the notification.', publishedAt),
     single(
+      'publication_delay_seconds',
+      "From Krill's delta until this node served it, for the oldest change of the last update.",
+      numberIn(health['delaySeconds']),
+    ),
+    single(
       'source_seen_timestamp_seconds',
       "When krillsync last read Krill's files. 0 if it has not read them since its start.",
       health['sourceSeenAt'] === null ? 0 : secondsOf(health['sourceSeenAt']),

@@ -25,6 +25,9 @@ export interface Surroundings {
   readonly isPrivate: boolean;
   /** Whether an agent runs there. The checks of `init` decide whether that server can join. */
   readonly isAnswering: (ip: Ip) => Promise<boolean>;
+  /** The waiting slaves whose join secret is not known yet. */
+  readonly findUnproven: (ips: readonly Ip[]) => Promise<readonly Ip[]>;
+  readonly askJoinSecrets: (ips: readonly Ip[]) => Promise<void>;
   /** This server's address, as others reach it. */
   readonly addressTowards: (ip: Ip) => Promise<Ip>;
   /** Why clients or NGINX would refuse this certificate. */
