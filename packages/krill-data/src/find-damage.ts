@@ -64,7 +64,7 @@ export function describeDamage({ emptyFiles, gaps }: Damage): string | null {
   if (emptyFiles.length > 0)
     return `${subject(emptyFiles)} empty, and deleting empty files does not repair it`;
   if (gaps.length === 0) return null;
-  return `${subject(gaps.map(({ file }) => file))} missing, so Krill loses the later changes there at its start`;
+  return `${subject(gaps.map(({ file }) => file))} missing, so Krill loses the later changes there at its start, unless you put that back`;
 }
 
 const numbered = /\/(?:command|wal)-(\d+)\.json$/;

@@ -183,3 +183,11 @@ test("of a directory, nothing but Krill's data is copied, and nothing at all of 
   await open('share');
   expect(await copied()).not.toContain('other.tgz');
 });
+
+test('a compressed archive may come from a pipe', async () => {
+  const pipe = join(temporaryDirectory(), 'pipe');
+  execFileSync('mkfifo', [pipe]);
+  const writing = writeFile(pipe, await readFile(oldKrillData('0.16.2')));
+  expect(await openBackup(pipe, temporaryDirectory())).toMatchObject({ krillVersion: '0.16.2' });
+  await writing;
+});

@@ -1,4 +1,5 @@
-import { cp, lstat, mkdir, open, realpath, rm, stat } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
+import { cp, lstat, mkdir, open, realpath, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join, relative } from 'node:path';
 import {
   count,
@@ -56,14 +57,14 @@ export async function openBackup(
   work: string,
   proxy?: ProxySettings,
 ): Promise<OpenedBackup> {
-  const path = isRemotePath(file) ? await fetchBackup(file, work, proxy) : file;
+  const path = isRemotePath(file)
+    ? await fetchBackup(file, work, proxy)
+    : await savedIfPiped(file, work);
   const found = await orWhenMissing(null, stat(path));
   if (found === null) throw new UserError(`there is no file ${file}`);
   const content = join(work, 'content');
   await mkdir(content);
   const copy = join(content, 'data');
-  // A pipe can be read only once.
-  if (found.isFile()) await refuseEncrypted(path, file);
   if (found.isDirectory()) await copyKrill(file, copy);
   else await unpack(path, content, file);
   if (path !== file) await rm(path);
@@ -100,6 +101,16 @@ export async function openBackup(
     lostChanges: await closeGaps(data, damage.gaps),
     krillVersion: await readKrillVersion(data),
   };
+}
+
+/** tar recognises a compression only in a file, and its /dev/stdin is not that of this process. */
+async function savedIfPiped(file: string, work: string): Promise<string> {
+  if (!(await orWhenMissing(null, stat(file)))?.isFIFO()) return file;
+  const copy = join(work, 'piped');
+  await writeFile(copy, createReadStream(file)).catch(
+    explainFullDisk(dirname(work), 'the archive'),
+  );
+  return copy;
 }
 
 export const describeLostChanges = ({
@@ -177,6 +188,7 @@ async function refuseEncrypted(path: string, file: string): Promise<void> {
 }
 
 async function unpack(path: string, content: string, file: string): Promise<void> {
+  await refuseEncrypted(path, file);
   const options = [
     '--no-same-owner',
     '--no-same-permissions',

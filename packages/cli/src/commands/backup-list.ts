@@ -57,7 +57,7 @@ export async function backupListCommand(context: Context, onlyRemote?: string): 
       ? await readLastTrial(machine.files).catch(() => undefined)
       : undefined;
   const trialLine =
-    lastTrial === undefined || backups.length === 0
+    lastTrial === undefined || (lastTrial === null && backups.length === 0)
       ? ''
       : `${printable(describeTrial(lastTrial))}\n`;
   print(
