@@ -4,6 +4,8 @@ import { mkdir, readdir, readFile, rename, rm, symlink, utimes, writeFile } from
 import { join } from 'node:path';
 import { expect, test } from '@jest/globals';
 import { put, root } from '@krillmanager/krill-data/testing/test-directory';
+import { oldKrillData } from '@krillmanager/testkit/old-krill-data';
+import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { backupList, hashesOf } from './backup-list.ts';
 import { openBackup } from './open-backup.ts';
 
