@@ -7,7 +7,6 @@ saveExact: true
 pmOnFail: ignore
 allowBuilds:
   "@swc/core": false
-  esbuild: false
   cpu-features: false
   protobufjs: false
   ssh2: false

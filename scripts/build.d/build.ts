@@ -35,17 +35,22 @@ const images = values['executable-only'] ? null : buildImages(values.krill);
 const trial = images?.endsWith('-trial.tar') ? ' trial' : '';
 if (trial) console.error('! This Krill is only for trials. For real servers, run scripts/build.');
 
-const { main, workers, packages } = await bundle(values.entry, version);
+const { chunks, workers, packages } = await bundle(values.entry, version);
 // For the SBOM.
 writeFileSync(`${dist}/.bundled-packages`, packages.join('\n'));
 // A release is named by its executable. Other images must give another name, or `upgrade` does nothing.
 const krill = images === null ? '' : krillSuffix(images);
 const program = {
-  main: `${main}// ${images === null ? '' : imageNames(images)}${trial}${krill}\n`,
+  chunks: {
+    ...chunks,
+    'main.cjs': `${chunks['main.cjs']}\n// ${images === null ? '' : imageNames(images)}${trial}${krill}\n`,
+  },
   workers,
 };
-const how = readFileSync('scripts/build.d/executable.ts');
-await step(executable, sha256(process.version, how, JSON.stringify(program)), () =>
+const how = ['executable.ts', 'load-chunks.cjs'].map((name) =>
+  readFileSync(`scripts/build.d/${name}`),
+);
+await step(executable, sha256(process.version, ...how, JSON.stringify(program)), () =>
   makeExecutable(program, executable),
 );
 for (const name of otherNames) pointAtExecutable(`${dist}/${name}`);

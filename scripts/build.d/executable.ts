@@ -1,5 +1,13 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { homedir, machine, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { Bundle } from './bundle.ts';
@@ -10,28 +18,36 @@ import type { Bundle } from './bundle.ts';
  */
 export const libatomic = `/usr/lib/${machine()}-linux-gnu/libatomic.so.1`;
 
+// This saves memory. On a machine with few processors, parallel garbage collection also costs time.
+const execArgv = ['--max-semi-space-size=2', '--single-threaded-gc'];
+/** Without a fixed seed V8 would compile the same program to other bytes each time. */
+const fixedSeed = '--random-seed=1';
+
 /** Writes one executable that contains the running Node and the bundle. */
-export function makeExecutable({ main, workers }: Bundle, output: string): void {
+export function makeExecutable({ chunks, workers }: Bundle, output: string): void {
   const scratch = mkdtempSync(join(tmpdir(), 'krillmanager-build-'));
+  // Relative paths, because the executable contains them and must not name paths of this machine.
+  const main = 'load-chunks.cjs';
+  const caches = Object.keys(chunks).map((name) => `${name}.cache`);
+  const assets = [...Object.keys({ ...chunks, ...workers }), ...caches];
   const settings = {
-    // A relative path, because the executable contains it and must not name paths of this machine.
-    main: 'main.cjs',
+    main,
     executable: preparedNode(),
     output: resolve(`${output}.part`),
-    assets: Object.fromEntries(Object.keys(workers).map((name) => [name, name])),
+    assets: Object.fromEntries(assets.map((name) => [name, name])),
     disableExperimentalSEAWarning: true,
     execArgvExtension: 'none',
-    // This saves memory. On a machine with few processors, parallel garbage collection also costs
-    // time.
-    execArgv: ['--max-semi-space-size=2', '--single-threaded-gc'],
-    useCodeCache: true,
+    execArgv,
   };
+  const node = (...argv: string[]) =>
+    execFileSync(process.execPath, argv, { cwd: scratch, stdio: 'pipe', encoding: 'utf8' });
   try {
-    const files = { ...workers, [settings.main]: main, 'sea.json': JSON.stringify(settings) };
+    const files = { ...chunks, ...workers, 'sea.json': JSON.stringify(settings) };
     for (const [name, text] of Object.entries(files)) writeFileSync(join(scratch, name), text);
-    // Without a fixed seed V8 would compile the same program to other bytes each time.
-    const command = ['--random-seed=1', '--build-sea', 'sea.json'];
-    execFileSync(process.execPath, command, { cwd: scratch, stdio: 'pipe' });
+    copyFileSync(join(import.meta.dirname, main), join(scratch, main));
+    // V8 takes a cache only with the options with which it was made.
+    node(fixedSeed, ...execArgv, main, ...Object.keys(chunks));
+    node(fixedSeed, '--build-sea', 'sea.json');
     renameSync(settings.output, output);
   } finally {
     rmSync(scratch, { recursive: true });

@@ -10,7 +10,7 @@ const output = {
 
 /**
  * One executable with several names. Each name loads only its own modules, because loading all of
- * them takes longer than an update by krillsync.
+ * them takes longer than an update by krillsync. An `import()` must not name a package's index: it would load the whole package.
  */
 async function main(name: string, argv: readonly string[]): Promise<number> {
   // `krill-sync` is the name of NLnet Labs' program, for crontab lines that use it.
@@ -31,7 +31,14 @@ async function krillmanager(argv: readonly string[]): Promise<number> {
   // With Node's four threads for files, a restore's copy mostly waits. Node reads this before its first file access.
   if (argv.includes('restore')) process.env['UV_THREADPOOL_SIZE'] ??= '32';
   const { runProgram } = await import('./program.ts');
-  return runProgram(argv, await openMachine());
+  const release = async (directory?: string) =>
+    (await import('@krillmanager/host/release/installed-release')).installedRelease(directory);
+  return runProgram(argv, {
+    stdout: process.stdout,
+    stderr: process.stderr,
+    release,
+    open: openMachine,
+  });
 }
 
 async function krillc(argv: readonly string[]): Promise<number> {
@@ -62,13 +69,7 @@ async function openClusterPorts(argv: readonly string[]): Promise<number> {
 
 /** The program starts this process itself. It accesses the volume, so it may hang. */
 async function volumeChild(): Promise<number> {
-  const { paths } = await import('@krillmanager/core');
-  const { runVolumeChild } = await import('@krillmanager/storage/volume/run-volume-child');
-  const { existsSync } = await import('node:fs');
-  // A mirror has its locks in a local directory.
-  const isMirror = existsSync(paths.mirror);
-  await runVolumeChild(isMirror ? paths.mirror : paths.volume, { mounted: !isMirror });
-  return 0;
+  return (await import('@krillmanager/storage/volume/run-volume-child')).volumeChildMain();
 }
 
 async function krillSupervisor(argv: readonly string[]): Promise<number> {
@@ -97,14 +98,7 @@ async function tryKrillOnCopy(): Promise<number> {
 
 /** `install` starts this process. It prints nothing unless this release refuses the node's remote. */
 async function checkBackupRemote(): Promise<number> {
-  const { hostFiles, localStore } = await import('@krillmanager/host');
-  const { cleartextOf, describeCleartext } = await import(
-    '@krillmanager/backup/retention/cleartext-remote'
-  );
-  const remote = (await localStore(hostFiles()).load()).settings?.backup.remote;
-  if (remote === undefined) return 0;
-  const cleartext = await cleartextOf(remote);
-  if (cleartext !== null) output.stdout(`\n! ${describeCleartext(remote, cleartext)}\n`);
+  output.stdout(await (await import('./upgrade/check-backup-remote.ts')).warnOfCleartextRemote());
   return 0;
 }
 

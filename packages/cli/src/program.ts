@@ -1,5 +1,6 @@
+/** Parses the command line. It imports no command and no adapter, so that help and a usage error come at once. */
 import { allRoles, exitCodes } from '@krillmanager/core';
-import { Command, CommanderError } from 'commander';
+import { Command, CommanderError, type Option } from 'commander';
 import { completionCommand, helpCommand, manPageCommand } from './commands/help.ts';
 import { versionCommand } from './commands/version.ts';
 import { json, unneededYes, yes } from './common-options.ts';
@@ -10,29 +11,24 @@ import { clusterOptions, initOptions } from './definitions/init-options.ts';
 import { addProbe } from './definitions/probe.ts';
 import { addCommands } from './definitions/single-commands.ts';
 import { addUsers } from './definitions/users.ts';
-import { withEvents } from './events/record-command.ts';
 import { givenOptions, nameOf, spellSlave, takeValuesOnce } from './given-options.ts';
-import { krillcCommand } from './krillc/krillc-command.ts';
 import { examples, examplesOf } from './render/examples.ts';
 import { groupHelp } from './render/group-help.ts';
 import { asksForJson } from './render/report-error.ts';
 import { risksOf } from './render/risks.ts';
-import { withTicker } from './render/ticker.ts';
 import { addRoaCommands } from './roas/add-commands.ts';
-import { roaContextOf } from './roas/node-access.ts';
-import { type Context, contextOf } from './run/context.ts';
 import type { CommandMachine } from './run/machine.ts';
-import { requireRole } from './run/require-role.ts';
 import { explainUsage } from './usage-error.ts';
 
-/** Commands without the "working …" line. They answer at once, or use the terminal for a prompt, a child or a view. */
-const withoutTicker =
-  /^(help|version|completion|man-page|explain|config .*|init|edit|upgrade|stop|users add|krillc|status|logs|probe|(roas|aspas|pipeline) .*)$/;
+/** A server whose adapters are not loaded yet. */
+interface UnopenedMachine extends Pick<CommandMachine, 'stdout' | 'stderr' | 'release'> {
+  readonly open: () => Promise<CommandMachine>;
+}
 
 /** @returns the exit code. @throws UserError (usage) for unknown arguments */
 export async function runProgram(
   argv: readonly string[],
-  machine: CommandMachine,
+  machine: CommandMachine | UnopenedMachine,
 ): Promise<number> {
   const program = new Command('krillmanager')
     .description('Runs Krill, NGINX and rsyncd as one RPKI publication service on a cluster')
@@ -50,20 +46,26 @@ export async function runProgram(
     .addHelpText('after', examples);
   for (const option of clusterOptions) program.addOption(option);
   let code: number = exitCodes.ok;
-  const add: Add = (parent, name, roles, options, run) => {
+  const addPlain = (
+    parent: Command,
+    name: string,
+    options: readonly Option[],
+    run: (command: Command) => Promise<number>,
+  ) => {
     const command = parent.command(name);
     for (const option of options) command.addOption(option);
     // `krillc` and `help` have no options, and take --yes only before their names.
     if (options.length > 0 && !options.includes(yes)) command.addOption(unneededYes);
     return command.action(async () => {
-      requireRole(machine, roles, nameOf(command));
-      const context = contextOf(machine, givenOptions(command));
-      const runRecorded = (given: Context) =>
-        withEvents(given, nameOf(command), argv, () => run(given, ...command.args));
-      const hasTicker = !context.options.follow && !withoutTicker.test(nameOf(command));
-      code = await (hasTicker ? withTicker(context, runRecorded) : runRecorded(context));
+      code = await run(command);
     });
   };
+  const add: Add = (parent, name, roles, options, load) =>
+    addPlain(parent, name, options, async (command) => {
+      const { runOnMachine } = await import('./run/run-on-machine.ts');
+      const opened = 'open' in machine ? await machine.open() : machine;
+      return runOnMachine(opened, { command, argv, roles, run: await load() });
+    });
   addCommands(program, add);
   addEvents(program, add);
   addProbe(program, add);
@@ -71,24 +73,30 @@ export async function runProgram(
   addRoas(program, add);
   addUsers(program, add);
   // It checks the role itself, because `config user` needs no Krill.
-  add(program, 'krillc', allRoles, [], krillcCommand)
+  add(
+    program,
+    'krillc',
+    allRoles,
+    [],
+    async () => (await import('./krillc/krillc-command.ts')).krillcCommand,
+  )
     .description("Krill's own command line, connected to the Krill of this cluster")
     .passThroughOptions()
     .allowUnknownOption()
     .helpOption(false)
     .argument('[arguments...]');
-  add(program, 'help', allRoles, [], (_context, ...words) => helpCommand(program, words))
+  addPlain(program, 'help', [], ({ args }) => helpCommand(program, args))
     .description('this help, or that of one command')
     .argument('[command...]');
-  add(program, 'version', allRoles, [json], versionCommand).description(
-    'versions of Krill Manager and of Krill',
-  );
-  add(program, 'completion', allRoles, [], (context, shell) =>
-    completionCommand(context, program, shell),
+  addPlain(program, 'version', [json], (command) =>
+    versionCommand(machine, givenOptions(command)),
+  ).description('versions of Krill Manager and of Krill');
+  addPlain(program, 'completion', [], ({ args: [shell = ''] }) =>
+    completionCommand(machine.stdout, program, shell),
   )
     .description('print the script that completes commands and options in a shell')
     .argument('<shell>', 'bash, zsh');
-  add(program, 'man-page', allRoles, [], (context) => manPageCommand(context, program)).description(
+  addPlain(program, 'man-page', [], () => manPageCommand(machine.stdout, program)).description(
     'print the man page of all commands, as roff',
   );
   program.option('--version', 'print the version').on('option:version', () => {
@@ -106,17 +114,18 @@ export async function runProgram(
 
 function addRoas(program: Command, add: Add): void {
   // With --server, they work on any machine. So they check the role themselves.
-  addRoaCommands(program, (parent, name, options, run) =>
-    add(parent, name, allRoles, options, (context, ...words) =>
-      run(roaContextOf(context), ...words),
-    ),
+  addRoaCommands(program, (parent, name, options, load) =>
+    add(parent, name, allRoles, options, async () => {
+      const [run, { roaContextOf }] = [await load(), await import('./roas/node-access.ts')];
+      return (context, ...words) => run(roaContextOf(context), ...words);
+    }),
   );
 }
 
 async function parse(
   program: Command,
   argv: readonly string[],
-  machine: CommandMachine,
+  machine: CommandMachine | UnopenedMachine,
   code: () => number,
 ) {
   try {
@@ -125,7 +134,7 @@ async function parse(
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
     if (error.code === 'krillmanager.version') {
-      return versionCommand(contextOf(machine, { json: asksForJson(argv) }));
+      return versionCommand(machine, { json: asksForJson(argv) });
     }
     // Commander throws for requested help too, which is no error.
     if (error.exitCode === 0) return exitCodes.ok;

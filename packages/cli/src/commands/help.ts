@@ -2,7 +2,7 @@ import { exitCodes, usageError } from '@krillmanager/core';
 import type { Command } from 'commander';
 import { bashCompletion, zshCompletion } from '../render/completion.ts';
 import { manPage } from '../render/man-page.ts';
-import type { Context } from '../run/context.ts';
+import type { Output } from '../render/write-text.ts';
 
 /** Commands with a name of their own. main.ts shows their help. */
 const ownCommands = ['krillsync', 'open-cluster-ports'];
@@ -18,16 +18,16 @@ const completions = new Map([
   ['zsh', zshCompletion],
 ]);
 
-export async function completionCommand({ machine }: Context, program: Command, shell: string) {
+export async function completionCommand(stdout: Output, program: Command, shell: string) {
   const script = completions.get(shell)?.(program);
   if (script === undefined)
     throw usageError(`there is no completion for "${shell}"`, 'choose bash or zsh');
-  machine.stdout.write(script);
+  stdout.write(script);
   return exitCodes.ok;
 }
 
-export async function manPageCommand({ machine }: Context, program: Command): Promise<number> {
-  machine.stdout.write(manPage(program));
+export async function manPageCommand(stdout: Output, program: Command): Promise<number> {
+  stdout.write(manPage(program));
   return exitCodes.ok;
 }
 

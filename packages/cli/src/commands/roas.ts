@@ -9,7 +9,7 @@ import {
   replayCommands,
 } from '@krillmanager/roas/history';
 import { mapCas } from '@krillmanager/roas/map-cas';
-import type { OfCa, PayloadKind } from '@krillmanager/roas/payload-kinds';
+import { aspaKind, type OfCa, type PayloadKind, roaKind } from '@krillmanager/roas/payload-kinds';
 import { withNewAttempts } from '@krillmanager/roas/plan-again';
 import type { ApplyTarget, RoaSource } from '@krillmanager/roas/ports';
 import { readList } from '@krillmanager/roas/read-list';
@@ -23,7 +23,7 @@ import { keepsMessages, shortenMessage } from '../roas/check-message.ts';
 import { chooseKrill } from '../roas/choose-krill.ts';
 import type { BusyContext } from '../roas/context.ts';
 
-export const exportCommand =
+const exportCommand =
   <Payload extends OfCa, Step extends OfCa>(kind: PayloadKind<Payload, Step>) =>
   async (context: BusyContext): Promise<number> => {
     const byCa = await readCas(context, `${kind.command} export`, kind.read);
@@ -98,7 +98,7 @@ async function readCas<T>(
 }
 
 /** Makes the CAs that a file names equal to it. */
-export const applyCommand =
+const applyCommand =
   <Payload extends OfCa, Step extends OfCa>(kind: PayloadKind<Payload, Step>) =>
   async (context: BusyContext, path = ''): Promise<number> => {
     const { exitCode, dryRun, base, routes } = context.options;
@@ -174,3 +174,8 @@ function readBases<Payload extends OfCa, Step extends OfCa>(
     }),
   );
 }
+
+export const roasExport = exportCommand(roaKind);
+export const aspasExport = exportCommand(aspaKind);
+export const roasApply = applyCommand(roaKind);
+export const aspasApply = applyCommand(aspaKind);

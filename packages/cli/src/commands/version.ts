@@ -1,9 +1,15 @@
 import { exitCodes, whichKrillPage } from '@krillmanager/core';
-import type { Context } from '../run/context.ts';
+import type { Options } from '../given-options.ts';
+import { dialogueOf } from '../run/dialogue.ts';
+import type { CommandMachine } from '../run/machine.ts';
 import { ownRelease } from '../run/own-release.ts';
 
 /** The first line is e.g. "v1.0.0 [Krill: v0.16.1]", the format of the original Krill Manager. */
-export async function versionCommand({ machine, print }: Context): Promise<number> {
+export async function versionCommand(
+  machine: Pick<CommandMachine, 'stdout' | 'stderr' | 'release'>,
+  options: Options,
+): Promise<number> {
+  const { print } = dialogueOf(machine, options);
   const own = await ownRelease(machine);
   const { version, release, krillVersion, krillPatches, krillBuild, packages, refreshed } = own;
   const { replacedPins } = own;

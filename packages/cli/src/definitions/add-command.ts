@@ -2,13 +2,13 @@ import type { Role } from '@krillmanager/core';
 import type { Command, Option } from 'commander';
 import type { Context } from '../run/context.ts';
 
-type Run = (context: Context, ...words: string[]) => Promise<number>;
+export type Run = (context: Context, ...words: string[]) => Promise<number>;
 
-/** Adds a command that is run with the options before and after it. */
+/** Adds a command that is run with the options before and after it. Its modules are loaded only then. */
 export type Add = (
   parent: Command,
   name: string,
   roles: readonly Role[],
   options: readonly Option[],
-  run: Run,
+  load: () => Promise<Run>,
 ) => Command;

@@ -1,7 +1,5 @@
 import { allRoles } from '@krillmanager/core';
 import { type Command, Option } from 'commander';
-import { eventsCommand } from '../commands/events.ts';
-import { pauseCommand, resumeCommand } from '../commands/pause.ts';
 import { json } from '../common-options.ts';
 import type { Add } from './add-command.ts';
 
@@ -14,15 +12,29 @@ export function addEvents(program: Command, add: Add): void {
     new Option('-f, --follow', 'keep printing new events'),
     json,
   ];
-  add(program, 'events', allRoles, eventOptions, eventsCommand).description(
-    'timeline of all nodes: faults, failovers, automatic actions and commands',
-  );
+  add(
+    program,
+    'events',
+    allRoles,
+    eventOptions,
+    async () => (await import('../commands/events.ts')).eventsCommand,
+  ).description('timeline of all nodes: faults, failovers, automatic actions and commands');
   const duration = new Option(
     '--for <duration>',
     'when it expires: 30m, 1d, up to 7d (default: 2h)',
   );
-  add(program, 'pause', allRoles, [duration, json], pauseCommand).description(
-    'suspend automatic repairs on all nodes for a while; failover still works',
-  );
-  add(program, 'resume', allRoles, [json], resumeCommand).description('end a pause');
+  add(
+    program,
+    'pause',
+    allRoles,
+    [duration, json],
+    async () => (await import('../commands/pause.ts')).pauseCommand,
+  ).description('suspend automatic repairs on all nodes for a while; failover still works');
+  add(
+    program,
+    'resume',
+    allRoles,
+    [json],
+    async () => (await import('../commands/pause.ts')).resumeCommand,
+  ).description('end a pause');
 }

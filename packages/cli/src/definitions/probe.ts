@@ -1,6 +1,5 @@
 import { allRoles } from '@krillmanager/core';
 import { type Command, Option } from 'commander';
-import { probeCommand } from '../commands/probe.ts';
 import { json } from '../common-options.ts';
 import type { Add } from './add-command.ts';
 
@@ -17,7 +16,13 @@ export function addProbe(program: Command, add: Add): void {
     '--textfile <file>',
     "write metrics for node_exporter's textfile collector instead; - is standard output",
   ).conflicts('json');
-  add(program, 'probe', allRoles, [caFile, rsync, textfile, json], probeCommand)
+  add(
+    program,
+    'probe',
+    allRoles,
+    [caFile, rsync, textfile, json],
+    async () => (await import('../commands/probe.ts')).probeCommand,
+  )
     .description('fetch the repository as relying parties do, from every address of its name')
     .argument('[url]', "the notification's URL (default: that of this cluster)");
 }

@@ -1,7 +1,4 @@
-import { aspaKind, roaKind } from '@krillmanager/roas/payload-kinds';
 import { type Command, Option } from 'commander';
-import { pipelineCommand } from '../commands/pipeline.ts';
-import { applyCommand, exportCommand, roasHistory } from '../commands/roas.ts';
 import { dryRun, json, noInput, yes } from '../common-options.ts';
 import { listOption } from '../given-options.ts';
 import { statusLine } from '../render/status-line.ts';
@@ -13,13 +10,17 @@ export type AddRoaCommand = (
   parent: Command,
   name: string,
   options: readonly Option[],
-  run: Run<RoaContext>,
+  load: () => Promise<Run<RoaContext>>,
 ) => Command;
 
 /** The commands `roas`, `aspas` and `pipeline`, for the release and for the client that npm installs. */
 export function addRoaCommands(program: Command, addPlain: AddRoaCommand): void {
-  const add = (parent: Command, name: string, options: readonly Option[], run: Run<BusyContext>) =>
-    addPlain(parent, name, options, withStatusLine(run));
+  const add = (
+    parent: Command,
+    name: string,
+    options: readonly Option[],
+    load: () => Promise<Run<BusyContext>>,
+  ) => addPlain(parent, name, options, async () => withStatusLine(await load()));
   const serverOptions = [
     new Option(
       '--server <url>',
@@ -69,25 +70,41 @@ export function addRoaCommands(program: Command, addPlain: AddRoaCommand): void 
   const roas = program
     .command('roas')
     .description('export the ROAs as CSV, apply such a file, or show who changed them');
-  add(roas, 'export', readOptions, exportCommand(roaKind)).description(
-    'print the configured ROAs as sorted CSV',
-  );
-  add(roas, 'apply', [...routeOptions, ...applyOptions], applyCommand(roaKind))
+  add(
+    roas,
+    'export',
+    readOptions,
+    async () => (await import('../commands/roas.ts')).roasExport,
+  ).description('print the configured ROAs as sorted CSV');
+  add(
+    roas,
+    'apply',
+    [...routeOptions, ...applyOptions],
+    async () => (await import('../commands/roas.ts')).roasApply,
+  )
     .description('add and delete ROAs, so that each CA in the file has exactly those listed')
     .argument(
       '<file>',
       "CSV with ca,asn,prefix,max_length,comment, or a validator's CSV or JSON; - is standard input",
     );
-  add(roas, 'history', historyOptions, roasHistory)
+  add(
+    roas,
+    'history',
+    historyOptions,
+    async () => (await import('../commands/roas.ts')).roasHistory,
+  )
     .description('show each change of ROAs and ASPAs, with its time, author and message')
     .argument('[prefix|asn]', 'only this AS, or the ROAs that cover this prefix or lie within it');
   const aspas = program
     .command('aspas')
     .description('export the ASPAs as CSV, or apply such a file');
-  add(aspas, 'export', readOptions, exportCommand(aspaKind)).description(
-    'print the configured ASPAs as sorted CSV',
-  );
-  add(aspas, 'apply', applyOptions, applyCommand(aspaKind))
+  add(
+    aspas,
+    'export',
+    readOptions,
+    async () => (await import('../commands/roas.ts')).aspasExport,
+  ).description('print the configured ASPAs as sorted CSV');
+  add(aspas, 'apply', applyOptions, async () => (await import('../commands/roas.ts')).aspasApply)
     .description('change ASPAs, so that each CA in the file has exactly those listed')
     .argument('<file>', 'CSV with ca,customer,provider, or JSON; - is standard input');
   const jobOptions = [
@@ -98,19 +115,22 @@ export function addRoaCommands(program: Command, addPlain: AddRoaCommand): void 
   const pipeline = program
     .command('pipeline')
     .description('the CI jobs for roas.csv, aspas.csv and routes.csv in git');
-  add(pipeline, 'check', [...jobOptions, json], pipelineCommand('check')).description(
+  add(pipeline, 'check', [...jobOptions, json], pipelineJob('check')).description(
     'show what merging this commit would change, and fail if "apply" would refuse it',
   );
   add(
     pipeline,
     'apply',
     [...jobOptions, dryRun, yes, noInput, json],
-    pipelineCommand('apply'),
+    pipelineJob('apply'),
   ).description("apply the branch's newest files; what was never in git stays");
-  add(pipeline, 'drift', [...jobOptions, json], pipelineCommand('drift')).description(
+  add(pipeline, 'drift', [...jobOptions, json], pipelineJob('drift')).description(
     "exit with code 6 if Krill differs from the branch's newest files",
   );
 }
+
+const pipelineJob = (name: 'check' | 'apply' | 'drift') => async () =>
+  (await import('../commands/pipeline.ts')).pipelineCommand(name);
 
 const withStatusLine =
   (run: Run<BusyContext>): Run<RoaContext> =>

@@ -41,14 +41,14 @@ export async function runClient(argv: readonly string[]): Promise<number> {
     .configureOutput({ outputError: () => {} })
     .exitOverride();
   for (const option of [dryRun, yes, noInput, json]) program.addOption(option);
-  addRoaCommands(program, (parent, name, options, run) => {
+  addRoaCommands(program, (parent, name, options, load) => {
     const command = parent.command(name);
     for (const option of options.includes(yes) ? options : [...options, unneededYes])
       command.addOption(option);
     takeValuesOnce(command);
     return command.addHelpText('after', examplesOf(nameOf(command))).action(async () => {
       const context = { ...thisMachine, ...dialogueOf(process, givenOptions(command)) };
-      code = await run(context, ...command.args);
+      code = await (await load())(context, ...command.args);
     });
   });
   await program.parseAsync(argv, { from: 'user' }).catch(async (error: unknown) => {

@@ -38,7 +38,7 @@ export const emptyTls = {
 
 /** What is known before the first question: the current configuration, if there is one. */
 export function firstAnswers(current: Configuration | null, others: readonly Ip[]): Answers {
-  const { krill } = current ?? minimalConfiguration;
+  const { krill } = current ?? minimalConfiguration();
   const tls = current?.tls ?? emptyTls.acme;
   const domains = current?.domains ?? {};
   return {
@@ -63,10 +63,11 @@ export function filesOf({ backup, krill, tls }: Answers): ReadonlyMap<string, Se
   return new Map([...(backup?.files ?? [])].filter(([path]) => namedPaths.includes(path)));
 }
 
-const minimalConfiguration = parseConfiguration({
-  file: null,
-  defaults: { domains: 'example.net', tls: { mode: 'private' } },
-});
+const minimalConfiguration = (): Configuration =>
+  parseConfiguration({
+    file: null,
+    defaults: { domains: 'example.net', tls: { mode: 'private' } },
+  });
 
 /**
  * The configuration file that says what was answered.
@@ -83,7 +84,7 @@ export function fileOf(
   const restored =
     backup && withNewServers(backup.configuration, { count: serverCount(answers), arbiter });
   // The command line names the nodes, and the cluster keeps them.
-  const { nodes: _, ...base } = restored ?? current ?? minimalConfiguration;
+  const { nodes: _, ...base } = restored ?? current ?? minimalConfiguration();
   const access = { ...base.access, krill: clients };
   const usesAnswer = own !== undefined && backup?.text == null;
   const publishers = usesAnswer ? { ...base.publishers, own } : base.publishers;

@@ -59,6 +59,15 @@ function withUnknownFields(checked: unknown, given: unknown): unknown {
   return Object.fromEntries(fields.filter(([, value]) => value !== undefined));
 }
 
+/** For a record whose loss does no harm: null if the text is missing or damaged. */
+export function parseOrNull<T>(text: string | null, schema: RecordSchema<T>): T | null {
+  try {
+    return schema.parse(JSON.parse(text ?? 'null'));
+  } catch {
+    return null;
+  }
+}
+
 export const recordOf = <Shape extends z.ZodRawShape>(fields: () => Shape) =>
   schemaOf(() => z.object(fields()));
 

@@ -1,4 +1,4 @@
-import type { RecordSchema } from '../base/record-schema.ts';
+import { parseOrNull, type RecordSchema } from '../base/record-schema.ts';
 import { UserError, type UserErrorDetails } from '../base/user-error.ts';
 import { onVolume, paths } from '../config/paths.ts';
 import { openSettings } from '../config/service-settings.ts';
@@ -43,15 +43,6 @@ export function parseRecord<T>(
   if (value === null) throw new DamagedRecordError(path, { hint });
   cacheBySchema.set(schema, { text, value });
   return value;
-}
-
-/** For a record whose loss does no harm: null if the text is missing or damaged. */
-export function parseOrNull<T>(text: string | null, schema: RecordSchema<T>): T | null {
-  try {
-    return schema.parse(JSON.parse(text ?? 'null'));
-  } catch {
-    return null;
-  }
 }
 
 /** The record in a JSON file on the volume; null if there is no such file. */

@@ -42,8 +42,8 @@ const krill = krillBuild('patched');
 const patches = `KRILLMANAGER_KRILL_PATCHES=${krill.environment.KRILLMANAGER_KRILL_PATCHES}`;
 
 const collectPrograms = `
-  node_modules/.bin/esbuild ${import.meta.dirname}/guest-node.ts --bundle --platform=node --format=esm --log-level=error \\
-    --banner:js='const require = process.getBuiltinModule("module").createRequire("/");' --outfile=${dir}/guest-node.mjs
+  node_modules/.bin/rolldown ${import.meta.dirname}/guest-node.ts --platform=node --format=esm --no-code-splitting --log-level=silent \\
+    --file=${dir}/guest-node.mjs
   cp dist/krillsync ${dir}/
   cp ${quickKeys()} ${dir}/quick-keys.so
   ls ${dir}/* "${krill.programs}"/* ${process.execPath}`;

@@ -1,7 +1,8 @@
+import { existsSync } from 'node:fs';
 import { lstat, stat } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { messageOf, type VolumeFiles } from '@krillmanager/core';
+import { messageOf, paths, type VolumeFiles } from '@krillmanager/core';
 import {
   confinedFiles,
   errorCode,
@@ -74,4 +75,11 @@ async function takeLock({ root, locks }: Volume, path: string, holder: LockHolde
 async function assertMounted(root: string): Promise<void> {
   const [rootStats, parentStats] = await Promise.all([stat(root), stat(dirname(root))]);
   if (rootStats.dev === parentStats.dev) throw new Error(`no volume is mounted at ${root}`);
+}
+
+export async function volumeChildMain(): Promise<number> {
+  // A mirror has its locks in a local directory.
+  const isMirror = existsSync(paths.mirror);
+  await runVolumeChild(isMirror ? paths.mirror : paths.volume, { mounted: !isMirror });
+  return 0;
 }

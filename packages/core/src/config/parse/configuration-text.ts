@@ -53,11 +53,16 @@ function valuesOf({ domains, ...sections }: Configuration): Values {
 const isAlwaysNamed = (key: string): boolean =>
   ['domains', 'krill.mode', 'krill.ca', 'tls.mode'].includes(key);
 
-const minimalValues = valuesOf(parse('{ domains: example.net, tls: { mode: private } }'));
+/** Parsed at its first use, because that takes longer than the start of a command. */
+let minimalValues: ReturnType<typeof valuesOf> | undefined;
 
-const usualValue = (key: string): unknown =>
-  minimalValues.get(key) ??
-  nodesAt(key.split('.')).find((node) => node.default !== undefined)?.default;
+function usualValue(key: string): unknown {
+  minimalValues ??= valuesOf(parse('{ domains: example.net, tls: { mode: private } }'));
+  return (
+    minimalValues.get(key) ??
+    nodesAt(key.split('.')).find((node) => node.default !== undefined)?.default
+  );
+}
 
 /** Sets a value in the YAML document. Existing nodes are changed in place, so that their comments stay. */
 function put(document: Document, path: readonly string[], value: unknown): void {
