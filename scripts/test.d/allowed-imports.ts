@@ -26,7 +26,7 @@ export const allowedImports: Readonly<Record<string, string>> = {
   backup: 'core host krill-data krill-locks tasks peers',
   audit: 'core plan rrdp host krill-data tasks backup',
   probe: 'core rrdp host tls audit',
-  roas: 'core plan host krill-api krill-data tasks audit',
+  roas: 'core plan host rrdp krill-api krill-data tasks audit',
   restore: 'core docker host krill-api krill-data trial backup roas',
   machine: `core plan docker host krill-api krill-data krill-locks tasks tls peers storage health logs trial
     backup audit roas restore`,

@@ -15,18 +15,21 @@ export interface ServedPayload {
 export async function readServedPayloads(snapshot: string): Promise<readonly ServedPayload[]> {
   const payloads: ServedPayload[] = [];
   await eachObject(snapshot, snapshot, new AbortController().signal, (uri, base64) => {
-    if (uri.endsWith('.crl') || uri.endsWith('.mft')) return;
-    const directory = uri.slice(0, uri.lastIndexOf('/'));
-    // An object without readable payloads counts as one payload, which its URI identifies.
-    const { what, keys = [uri] } =
-      readPayloads(uri, Buffer.from(base64.toString('latin1'), 'base64')) ?? {};
-    for (const key of keys) {
-      if (what === 'ROA payloads')
-        payloads.push({ directory, kind: 'ROA', text: publishedRoa(key) });
-      else if (what === 'ASPAs')
-        payloads.push({ directory, kind: 'ASPA', text: publishedAspa(key) });
-      else payloads.push({ directory, kind: 'other', text: key });
-    }
+    for (const payload of payloadsOf(uri, base64)) payloads.push(payload);
   });
   return payloads;
+}
+
+export function payloadsOf(uri: string, base64: Buffer): readonly ServedPayload[] {
+  if (uri.endsWith('.crl') || uri.endsWith('.mft')) return [];
+  const directory = uri.slice(0, uri.lastIndexOf('/'));
+  // An object without readable payloads counts as one payload, which its URI identifies.
+  const { what, keys = [uri] } =
+    readPayloads(uri, Buffer.from(base64.toString('latin1'), 'base64')) ?? {};
+  return keys.map((key) => {
+    if (what === 'ROA payloads') return { directory, kind: 'ROA', text: publishedRoa(key) };
+    return what === 'ASPAs'
+      ? { directory, kind: 'ASPA', text: publishedAspa(key) }
+      : { directory, kind: 'other', text: key };
+  });
 }

@@ -6,17 +6,26 @@ import type { AskingMachine } from '@krillmanager/peers/cluster-port/ask-agent';
 import { type BackupSource, makeBackup } from './archive/make-backup.ts';
 import { openPackedHistory } from './archive/packed-history.ts';
 import { findBackupsOn } from './inventory/node-backups.ts';
+import { fetchCommandArchive } from './source/command-archive.ts';
 import { fetchExport } from './source/fetch-export.ts';
 
-export type KrillSource = Pick<BackupSource, 'krill' | 'history' | 'volume' | 'allowsGaps'>;
+export type KrillSource = Pick<
+  BackupSource,
+  'krill' | 'history' | 'commands' | 'volume' | 'allowsGaps'
+>;
 
 /** What a backup reads and writes on a real server. */
 export const backupAdapters = (
   machine: AskingMachine,
   directories: Record<'brick' | 'local', string> = paths,
 ) => ({
-  /** What a backup is made of. @param krill the node on which Krill runs; null if on none */
-  backupSource: async (krill: Ip | null): Promise<KrillSource> => ({
+  /**
+   * What a backup is made of.
+   * @param krill the node on which Krill runs; null if on none
+   * @param goodBrick another node whose brick has all changes
+   */
+  backupSource: async (krill: Ip | null, goodBrick?: Ip): Promise<KrillSource> => ({
+    commands: goodBrick && (await fetchCommandArchive(machine, goodBrick)),
     volume: await viewWithoutLinks(paths.volume),
     krill: await fetchExport(machine, krill),
   }),

@@ -56,7 +56,11 @@ const program = (spec: ContainerSpec): ContainerCreateOptions => ({
 });
 
 /** A container of the serving stack. dockerd restarts it. */
-export const lastingOptions = (spec: ContainerSpec, name: string): ContainerCreateOptions => ({
+export const lastingOptions = (
+  spec: ContainerSpec,
+  name: string,
+  mounts = spec.mounts,
+): ContainerCreateOptions => ({
   ...program(spec),
   name,
   Labels: {
@@ -64,7 +68,7 @@ export const lastingOptions = (spec: ContainerSpec, name: string): ContainerCrea
     [specHashLabel]: specHash(spec),
     ...(spec.handsOver && { [handoverLabel]: 'yes' }),
   },
-  HostConfig: { ...hostConfig(spec), RestartPolicy: { Name: 'unless-stopped' } },
+  HostConfig: { ...hostConfig({ ...spec, mounts }), RestartPolicy: { Name: 'unless-stopped' } },
 });
 
 /** A container that runs once and is removed. It has no labels of ours, because it is not part of the serving stack. */

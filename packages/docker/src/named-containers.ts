@@ -1,5 +1,6 @@
 import { type ContainerSpec, specHash, UserError } from '@krillmanager/core';
 import type { Container, ContainerInspectInfo } from 'dockerode';
+import { availableMounts } from './available-mounts.ts';
 import { containerState } from './container-state.ts';
 import {
   containerName,
@@ -118,9 +119,8 @@ async function successorOf(spec: ContainerSpec, containers: NamedContainers): Pr
     return engine.ask(`finding ${spec.name}`, async (docker) => docker.getContainer(existing.Id));
   }
   await containers.discard(name);
-  return engine.ask(`creating ${spec.name}`, (docker) =>
-    docker.createContainer(lastingOptions(spec, name)),
-  );
+  const options = lastingOptions(spec, name, await availableMounts(spec.mounts));
+  return engine.ask(`creating ${spec.name}`, (docker) => docker.createContainer(options));
 }
 
 async function handOver(

@@ -27,6 +27,21 @@ export const filesOf = ({ snapshot, deltas }: Notification): readonly FileRefere
   ...deltas,
 ];
 
+/**
+ * The deltas from `from` to the offered serial, oldest first. Undefined if the source does not
+ * offer all of them (RFC 8182, 3.4.1).
+ */
+export function chainFrom(
+  from: Version,
+  offered: Pick<Notification, 'session' | 'serial' | 'deltas'>,
+): readonly DeltaReference[] | undefined {
+  const missingCount = offered.serial - from.serial;
+  if (from.session !== offered.session || missingCount < 0) return undefined;
+  return missingCount > offered.deltas.length
+    ? undefined
+    : offered.deltas.slice(0, missingCount).toReversed();
+}
+
 /** `what` names the file in messages. @throws SourceError if it violates RFC 8182 or 9674. */
 export function parseNotification(what: string, bytes: Buffer, uri: NotificationUri): Notification {
   const found: { version?: Version; snapshot?: FileReference } = {};

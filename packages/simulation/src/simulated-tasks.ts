@@ -19,6 +19,7 @@ const withoutKeys = ({ local }: Pick<TaskPorts, 'local'>): TaskPorts['keys'] => 
   ...{
     changedAt: refuse,
     fingerprint: refuse,
+    listUnequal: refuse,
     findMissing: refuse,
     hasSecondSigner: refuse,
     listOn: refuse,

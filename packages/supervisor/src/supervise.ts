@@ -50,6 +50,7 @@ import { awaitClock } from './reissue/clock.ts';
 import { recordColdStart } from './reissue/reissue-record.ts';
 import type { StartPlan, Supervision } from './supervision.ts';
 import { MountsDetached, watchMounts } from './unpatched/watch-mounts.ts';
+import { unreadableFile } from './unreadable-file.ts';
 
 /** The container's exit code if the volume was the cause. */
 export const volumeErrorExitCode = 75;
@@ -74,6 +75,9 @@ export async function supervise(supervision: Supervision): Promise<number> {
     if (signal.aborted) return 0;
     if (error instanceof StartRefusal)
       return await refuse(supervision, error, () => recheckStartConditions(supervision));
+    const unreadable = unreadableFile(error);
+    if (unreadable !== null)
+      return await refuse(supervision, unreadable.refusal, unreadable.checkAgain);
     // An aborted pause has the reason only as its cause.
     log(messageOf(error instanceof Error && error.name === 'AbortError' ? error.cause : error));
     return volumeErrorExitCode;

@@ -13,14 +13,18 @@ const pollEveryMs = 500;
 export const watchKrillKill = (onKill: () => void, directory: string = paths.supervisor) =>
   watchReport(join(directory, supervisorReports.killed), onKill);
 
+/** The same when the supervisor begins to refuse Krill's start, which a repair may wait for. It repeats that report every second. */
+export const watchKrillRefusal = (onRefusal: () => void) =>
+  watchReport(join(paths.supervisor, supervisorReports.refusal), (isNew) => isNew && onRefusal());
+
 /** The same when krillsync holds an update, because all changes wait for its review. */
 export const watchHeldUpdate = (onHold: () => void) =>
   watchReport(join(paths.publish, 'state/held.json'), onHold);
 
-function watchReport(file: string, onWrite: () => void) {
-  watchFile(file, { interval: pollEveryMs, persistent: false }, ({ ino }) => {
+function watchReport(file: string, onWrite: (isNew: boolean) => void) {
+  watchFile(file, { interval: pollEveryMs, persistent: false }, ({ ino }, former) => {
     // Zero: the file does not exist.
-    if (ino !== 0) onWrite();
+    if (ino !== 0) onWrite(former.ino === 0);
   });
   return (): void => unwatchFile(file);
 }

@@ -52,12 +52,14 @@ async function make(
   missingKeys: KrillKey[] = [],
   name = 'b.tgz',
   allowsGaps = false,
+  commands?: Buffer,
 ) {
   await put('volume', volume);
   return makeBackup(join(root, name), {
     krill,
     progress,
     allowsGaps,
+    commands,
     isNameGenerated: name !== 'b.tgz',
     check: async () => ({ missingKeys }),
     volume: join(root, 'volume'),
@@ -194,4 +196,24 @@ test('a gap in the commands gives no backup, or an incomplete one that still ope
   expect((await openBackup(file, join(root, 'opened'))).lostChanges).toEqual([
     expect.stringContaining('command-1.json'),
   ]);
+});
+
+test("another node's archive of commands stands in for that of the volume, and brings nothing else", async () => {
+  await put('volume', { 'config/commands/slow.jsonl': {} });
+  await put('peer', { 'config/commands/quick.jsonl': {}, 'config/other.json': {} });
+  const commands = execFileSync('tar', ['-c', '-C', join(root, 'peer'), 'config']);
+  const files = { 'cas/a/command-0.json': {} };
+  const { file } = await make(
+    await copyOf(files, Object.keys(files)),
+    undefined,
+    [],
+    'b.tgz',
+    false,
+    commands,
+  );
+  expect(
+    execFileSync('tar', ['-tf', file], { encoding: 'utf8' })
+      .match(/config\/.*json.*/g)
+      ?.sort(),
+  ).toEqual(['config/commands/quick.jsonl', 'config/settings.json']);
 });

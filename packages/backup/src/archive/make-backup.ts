@@ -1,7 +1,14 @@
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
-import { type KrillKey, kilobytes, onVolume, rethrowAs, UserError } from '@krillmanager/core';
+import {
+  type KrillKey,
+  kilobytes,
+  minuteMs,
+  onVolume,
+  rethrowAs,
+  UserError,
+} from '@krillmanager/core';
 import {
   type Archive,
   filesBelow,
@@ -20,6 +27,7 @@ import {
   readRepository,
 } from '@krillmanager/krill-data';
 import { incompleteName } from '../retention/list-backups.ts';
+import { temporaryFiles } from '../source/command-archive.ts';
 import {
   type BackupList,
   backupList,
@@ -43,6 +51,8 @@ export interface BackupSource {
   readonly krill: Readable;
   /** The old commands that this export leaves out. */
   readonly history?: PackedHistory;
+  /** The archive of commands from another node's brick, as tar. Without it, `volume` is read. */
+  readonly commands?: Buffer | undefined;
   /** The mount point of the volume. */
   readonly volume: string;
   /** The text of krillmanager.yaml; null if this server has none. */
@@ -167,20 +177,28 @@ async function refuseLostData(
 
 /** In another process, because the volume may hang. */
 async function copySettings(
-  { volume, configuration }: BackupSource,
+  { volume, configuration, commands }: BackupSource,
   workDir: string,
 ): Promise<void> {
   const archive = join(workDir, 'small');
-  // A full disk may leave a temporary file that cannot be read, because only one brick has it. The list
-  // of publishers is replaced at each serial, which could fail its reader on another node.
-  const excludes = ['lock.?', '.*', '*.new', onVolume.publisherList].map(
-    (pattern) => `--exclude=${pattern}`,
-  );
+  // The list of publishers is replaced at each serial, which could fail its reader on another node.
+  const excludes = [
+    ...temporaryFiles,
+    onVolume.publisherList,
+    ...(commands ? [onVolume.commands] : []),
+  ].map((pattern) => `--exclude=${pattern}`);
   const source = [`--directory=${volume}`, ...excludes, ...settingsPaths];
   // Exit code 1: a file was replaced meanwhile, and its whole former content was read.
-  await runTar(['--create', `--file=${archive}`, ...source], { accept: [1], timeoutMs: 30_000 });
+  await runTar(['--create', `--file=${archive}`, ...source], {
+    accept: [1],
+    timeoutMs: 30 * minuteMs,
+  });
   const content = join(workDir, 'content');
   await runTar(['--extract', `--file=${archive}`, `--directory=${join(content, volumePart)}`]);
+  if (commands)
+    await runTar(['--extract', `--directory=${join(content, volumePart)}`, onVolume.commands], {
+      input: Readable.from(commands),
+    });
   if (configuration === null) return;
   await writeFile(join(content, configurationPart), configuration, { mode: 0o600 });
 }

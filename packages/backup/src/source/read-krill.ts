@@ -59,10 +59,14 @@ export async function readKrill<T>(
     }
   }
   if (isBrickOnly) throw new Error(postponedMessage);
+  const answers = await askNodes();
+  const goodNodes = settings.nodes.filter(
+    (ip) => ip !== self && ip !== settings.storage.arbiter && replicaState(ip, answers) === 'good',
+  );
   if ((await machine.mount.state()).answering) {
     const krill = await findKrill(settings, machine, log);
     log(`Copying Krill's data (${describeSource(krill)}) …`);
-    return use(await machine.backupSource(krill));
+    return use(await machine.backupSource(krill, goodNodes[0]));
   }
   if (state === 'unknown' && (await machine.brick.report())?.complete) {
     log(
@@ -71,10 +75,6 @@ export async function readKrill<T>(
     // Such a brick may have missed single files, and there is no better source.
     return use({ ...(await machine.localBackupSource()), allowsGaps: true });
   }
-  const answers = await askNodes();
-  const goodNodes = settings.nodes.filter(
-    (ip) => ip !== self && ip !== settings.storage.arbiter && replicaState(ip, answers) === 'good',
-  );
   throw new UserError('the volume cannot be read here, and this server has no good brick', {
     hint:
       goodNodes.length > 0

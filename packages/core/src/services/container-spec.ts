@@ -8,6 +8,8 @@ const bindMountSchema = recordOf(() => ({
   source: field.text,
   target: field.text,
   readOnly: field.flag,
+  /** The container gets this mount only if the source exists when it is made, and on the file system of this path. */
+  ifOnDiskOf: field.text.optional(),
 }));
 
 export type TmpfsMount = RecordOf<typeof tmpfsMountSchema>;

@@ -72,6 +72,8 @@ const volumeMounts = [
   // The parent of the repository. A bind mount keeps its directory, but krill/data is replaced if
   // it is restored or if Krill is started over. Only Krill's user can read the secrets there.
   readable(`${paths.volume}/${onVolume.krill}`, '/krill'),
+  // The same directory, with the same modes, is far quicker to read from the brick. A disk of its own could hang krillsync alone.
+  { ...readable(`${paths.brick}/${onVolume.krill}`, '/brick'), ifOnDiskOf: paths.publish },
   writable(`${paths.volume}/${onVolume.barrier}`, '/barrier'),
   readable(paths.heartbeats),
 ];
@@ -96,7 +98,11 @@ export const krillsyncSpec: MakeSpec = (release, settings) => ({
     notificationUri(settings),
     ...(settings.publication
       ? mirrorOptions(settings.publication, settings)
-      : ['--source-uri-base=/krill/data/repo/rrdp/', '--poll-without-listing']),
+      : [
+          '--source-uri-base=/krill/data/repo/rrdp/',
+          '--source-copy=/brick/data/repo/rrdp/',
+          '--poll-without-listing',
+        ]),
     '--state-dir=/publish/state',
     '--rrdp-dir=/publish/rrdp',
     '--rsync-dir=/publish/rsync',
@@ -129,7 +135,7 @@ export const krillsyncSpec: MakeSpec = (release, settings) => ({
 /** A krillsync that copies from the other nodes while the volume is down. Docker cannot mount a hung volume. */
 export function followerSpec(release: Release, settings: ClusterSettings): ContainerSpec {
   const baseSpec = krillsyncSpec(release, settings);
-  const volumeOption = /^--(source-uri-base|barrier-|max-removal|hold-|poll-|ca-file)/;
+  const volumeOption = /^--(source-|barrier-|max-removal|hold-|poll-|ca-file)/;
   return {
     ...baseSpec,
     argv: [

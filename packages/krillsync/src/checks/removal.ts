@@ -9,10 +9,11 @@
 import { statSync } from 'node:fs';
 import { compareBySnapshot, type FateOf } from '@krillmanager/rrdp/changes/compare-snapshot';
 import { type Removal, type RemovalRule, requiresHold } from '@krillmanager/rrdp/changes/hold-rule';
+import { chainFrom } from '@krillmanager/rrdp/notification';
 import { hasPayloads } from '@krillmanager/rrdp/objects/read-payloads';
 import { countPublishes } from '@krillmanager/rrdp/scan-file';
 import { sourceLimits } from '../limits.ts';
-import { chainFrom, planUpdate } from '../rrdp/plan-update.ts';
+import { planUpdate } from '../rrdp/plan-update.ts';
 import type { Setup } from '../setup.ts';
 import type { VersionFiles } from '../update/rrdp-directory.ts';
 import type { Change } from './removal-change.ts';

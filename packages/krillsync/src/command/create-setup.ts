@@ -4,6 +4,7 @@ import { fixedDelay } from '../barrier/barrier.ts';
 import { barrierPollMs, httpsPollMs, pollMs } from '../limits.ts';
 import { hintNames } from '../poll-hints.ts';
 import type { Gate, Setup } from '../setup.ts';
+import { withCopy } from '../source/copied-source.ts';
 import { directorySource } from '../source/directory-source.ts';
 import { hintedSource } from '../source/hinted-source.ts';
 import type { Source } from '../source/source.ts';
@@ -70,8 +71,10 @@ async function openHoldPeers(options: Options, userAgent: string, log: Log) {
 async function openSource(options: Options, userAgent: string): Promise<Source> {
   const { source, notification, stateDir, dryRun, insecure, caFile } = options;
   if (source.kind === 'directory') {
-    const { pollWithoutListing, pollHints } = options;
-    const directory = directorySource(source.dir, pollWithoutListing);
+    const { pollWithoutListing, pollHints, sourceCopy } = options;
+    const original = directorySource(source.dir, pollWithoutListing);
+    const directory =
+      sourceCopy === undefined ? original : withCopy(original, directorySource(sourceCopy));
     if (pollHints === undefined) return directory;
     return hintedSource(directory, join(pollHints, hintNames.notification));
   }

@@ -191,6 +191,10 @@ const addRunOptions = (command: TypedCommand) =>
       'poll the source directory and the barrier rarely, while another program counts their changes in this directory',
     )
     .option(
+      '--source-copy <dir>',
+      'read snapshots and deltas from this copy of the source directory, if it has them',
+    )
+    .option(
       '--poll-without-listing',
       'do not list the source directory at each poll (listing refreshes the cache of a network file system)',
     )

@@ -1,6 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Notification } from '@krillmanager/rrdp/notification';
-import { chainFrom, planUpdate } from './plan-update.ts';
+import { chainFrom } from '@krillmanager/rrdp/notification';
+import { planUpdate } from './plan-update.ts';
 
 /**
  * "a 5: x, 5=p 4=q" means session a, serial 5, a snapshot with hash x, and deltas 5 and 4 with

@@ -4,7 +4,6 @@ import {
   filesOf,
   type Notification,
 } from '@krillmanager/rrdp/notification';
-import type { Version } from '@krillmanager/rrdp/rrdp-root';
 
 export interface UpdatePlan {
   readonly do: 'nothing' | 'update' | 'refuse';
@@ -46,21 +45,6 @@ const update = (because: string, trustsDeltas: boolean): UpdatePlan => ({
   because,
   trustsDeltas,
 });
-
-/**
- * The deltas from `from` to the offered serial, oldest first. Undefined if the source does not
- * offer all of them (RFC 8182, 3.4.1).
- */
-export function chainFrom(
-  from: Version,
-  offered: Pick<Notification, 'session' | 'serial' | 'deltas'>,
-): readonly DeltaReference[] | undefined {
-  const missingCount = offered.serial - from.serial;
-  if (from.session !== offered.session || missingCount < 0) return undefined;
-  return missingCount > offered.deltas.length
-    ? undefined
-    : offered.deltas.slice(0, missingCount).toReversed();
-}
 
 function mutatedDelta(served: Notification, offered: Notification): DeltaReference | undefined {
   const hashBySerial = new Map(served.deltas.map(({ serial, hash }) => [serial, hash]));

@@ -4,10 +4,10 @@ import { lstatSync, mkdirSync, renameSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Notification } from '@krillmanager/rrdp/notification';
+import { chainFrom } from '@krillmanager/rrdp/notification';
 import type { SourceError } from '@krillmanager/rrdp/source-error';
 import { makeDirectories, syncDirectory, syncFileSystem } from '../durable.ts';
 import { messageOf } from '../krillsync-error.ts';
-import { chainFrom } from '../rrdp/plan-update.ts';
 import {
   describeRepeated,
   findRepeated,

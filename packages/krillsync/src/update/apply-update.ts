@@ -1,7 +1,7 @@
 // One attempt to serve a new version. A file is first staged (fetched into a hidden directory), then
 // placed (moved to its public path), and is served once the notification names it. A lost delta is one
 // that cannot be offered.
-import { trimDeltas } from '@krillmanager/rrdp/notification';
+import { chainFrom, trimDeltas } from '@krillmanager/rrdp/notification';
 import type { Version } from '@krillmanager/rrdp/rrdp-root';
 import { ignoreObjects } from '@krillmanager/rrdp/scan-objects';
 import { refuse } from '@krillmanager/rrdp/source-error';
@@ -9,7 +9,6 @@ import { clearHeld } from '../checks/hold-files.ts';
 import { passGates } from '../checks/pass-gates.ts';
 import { SourceMoved } from '../krillsync-error.ts';
 import { findPathChange } from '../rrdp/path-changes.ts';
-import { chainFrom } from '../rrdp/plan-update.ts';
 import type { Setup } from '../setup.ts';
 import { findOrBegin, type ReadyTree, TreeBuilder } from '../tree/build-tree.ts';
 import { prepareCopy } from '../tree/prepare-copy.ts';

@@ -1,8 +1,4 @@
 /** `apply --server`: it knows only Krill's API, and what relying parties get over RRDP. */
-import { mkdtempDisposable, writeFile } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { readServedPayloads, type ServedPayload } from '@krillmanager/audit/served-payloads';
 import {
   type Clock,
   exitCodes,
@@ -19,6 +15,7 @@ import { warnOfOwnAddresses } from '../own-addresses.ts';
 import type { ApplyTarget, Resolve } from '../ports.ts';
 import { compareServed, publicationPoints, stillDiffers } from '../served-payloads.ts';
 import type { Connection } from './connect.ts';
+import { rrdpReader } from './rrdp-reader.ts';
 import { serverRemedy, serverSource } from './server-source.ts';
 
 /** The limits above which a cluster holds back a removal. A client cannot read them, so it assumes the defaults. */
@@ -36,7 +33,7 @@ export function serverTarget(
   { clock, resolve }: { readonly clock: Clock; readonly resolve: Resolve },
 ): ApplyTarget {
   const { api } = connection;
-  const readRrdp = rrdpReader(connection);
+  const readRrdp = rrdpReader(connection.download);
   // A wait asks for the same CAs again and again.
   let known: { cas: object; points: Awaited<ReturnType<typeof findOwnPoints>> } | undefined;
 
@@ -140,22 +137,4 @@ async function findOwnPoints({ url, api }: Connection, cas: ReadonlyMap<string, 
     return own;
   });
   return pointsByCa.flat();
-}
-
-/** @returns a function that gives a repository's payloads. It downloads each snapshot once */
-function rrdpReader({ download }: Connection) {
-  const lastRead = new Map<string, { snapshot: string; payloads: readonly ServedPayload[] }>();
-  return async (notification: string): Promise<readonly ServedPayload[]> => {
-    const xml = (await download(notification)).toString();
-    const [element, , snapshot] = /<snapshot\s[^>]*uri=(["'])(https:.+?)\1[^>]*>/.exec(xml) ?? [];
-    if (!element || !snapshot) throw new Error('its notification names no snapshot');
-    const cached = lastRead.get(notification);
-    if (cached?.snapshot === element) return cached.payloads;
-    await using work = await mkdtempDisposable(join(tmpdir(), 'krillmanager-'));
-    const file = join(work.path, 'snapshot.xml');
-    await writeFile(file, await download(snapshot));
-    const payloads = await readServedPayloads(file);
-    lastRead.set(notification, { snapshot: element, payloads });
-    return payloads;
-  };
 }

@@ -55,7 +55,11 @@ export async function compareBricks(
     await recordComparison(machine.local, {
       atMs: machine.clock.now(),
       nextShare: isPartial ? (share + 1) % historyShares : 0,
-      mended: repaired,
+      mended: finishedRepairs.map(({ node, path, isSplit }) => ({
+        node,
+        path,
+        ...(isSplit && { isSplit }),
+      })),
       differing: differing.map(({ path }) => path),
     });
   }

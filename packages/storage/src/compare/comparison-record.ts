@@ -18,7 +18,9 @@ const comparisonSchema = recordOf(() => ({
   /** The share of the old history that the next daily comparison reads. */
   nextShare: field.number.optional(),
   /** The files that were repaired. */
-  mended: field.list({ node: field.ip, path: field.text }).optional(),
+  mended: field
+    .list({ node: field.ip, path: field.text, isSplit: field.flag.optional() })
+    .optional(),
   /** Files for which no majority was found, or that could not be replaced. */
   differing: field.texts.optional(),
 }));

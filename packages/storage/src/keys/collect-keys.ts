@@ -12,17 +12,17 @@ const readCopy = (brick: BrickFiles, path: string): Promise<string | null> =>
   brick.read(path).catch(() => null);
 
 /**
- * @param which `new` reads only the keys that the store does not list. `all` also replaces damaged ones there
+ * @param which `new` reads only the keys that the store does not list. `all` also replaces damaged ones there. A list does that for these names
  * @returns the ids of the keys that are damaged on the brick
  */
 export async function storeKeys(
   store: KeyStore,
   brick: BrickFiles,
-  which: 'new' | 'all',
+  which: 'new' | 'all' | readonly string[],
 ): Promise<readonly string[]> {
   const skippedIds = new Set(which === 'new' ? await store.list() : []);
   const damagedIds: string[] = [];
-  for (const name of await brick.list(onVolume.krillKeys)) {
+  for (const name of typeof which === 'string' ? await brick.list(onVolume.krillKeys) : which) {
     if (skippedIds.has(name)) continue;
     const path = join(onVolume.krillKeys, name);
     const id = keyIdOf(path);

@@ -37,6 +37,14 @@ const keysPerRequest = 500;
 const fingerprintScript = `{ stat -c %i ${onVolume.krillData}
   find ${onVolume.krillKeys} "$1" -type f -exec cksum -- {} +; } 2>&1 | sha256sum`;
 
+/** Prints the names of the brick's keys of which the store has no equal copy. */
+const unequalScript = `sums() { (cd "$1" && find . -maxdepth 1 -type f -exec sha256sum -- {} +) | sed "s/^/$2 /"; }
+  { sums "$1" store; sums ${onVolume.krillKeys} brick; } |
+    awk '$1 == "store" { stored[$2 $3] } $1 == "brick" && !(($2 $3) in stored) { print substr($3, 3) }'`;
+
+export const listUnequalKeys = async (brick: string, store: string): Promise<readonly string[]> =>
+  (await text(runListing(brick, unequalScript, [store]))).split('\n').filter(Boolean);
+
 /** The keys in this server's brick, and in the key stores of all nodes. */
 export function keyPorts(machine: AskingMachine, brick: string = paths.brick) {
   const ask = requestNode(machine);
@@ -77,15 +85,17 @@ export function keyPorts(machine: AskingMachine, brick: string = paths.brick) {
     /** A hash that changes with any key in the brick or in the store. */
     fingerprint: async (): Promise<string> =>
       text(runListing(brick, fingerprintScript, [(await openStore()).directory])),
+    /** The brick's keys that the store lacks, or has with other bytes. */
+    listUnequal: async () => listUnequalKeys(brick, (await openStore()).directory),
     /** The keys that the brick's data uses, and that the brick lacks or has damaged. Only for a job. */
     findMissing: async (hasHsm: boolean): Promise<readonly KrillKey[]> => {
-      const { checkKeys } = await import('@krillmanager/krill-data');
+      const { checkKeys } = await import('@krillmanager/krill-data/keys-in-use');
       const check = (view: string) => checkKeys(join(view, onVolume.krillData), hasHsm);
       return (await withoutLinks(brick, check)).missingKeys;
     },
     /** Whether Krill has registered a second signer, because it could not read the first one's key. Only for a job. */
     hasSecondSigner: async (): Promise<boolean> => {
-      const { readSigners } = await import('@krillmanager/krill-data');
+      const { readSigners } = await import('@krillmanager/krill-data/signers');
       const signers = await withoutLinks(brick, (view) =>
         readSigners(join(view, onVolume.krillData)),
       );

@@ -77,5 +77,7 @@ export async function checkBrickAtBoot(
 
 /** The store may lack a key or have a damaged one, and the heal may take it from this brick. */
 async function storeLastKeys(keys: KeyPorts): Promise<void> {
-  if (await keys.hasDataBrick()) await storeKeys(await keys.openStore(), keys.brickFiles, 'all');
+  if (!(await keys.hasDataBrick())) return;
+  // dockerd, and so serving, waits for this. Parsing each key would take seconds.
+  await storeKeys(await keys.openStore(), keys.brickFiles, await keys.listUnequal());
 }

@@ -108,7 +108,8 @@ export function comparisonTasks({
     everyMs: (runs) => backOff(minuteMs / 2, longestPauseMs())(runs),
     timeoutMs: 2 * hourMs,
     isNeeded: (view) => canCompare(view) && hasSymptom() && !isDegraded() && !awaitsPermit(),
-    firstAfterMs: minuteMs / 4,
+    // Most symptoms also pass by themselves. A file about which the bricks disagree may keep Krill down.
+    firstAfterMs: () => (activeSymptoms().includes('volume-file-stale') ? 0 : minuteMs / 4),
     retryMs: backOff(minuteMs / 2, hourMs),
     run: () => compare(false),
     explain,
@@ -118,7 +119,10 @@ export function comparisonTasks({
 
 function repairNote(repaired: NonNullable<Comparison['mended']>): string {
   const nodes = [...new Set(repaired.map(({ node }) => node))].join(', ');
-  return `the other replicas have replaced ${count(repaired.length, 'file')} of the brick on ${nodes}: check the disk there`;
+  const cause = repaired.every(({ isSplit }) => isSplit)
+    ? ', which a power cut or a crash had left in split-brain'
+    : ': check the disk there';
+  return `the other replicas have replaced ${count(repaired.length, 'file')} of the brick on ${nodes}${cause}`;
 }
 
 const differenceFault = (differing: readonly string[]): Fault =>

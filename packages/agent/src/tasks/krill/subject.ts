@@ -2,7 +2,7 @@ import { messageOf } from '@krillmanager/core';
 import type { Writes } from '@krillmanager/tasks';
 import { trialPath, trialRoute } from '@krillmanager/trial/trial-route';
 import { krillImagePath, krillImageRoute } from '@krillmanager/trial/try-image';
-import { watchKrillKill } from '../../reconcile/watch-reports.ts';
+import { watchKrillKill, watchKrillRefusal } from '../../reconcile/watch-reports.ts';
 import type { Agent, AgentSubject } from '../agent.ts';
 import type { AgentState } from '../state.ts';
 import { checkKrillService } from './docker.ts';
@@ -50,5 +50,5 @@ export const krillSubject: AgentSubject = {
       },
     ),
   }),
-  timers: [watchSilentVolume],
+  timers: [watchSilentVolume, ({ wakeUp }) => watchKrillRefusal(() => wakeUp.request())],
 };
