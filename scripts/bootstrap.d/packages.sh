@@ -25,7 +25,8 @@ needed_packages() {
 # Without one of these, some tests fail.
 test_packages() {
   ! is_for unit lab || echo fort-validator strace python3 rclone xz-utils attr gcc libc6-dev iproute2 iptables nftables \
-    dbus chromium-headless-shell zsh groff-base
+    dbus zsh groff-base
+  ! is_for browser lab || echo chromium-headless-shell
   ! is_for faketime lab || echo libfaketime
   ! is_for lab || echo busybox-static logrotate psmisc haproxy varnish vde-switch vde-wirefilter
   ! is_for all-suites || echo qemu-system-x86 openssh-client python3-apt

@@ -11,6 +11,8 @@ export function installTools(suites: readonly Suite[]): boolean {
     checks: true,
     unit: suites.length > 0,
     local: anyNeeds(suites, 'krill'),
+    go: anyNeeds(suites, 'pebble') || anyNeeds(suites, 'syft'),
+    browser: anyNeeds(suites, 'browser'),
     faketime: suites.some(({ name }) => ['reissue', 'lifetimes', 'users'].includes(name)),
     hosts: onHosts.length > 0,
     lab: !onHosts.every(isInReadme),

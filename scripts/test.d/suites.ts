@@ -16,6 +16,7 @@ const row = z.strictObject({
       'routinator',
       'pebble',
       'syft',
+      'browser',
       'clone',
     ]),
   ),

@@ -2,7 +2,7 @@
 #
 # needs     root; krill: a real one on loopback; hosts: the lab; vm: an emulated machine, with nothing beside it;
 #           optimised: the Krill of a release; unpatched (a second Krill), routinator, pebble, syft: these are compiled first
-#           clone: KRILLMANAGER_KRILL_CLONE names a clone of Krill
+#           browser: Chromium; clone: KRILLMANAGER_KRILL_CLONE names a clone of Krill
 # releases  earlier releases that it builds from the history
 # replacesCluster  scripts/test runs it where hosts cannot run
 # minutes   measured on two cores with warm caches. "scripts/test --all" prints them
@@ -14,14 +14,14 @@
 #           A product file that no suite lists selects each suite with a path or its own file in that package
 
 unit:
-  needs: [pebble]
+  needs: []
   minutes: 11
   proves: Each package by itself, and the commands on a simulated cluster
   longFiles:
     - packages/{backup/src/retention/off-site,storage/src/survivors/repair-survivors}
     - scripts/test.d/main
     - packages/simulation/src/{restore,converge,membership}
-    - packages/{host/src/firewall/foreign/client-access,e2e/src/web/public-certificate}
+    - packages/host/src/firewall/foreign/client-access
     - packages/simulation/src/{absent-node,migration}
     - packages/e2e/src/{monitoring/alerts,web/caching}
     - packages/{cli/src/wizard/wizard,krillsync/src/update/crash,storage/src/brick/rewrite/remove-without-gfid}
@@ -39,6 +39,20 @@ manual:
 
 # Without hosts
 
+acme:
+  needs: [pebble]
+  minutes: 1
+  proves: Certificates come from pebble, the test server of Let's Encrypt, through a real NGINX and a proxy
+  paths:
+    - packages/tls/src/{acme,certificates}
+    - templates/nginx.conf
+status-page:
+  needs: [browser]
+  minutes: 1
+  proves: In Chromium, the status page updates itself, works without JavaScript, and shows names and log lines as text
+  paths:
+    - packages/agent/src/api/status-page
+    - templates/status
 audit:
   needs: [krill]
   replacesCluster: true
