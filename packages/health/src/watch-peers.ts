@@ -6,7 +6,6 @@ import { krillCallsEveryMs, krillCallsWatch, readKrillPhase } from './failover/k
 import { startHeartbeats } from './heartbeats/heartbeats.ts';
 import { writeMajority } from './heartbeats/majority.ts';
 import { isSeen } from './heartbeats/seen-nodes.ts';
-import type { PeerTable } from './peer-table.ts';
 import { type HealthPorts, watchHealth } from './shut-out/health-watch.ts';
 
 export type WatchPorts = Omit<HealthPorts, 'dialer' | 'hasHeartbeats' | 'warn'> & {
@@ -22,22 +21,11 @@ interface WatchOptions extends Pick<HealthPorts, 'dialer'> {
   readonly onMajority: () => void;
 }
 
-/** A Swarm elects its next leader this long after it has lost one. */
-const electionMs = { from: 9000, to: 30_000 };
-
-function expectsElection({ heartbeats }: PeerTable, nowMs: number): boolean {
-  const isDue = (silentMs: number) => silentMs > electionMs.from && silentMs < electionMs.to;
-  const lostManagers = heartbeats.authenticated(
-    ({ value, atMs }) => value.state.manager && isDue(nowMs - atMs),
-  );
-  return lostManagers.size > 0;
-}
-
 export type PeerWatch = ReturnType<typeof watchPeers>;
 
 /** Starts the timers that watch the other nodes: their health, their heartbeats, and calls to their Krill. */
 export function watchPeers(ports: WatchPorts, options: WatchOptions) {
-  const { peerTable, observeSoon, logger } = ports;
+  const { peerTable, logger } = ports;
   const { self, settings, nodes, dialer, onMajority } = options;
   const warn = (line: string) => logger.warn(line);
   const hasHeartbeats = (peer: Ip): boolean => isSeen(peerTable, peer, monotonicMs());
@@ -63,8 +51,6 @@ export function watchPeers(ports: WatchPorts, options: WatchOptions) {
     layout: () => ({ self, bricks: health.bricks() }),
     majority: (record) => {
       recordMajority(record);
-      // A failover may wait for the new leader's agent.
-      if (expectsElection(peerTable, monotonicMs())) observeSoon();
       onMajority();
     },
     log: (line) => logger.info(line),

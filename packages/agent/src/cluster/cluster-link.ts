@@ -1,4 +1,5 @@
-import { type Fault, type Ip, type Membership, ownAddress } from '@krillmanager/core';
+import { type Fault, type Ip, type Membership, ownAddress, type Swarm } from '@krillmanager/core';
+import { electionWatch, expectsElection } from '@krillmanager/health/failover/election';
 import { ownFitness, type SeenNode, sharesTime } from '@krillmanager/health/failover/fitness';
 import { lastHeartbeats, seenPeer } from '@krillmanager/health/heartbeats/seen-nodes';
 import { healthProtocol } from '@krillmanager/health/shut-out/health-frames';
@@ -14,6 +15,7 @@ import { portKeeper } from './port-keeper.ts';
 export type LinkPorts = IdentityPorts &
   LeaderPorts &
   WatchPorts & {
+    readonly swarm: Pick<Swarm, 'membership'>;
     readonly state: { readonly isKrillPortTaken: boolean; readonly isKrillImageDamaged: boolean };
   };
 
@@ -58,7 +60,13 @@ export function clusterLink(ports: LinkPorts) {
   const withKrillPortTaken = (): readonly Ip[] =>
     seenNodes().flatMap(({ ip, krillPortTaken }) => (krillPortTaken ? [ip] : []));
 
+  const checkElection = electionWatch(ports.swarm, async () => {
+    if (lastView?.volume && self)
+      await runLeaderDuties(lastView, self, majority() ? seenNodes() : null);
+  });
+
   const onMajority = (): void => {
+    if (expectsElection(ports.peerTable, monotonicMs())) void checkElection();
     const portConflicts = withKrillPortTaken().join();
     if (portConflicts !== lastPortConflicts) ports.observeSoon();
     lastPortConflicts = portConflicts;

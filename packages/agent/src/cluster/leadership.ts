@@ -45,7 +45,11 @@ interface LeadershipOptions {
  */
 export function leadership({ keepLabels, answerRequests, monotonicMs, warn }: LeadershipOptions) {
   let lastWarning = '';
-  return async (view: NodeView, self: Ip, nodes: readonly SeenNode[] | null): Promise<void> => {
+  const run = async (
+    view: NodeView,
+    self: Ip,
+    nodes: readonly SeenNode[] | null,
+  ): Promise<void> => {
     const failures: string[] = [];
     const attempt = (what: string, work: Promise<void>) =>
       work.catch((error: unknown) => void failures.push(`${what}: ${messageOf(error)}`));
@@ -63,6 +67,12 @@ export function leadership({ keepLabels, answerRequests, monotonicMs, warn }: Le
     const warning = failures.join('; ');
     if (warning !== '' && warning !== lastWarning) warn(warning);
     lastWarning = warning;
+  };
+  // The loop and an election may call at the same time.
+  let lastRun = Promise.resolve();
+  return (...call: Parameters<typeof run>): Promise<void> => {
+    lastRun = lastRun.then(() => run(...call));
+    return lastRun;
   };
 }
 
