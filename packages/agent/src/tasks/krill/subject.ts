@@ -30,6 +30,16 @@ function watchSilentVolume({ mount, actions, link, wakeUp, warn }: Agent) {
   });
 }
 
+/** A task finds its symptom among the faults of the last status. */
+const watchRefusal = ({ status, wakeUp }: Agent) =>
+  watchKrillRefusal(
+    () =>
+      void status().then(
+        () => wakeUp.request(),
+        () => undefined,
+      ),
+  );
+
 export const krillSubject: AgentSubject = {
   tasks: [
     checkKrillService,
@@ -50,5 +60,5 @@ export const krillSubject: AgentSubject = {
       },
     ),
   }),
-  timers: [watchSilentVolume, ({ wakeUp }) => watchKrillRefusal(() => wakeUp.request())],
+  timers: [watchSilentVolume, watchRefusal],
 };
