@@ -69,7 +69,7 @@ test('without hosts, only the marked suites replace the cluster', () => {
 });
 
 test('a run for proof fails without the history that a suite needs', () => {
-  const row = '{ needs: [], releases: ["82ac80ef"], minutes: 1, proves: u }';
+  const row = '{ needs: [], releases: ["9f153c8f"], minutes: 1, proves: u }';
   clone.write('scripts/test.d/suites.yaml', `drill: ${row}`);
   expect(clone.run('scripts/test --ci')).toEqual({
     status: 1,

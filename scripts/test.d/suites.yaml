@@ -342,7 +342,7 @@ serving:
 
 apt-repository:
   needs: [hosts, optimised, syft]
-  releases: ["82ac80ef"]
+  releases: ["9f153c8f"]
   minutes: 5
   proves: A release is signed with a throw-away key, and its SBOM has all kinds of parts. A new Debian without a compiler installs it as the README says, upgrades, rolls back, and refuses an altered package or index
   paths:
@@ -412,7 +412,7 @@ off-site:
     - docs/backup-and-restore.md
 package:
   needs: [hosts, optimised]
-  releases: ["82ac80ef"]
+  releases: ["9f153c8f"]
   minutes: 10
   proves: "The Debian packages are reproducible and pass lintian. They install, upgrade and purge on new Debian 12 and 13"
   paths:
@@ -779,7 +779,7 @@ to-debian13:
     - scripts/{lab-base,lab.d/base}
 upgrade:
   needs: [hosts, routinator]
-  releases: ["82ac80ef"]
+  releases: ["9f153c8f"]
   minutes: 14
   proves: A cluster of the last release with the oldest defaults is upgraded by `upgrade FILE`, gets today's defaults and TLS, is rolled back, and is upgraded by hand. No request fails, no ROA is lost, the session stays
   paths:
@@ -793,7 +793,7 @@ upgrade:
     - packages/health/src/{heartbeats,shut-out/health-frames}
 upgrade-cleartext:
   needs: [hosts]
-  releases: ["82ac80ef"]
+  releases: ["9f153c8f"]
   minutes: 4
   proves: A server of the previous release with a remote without encryption is upgraded and rolled back. The remote gets no backup until the operator allows that
   paths:
@@ -809,7 +809,7 @@ upgrade-command:
     - packages/cli/src/{upgrade,commands/upgrade}
 upgrade-repository:
   needs: [hosts, unpatched]
-  releases: ["82ac80ef"]
+  releases: ["9f153c8f"]
   minutes: 8
   proves: A repository without a CA is upgraded while publishers write, and restored. The wizard migrates a plain one. No object is lost
   paths:

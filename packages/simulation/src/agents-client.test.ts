@@ -4,9 +4,9 @@ import { createServer as createTlsServer } from 'node:https';
 import { type AddressInfo, connect } from 'node:net';
 import { afterEach, expect, test } from '@jest/globals';
 import { parseIp } from '@krillmanager/core';
-import { askHttp, type Route } from '@krillmanager/host';
+import type { Route } from '@krillmanager/host';
 import { agentsClient } from '@krillmanager/peers/agents-client';
-import { dial, openClusterPort } from '@krillmanager/peers/cluster-port/cluster-port';
+import { openClusterPort } from '@krillmanager/peers/cluster-port/cluster-port';
 import { identityOf } from '@krillmanager/peers/testing/identity-of';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
 import { opensslCertificates } from '@krillmanager/tls/certificates/openssl-certificates';
@@ -106,14 +106,6 @@ test('a former member gets the epoch and the list of nodes, and nothing else', a
 
 test('the plain port does not stand in after any 404', async () => {
   expect(await (await clientOf(await answeringNotFound())).status(peer)).toBeNull();
-});
-
-test('a 404 has the header that keeps 1.6.0 from trusting the plain port', async () => {
-  const way = dial({ self, peer, port: await agent({ routes: {} }), identity: own });
-  expect(await askHttp(`https://${peer}/status`, { ...way, timeoutMs: 10_000 })).toMatchObject({
-    status: 404,
-    headers: { 'krillmanager-no-plain': '1' },
-  });
 });
 
 test('the HTTPS key comes over mutual TLS, and never from the plain port', async () => {

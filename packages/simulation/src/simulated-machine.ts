@@ -203,7 +203,7 @@ export function simulatedMachine(
     schemaOf: async (directory) =>
       world.releases.get(basename(directory))?.schema ?? configurationJsonSchema(),
     tryKrillOf: async (directory) => world.releases.get(basename(directory))?.failsTrial ?? null,
-    installed: { knowsCommand: async () => true, run: runInstalled },
+    installed: { run: runInstalled },
     copyToVolume: (file, path) => ports.files.write(path, file, rootOnly),
   };
   const close = async (): Promise<void> => {

@@ -1,9 +1,8 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { describe, expect, test } from '@jest/globals';
-import type { CommandMachine } from '@krillmanager/cli';
 import { type ClusterSettings, type Ip, minuteMs, onVolume, rootOnly } from '@krillmanager/core';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
-import { addresses, crashAnywhere, formedWorld, freshWorld, release } from './crash-scenarios.ts';
+import { addresses, crashAnywhere, formedWorld, freshWorld } from './crash-scenarios.ts';
 import type { FakeWorld } from './fake-world.ts';
 import { initWith, krillmanager } from './run-command.ts';
 
@@ -235,20 +234,4 @@ test('a backup with users that Krill refuses changes nothing', async () => {
   );
   expect(await onTheVolume(newWorld, onVolume.restore)).toBeNull();
   expect((await restore('plain')).code).toBe(0);
-});
-
-test('a rollback to a release without the command waits until it would lose nothing', async () => {
-  const world = await cluster();
-  world.releases.set(release.release, release);
-  world.releases.set('next', { ...release, release: 'next' });
-  await krillmanager(world, h1, 'upgrade next');
-  await krillmanager(world, h1, addCi);
-  const replace = ({ installed }: CommandMachine) => ({
-    installed: { ...installed, knowsCommand: async (name: string) => name !== 'users' },
-  });
-  const rollBack = () => krillmanager(world, h1, 'upgrade --rollback', { replace });
-  await expect(rollBack()).rejects.toThrow('would undo its changes to ci');
-  await krillmanager(world, h1, 'users remove ci --yes');
-  await rollBack();
-  expect(world.at(h1).installation.present.release).toBe(release.release);
 });

@@ -61,12 +61,7 @@ export async function findBackupsOn(
   node: Ip | null,
 ): Promise<readonly StoredBackup[]> {
   if (node === null || machine.addresses().includes(node)) return findBackupsHere(machine.local);
-  const list = await requestNode(machine)(node, backupsPath, answerTimeoutMs).then(
-    json,
-    (error: Error) => {
-      throw error.cause === 404 ? new Error('its release is older than 2.0.0') : error;
-    },
-  );
+  const list = await json(await requestNode(machine)(node, backupsPath, answerTimeoutMs));
   const backups = listSchema.parse(list)?.backups;
   if (backups) return backups;
   throw new Error('it has sent no list of backups');

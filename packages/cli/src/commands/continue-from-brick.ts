@@ -31,12 +31,9 @@ export async function continueFromBrick(context: Context, address: string): Prom
   const run = async (request: Parameters<typeof repairSurvivors>[1]): Promise<SurvivorResult> => {
     const result = await repairSurvivors(withSteps(context), request);
     if (result !== null) return result;
-    throw new UserError(
-      'a running node has a barred brick or release 1.6.0, or reaches the absent brick',
-      {
-        hint: 'see "krillmanager status"',
-      },
-    );
+    throw new UserError('a running node has a barred brick, or reaches the absent brick', {
+      hint: 'see "krillmanager status"',
+    });
   };
   const plan = await run({ mayRepair: false, from });
   if (options.dryRun) return report(context, plan);

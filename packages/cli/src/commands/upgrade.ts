@@ -40,7 +40,6 @@ import {
   refuseConversion,
 } from '../upgrade/left-out.ts';
 import { releaseBefore } from '../upgrade/release-before.ts';
-import { refuseIgnoredUsers } from '../users/read-logins.ts';
 
 /** Installs a release on all servers, then switches the services to it. If it does not work, all roll back. */
 export async function upgradeCommand(context: Context, archive?: string): Promise<number> {
@@ -94,7 +93,6 @@ export async function upgradeCommand(context: Context, archive?: string): Promis
     const { krillVersion, directory } = release;
     if (without.length > 0)
       refuseConversion(without, await dataVersion(context, release), krillVersion);
-    await refuseIgnoredUsers(machine, release);
     const schema = await machine.schemaOf(directory);
     return install(context, {
       settings,
@@ -108,7 +106,6 @@ export async function upgradeCommand(context: Context, archive?: string): Promis
     const { file, sha256, release } = await machine.openRelease(resolve(archive), work);
     const { release: to, krillVersion } = release;
     const before = await fallbackFor({ to, without }, cluster, own, machine);
-    await refuseIgnoredUsers(machine, release);
     const schema = await machine.schemaOf(release.directory);
     const written = await dataVersion(context, release);
     refuseConversion(without, written, krillVersion);

@@ -25,7 +25,7 @@ import { dryRunKrillsync } from '../init/dry-run-krillsync.ts';
 import { getPublicCertificate } from '../init/public-certificate.ts';
 import { withReleaseDirectory } from '../upgrade/change-release.ts';
 import { openRelease } from '../upgrade/open-release.ts';
-import { knowsCommand, runInstalled, schemaOf, tryKrillOf } from '../upgrade/run-installed.ts';
+import { runInstalled, schemaOf, tryKrillOf } from '../upgrade/run-installed.ts';
 import { onInterrupt } from './on-interrupt.ts';
 
 /** Standard output or standard error. Only a terminal has columns. */
@@ -89,7 +89,7 @@ function addTerminalAndReleases(machine: Machine) {
     openRelease,
     schemaOf,
     tryKrillOf,
-    installed: { knowsCommand, run: runInstalled },
+    installed: { run: runInstalled },
   };
 }
 

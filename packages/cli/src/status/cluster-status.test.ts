@@ -123,7 +123,7 @@ describe('the status of a cluster', () => {
     expect(statusText(summarise(own, joining))).toContain('storage absent');
   });
 
-  test('has no raw error and no internal path, also from an agent of 1.6.0', () => {
+  test('has no raw error and no internal path', () => {
     const raw = "ENOTCONN: socket is not connected, stat '/proc/7877/fd/26/krill/data'";
     const status = summarise(own, all({ 0: { notes: [raw] }, 1: { problems: [raw] } }));
     expect(JSON.stringify(status)).not.toMatch(/ENOTCONN|\/proc\//);

@@ -5,10 +5,6 @@ import { describeExit, runCommand, startOnTerminal, startProgram } from '@krillm
 const installed = join(paths.release, 'krillmanager');
 const signals = ['SIGINT', 'SIGTERM'] as const;
 
-/** Whether the program of another release has this command. */
-export const knowsCommand = async (name: string, program: string): Promise<boolean> =>
-  (await runCommand([program, 'help', name], { accept: [1, 2] })).exitCode === 0;
-
 /**
  * Runs the release that is installed now, on this terminal.
  * @returns its exit code; null if it was interrupted

@@ -1,4 +1,3 @@
-import { join } from 'node:path';
 import {
   type ClusterSettings,
   configuredUsers,
@@ -7,10 +6,7 @@ import {
   type StoredUsers,
   tableOf,
   UserError,
-  usageError,
-  withStoredUsers,
 } from '@krillmanager/core';
-import type { InstalledRelease } from '@krillmanager/host';
 import type { KrillKeys } from '@krillmanager/krill-data/krill-secrets';
 import { operatorKeys, readStoredUsers } from '@krillmanager/trial/applied-logins';
 import { appliedSecrets } from '@krillmanager/trial/settings-risks';
@@ -58,20 +54,4 @@ export function usersOf({ keys, stored }: Logins): ReadonlyMap<string, User> {
     else users.set(name, { ...user, source: 'users add' });
   }
   return new Map([...users].sort(([a], [b]) => (a < b ? -1 : 1)));
-}
-
-/** @throws UserError (usage) if this release would ignore what `users` has changed */
-export async function refuseIgnoredUsers(machine: CommandMachine, release: InstalledRelease) {
-  if (Object.keys(await readStoredUsers(machine.files)).length === 0) return;
-  const { keys, stored } = await readLogins(machine);
-  if (withStoredUsers(keys, stored) === keys) return;
-  const program = join(release.directory, 'krillmanager');
-  if (await machine.installed.knowsCommand('users', program)) return;
-  const names = Object.keys(stored).filter(
-    (name) => stored[name] || Object.hasOwn(configuredUsers(keys), name),
-  );
-  throw usageError(
-    `release ${release.release} does not know "krillmanager users", and would undo its changes to ${names.join(', ')}`,
-    'remove these users with "krillmanager users remove" and from the configuration, then run this command again',
-  );
 }

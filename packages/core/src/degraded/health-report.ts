@@ -51,7 +51,7 @@ const memory = () =>
   object({
     /** What is shut out, and when it was last known or suspected to fail. */
     held: object({ shutOut: record(shutOutSchema), failedAtMs: number }).nullable(),
-    /** The newest of `readmissions`. 1.6.0 refuses a report without it. */
+    /** The newest of `readmissions`. 2.0.0 refuses a report without it. */
     last: readmission(),
     /** The last one of each node and each link. */
     readmissions: readmission().array(),

@@ -147,7 +147,7 @@ function withoutOldRefusals(own: NodeStatus, found: Answers): Answers {
   );
 }
 
-/** Rewords errno and OpenSSL errors. This is done here, not in the agent, so that it also covers nodes with 1.6.0. */
+/** Rewords errno and OpenSSL errors. Agents send them as they are. */
 const inPlainWords = (answers: Answers): Answers =>
   new Map(
     [...answers].map(([ip, status]) => [

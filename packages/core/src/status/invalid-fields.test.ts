@@ -35,11 +35,6 @@ test.each([{ leaving: 1 }, { routes: ['10.0.0.0/8'] }, { hasOwnGlusterTls: 'yes'
   (change) => expect(factsSchema.parse({ ...factsOf(h1), ...change })).toBeNull(),
 );
 
-test('a slave of 1.6.0 without a join secret still waits', () => {
-  const facts = factsOf(h1, { recruit: { master: null, proof: null } });
-  expect(factsSchema.parse(facts)).toEqual(facts);
-});
-
 test('invalid evidence does not rule out a revert', () => {
   const report = { hasSeenKrill: 'yes', hasLostKrill: 0, hasFoundRevert: null };
   expect(peerReportSchema.parse(report)).toEqual({

@@ -92,7 +92,7 @@ export const factsSchema = recordOf(() => ({
     /** 0 if the file system has no fixed number. */
     totalInodes: number.optional(),
   }),
-  /** Where the server differs from the table of paths. Absent up to 1.6.0. */
+  /** Where the server differs from the table of paths. Absent if it does not. */
   pathProblems: list({
     path: text,
     /** A wrong owner or mode, or the need that is not met. */
@@ -112,8 +112,8 @@ export const factsSchema = recordOf(() => ({
     object({
       /** The only master that may add it. */
       master: ip.nullable(),
-      /** Proves its join secret to a master that has the same. 1.6.0 sends null without a secret. */
-      proof: textOrNull,
+      /** Proves its join secret to a master that has the same. */
+      proof: text,
     }),
   ),
 }));

@@ -183,7 +183,7 @@ export const statusSchema = recordOf(() => ({
   lastBackupFile: orUnknown(text),
   /** Time of the newest backup that this node copied off site; null: none is known. */
   lastCopiedBackup: textOrNull.optional().catch(null),
-  /** The texts of `faults`, for `--json` and for 1.6.0. */
+  /** The texts of `faults`, for `--json`. */
   problems: texts,
   faults: record(faultSchema).array(),
   /** Worth knowing, but not a problem of this node; absent if there is nothing. */

@@ -42,14 +42,14 @@ const check = (server: string, word = 'upgrade') =>
 const refusal = (who: string, release: string) => ({
   code: 1,
   stderr: expect.stringContaining(
-    `✗ ${who} has release ${release}, which cannot skip 1.6.0: upgrade to 1.6.0 (commit 82ac80ef) first\n`,
+    `✗ ${who} has release ${release}, which cannot skip 2.0.0: upgrade to 2.0.0 (commit 9f153c8f) first\n`,
   ),
 });
 
 test.each([
-  ['1.5.0', '1.5.0', 'this server', '1.5.0'],
-  ['1.5.0+krill0.16.1', '2.0.0', 'this server', '1.5.0+krill0.16.1'],
-  ['1.6.0', '1.5.0', "this server's cluster", '1.5.0'],
+  ['1.6.0', '1.6.0', 'this server', '1.6.0'],
+  ['1.6.0+krill0.16.1', '2.1.0', 'this server', '1.6.0+krill0.16.1'],
+  ['2.0.0', '1.6.0', "this server's cluster", '1.6.0'],
   [null, '1.0.0', "this server's cluster", '1.0.0'],
 ])('a member with %s in a cluster with %s is refused', async (running, cluster, who, old) => {
   const server = serverWith(running, { release: named(cluster) });
@@ -60,11 +60,11 @@ test.each([
 const ownKey = { krill: { environment: { release: '1.0.0' } } };
 
 test.each<[string, string | null, object | string | null]>([
-  ['a member with 1.6.0', '1.6.0', { release: named('1.6.0') }],
-  ['a member with another Krill', '1.6.0+krill0.16.0', { release: named('1.6.0+krill0.16.0') }],
-  ['a member between both steps', '2.0.0', { release: named('1.6.0') }],
-  ['a member with 1.10.0', '1.10.0', { release: named('10.0.0') }],
-  ['a member with a key "release" of its own', '1.6.0', { release: named('1.6.0'), ...ownKey }],
+  ['a member with 2.0.0', '2.0.0', { release: named('2.0.0') }],
+  ['a member with another Krill', '2.0.0+krill0.16.0', { release: named('2.0.0+krill0.16.0') }],
+  ['a member between both steps', '2.1.0', { release: named('2.0.0') }],
+  ['a member with 2.10.0', '2.10.0', { release: named('10.0.0') }],
+  ['a member with a key "release" of its own', '2.0.0', { release: named('2.0.0'), ...ownKey }],
   ['a member with a damaged installation', null, '{"rele'],
   ['an old server in no cluster', '1.0.0', null],
   ['a new server', null, null],
@@ -75,33 +75,33 @@ test.each<[string, string | null, object | string | null]>([
 test.each(storedReleases)('the settings of %s tell the release of the cluster', async (name) => {
   const server = storedBy(name);
   const { version, release } = JSON.parse(readFileSync(join(server, 'release.json'), 'utf8'));
-  const expected = version === '1.6.0' ? { code: 0 } : refusal("this server's cluster", release);
+  const expected = version === '2.0.0' ? { code: 0 } : refusal("this server's cluster", release);
   expect(await check(server)).toMatchObject(expected);
 });
 
 testIfRoot('install refuses before it changes anything, also in a dry run', async () => {
-  const server = serverWith('1.5.0', { release: named('1.5.0') });
+  const server = serverWith('1.6.0', { release: named('1.6.0') });
   const unpacked = temporaryDirectory();
   for (const name of readdirSync(join(root, 'scripts/release')))
     copyScript(`scripts/release/${name}`, join(unpacked, name), server);
-  writeFileSync(join(unpacked, 'release.json'), JSON.stringify({ release: named('2.0.0') }));
+  writeFileSync(join(unpacked, 'release.json'), JSON.stringify({ release: named('2.1.0') }));
   const before = readdirSync(server, { recursive: true });
   for (const options of [[], ['--dry-run']]) {
     expect(await run(join(unpacked, 'install'), ...options)).toMatchObject(
-      refusal('this server', named('1.5.0')),
+      refusal('this server', named('1.6.0')),
     );
   }
   expect(readdirSync(server, { recursive: true })).toEqual(before);
 });
 
-test.each(storedReleases)('upgrade takes %s as its target only from 1.6.0 on', async (name) => {
+test.each(storedReleases)('upgrade takes %s as its target only from 2.0.0 on', async (name) => {
   const directory = temporaryDirectory();
   cpSync(join(storedBy(name), 'release.json'), join(directory, 'release.json'));
   const images = { versions: {}, patches: {}, builds: {} };
   writeFileSync(join(directory, 'images.json'), JSON.stringify(images));
   expect(await installedRelease(directory).catch((error: unknown) => error)).toMatchObject(
-    name === '1.6.0'
-      ? { version: '1.6.0' }
-      : { exitCode: 2, message: expect.stringContaining('can go back only to 1.6.0') },
+    name === '2.0.0'
+      ? { version: '2.0.0' }
+      : { exitCode: 2, message: expect.stringContaining('can go back only to 2.0.0') },
   );
 });

@@ -107,14 +107,14 @@ test('krillmanager follows an installation from the archive, and the other way r
 
 test('a member of a cluster that is too old refuses the package before it is unpacked', async () => {
   await h1(`mkdir -p ${settings.replace(/[^/]*$/, '')}
-    echo '{"release":"1.5.0-0123456789ab"}' >${settings}`);
+    echo '{"release":"1.6.0-0123456789ab"}' >${settings}`);
   const { code, stdout, stderr } = await lab.tryExec('h1', [
     'dpkg',
     '-i',
     '/root/krillmanager.deb',
   ]);
   await h1(`rm ${settings}`);
-  expect([code, `${stdout}${stderr}`]).toEqual([1, expect.stringContaining('upgrade to 1.6.0')]);
+  expect([code, `${stdout}${stderr}`]).toEqual([1, expect.stringContaining('upgrade to 2.0.0')]);
   expect(await h1('dpkg --status krillmanager')).toContain('install ok installed');
 });
 

@@ -2,8 +2,8 @@ import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { runProgram } from '@krillmanager/testkit/run-program';
 
-/** 1.6.0. A rolling upgrade from it, and a rollback to it, have to work. scripts/test.d/suites.yaml names it, too. */
-export const previousCommit = '82ac80ef';
+/** 2.0.0. A rolling upgrade from it, and a rollback to it, have to work. scripts/test.d/suites.yaml names it, too. */
+export const previousCommit = '9f153c8f';
 const root = fileURLToPath(new URL('../../../..', import.meta.url));
 
 /** Returns the path of its archive. */

@@ -25,7 +25,7 @@ export interface FirewallRecord {
   readonly isDefault?: true;
 }
 
-/** The default is stored, too, because 1.6.0 keeps the rules current only if there is a record. */
+/** The default is stored, too, because a server in no cluster keeps its rules current only if it has a record. */
 export const defaultFirewallRecord: FirewallRecord = {
   scope: [],
   keepOpen: false,

@@ -67,7 +67,7 @@ export async function installedRelease(root: string = paths.release): Promise<In
 }
 
 /** The only earlier release whose agents work beside these. scripts/release/check-upgrade has it, too. */
-const previousVersion = '1.6.0';
+const previousVersion = '2.0.0';
 
 function refuseOlder(version: string, release: string): void {
   if (version.localeCompare(previousVersion, 'en', { numeric: true }) >= 0) return;

@@ -27,7 +27,7 @@ export const isMarkerName = (name: string): boolean => namePattern.test(name);
 /**
  * A marker is an empty file. Its name contains everything: `name~counter~time~session~serial`. A network file system
  * may cache a file's content or attributes, but not the list of a directory (docs/adr/0022). A rename also changes all
- * values at once. A zero before the counter means `needsNoBeats`, in a form that 1.6.0 can still parse.
+ * values at once. A zero before the counter means `needsNoBeats`.
  */
 export const markerFile = ({ name, staged, time, counter, needsNoBeats }: Marker): string =>
   [

@@ -27,8 +27,6 @@ interface ClusterPortOptions {
 type Reader = (chunk: Buffer) => void;
 
 export const heartbeatProtocol = 'krillmanager-heartbeat';
-/** After a 404 without it, 1.6.0 asks on the plain port, and trusts that answer. */
-const noPlainHeader = 'krillmanager-no-plain';
 /** Connections that have not proven a node yet. Each of up to 64 nodes may open two at once. */
 const maxStrangers = 128;
 const idleTimeoutMs = 30_000;
@@ -145,7 +143,7 @@ async function answer(
     const { pathname, searchParams } = new URL(request.url ?? '/', 'https://agent');
     const route =
       options.routes[request.method === 'GET' ? pathname : `${request.method} ${pathname}`];
-    if (route === undefined) return void response.writeHead(404, { [noPlainHeader]: '1' }).end();
+    if (route === undefined) return void response.writeHead(404).end();
     await route(searchParams, response, disconnected.signal);
   } catch (error) {
     if (!response.headersSent) response.writeHead(500);

@@ -14,8 +14,8 @@ export interface BrickPorts {
   readonly clock: Clock;
   readonly bricks: {
     readonly list: (node: Ip, scope: ListingScope) => Promise<Listing>;
-    /** Those of these files that fail their content check there; null if that is not known. */
-    readonly findDamaged: (node: Ip, paths: readonly string[]) => Promise<readonly string[] | null>;
+    /** Those of these files that fail their content check there. */
+    readonly findDamaged: (node: Ip, paths: readonly string[]) => Promise<readonly string[]>;
     /** Those of these files that the volume refuses to open. */
     readonly refused: (paths: readonly string[]) => Promise<readonly string[]>;
   };
@@ -43,15 +43,12 @@ export async function examineBricks(
   log: (line: string) => void,
   { share, isAutomatic }: { readonly share: number | undefined; readonly isAutomatic: boolean },
 ): Promise<Examination> {
-  const { holders, aheadOf, isMixed, answers } = await findHolders(agents, settings);
+  const { holders, aheadOf, answers } = await findHolders(agents, settings);
   const mayBeBehind = !isAutomatic && isHealStuck(answers);
   const nodes = [...aheadOf.keys()];
-  // `isMixed`: the nodes run different releases. All bricks then list every file.
   const list = async (scope: ListingScope): Promise<Listings> =>
     new Map(
-      await Promise.all(
-        nodes.map(async (ip) => [ip, await bricks.list(ip, isMixed ? {} : scope)] as const),
-      ),
+      await Promise.all(nodes.map(async (ip) => [ip, await bricks.list(ip, scope)] as const)),
     );
   const { arbiter } = settings.storage;
   log(`Reading the bricks on ${nodes.join(', ')} …`);

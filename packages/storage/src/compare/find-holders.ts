@@ -10,7 +10,7 @@ import {
 
 /**
  * Finds the holders: the nodes whose bricks have content, which an arbiter lacks. `aheadOf` lists, for each brick,
- * those that lack some of its changes. `isMixed`: the nodes run different releases.
+ * those that lack some of its changes.
  * @throws UserError unless all bricks answer, and have finished their first heal
  */
 export async function findHolders(agents: Agents, settings: ClusterSettings) {
@@ -21,11 +21,9 @@ export async function findHolders(agents: Agents, settings: ClusterSettings) {
     const aheadOf = new Map(
       completeNodes.map((ip) => [ip, answers.get(ip)?.brick?.aheadOf ?? null]),
     );
-    const isMixed = new Set(completeNodes.map((ip) => answers.get(ip)?.release)).size > 1;
     return {
       holders: completeNodes.filter((ip) => ip !== settings.storage.arbiter),
       aheadOf,
-      isMixed,
       answers,
     };
   }

@@ -108,7 +108,7 @@ async function findDamage(
   for (const [id, text] of await keys.findCopies(ids)) await store.offer(id, text);
   const copies = new Map<string, string>();
   for (const id of ids) {
-    // Another brick may have it, on a node with 1.6.0.
+    // Another brick may have it, on a node whose agent is down.
     if ((await store.read(id)) === null)
       await store.offer(id, await files.read(join(onVolume.krillKeys, id)).catch(() => null));
     const text = await store.read(id);

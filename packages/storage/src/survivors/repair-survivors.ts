@@ -73,7 +73,7 @@ const nothingToDo: SurvivorResult = {
   isSettled: true,
 };
 
-/** @returns null if no brick is absent for all nodes, the others have no quorum, or one is barred or has 1.6.0 */
+/** @returns null if no brick is absent for all nodes, the others have no quorum, or one is barred */
 export async function repairSurvivors(
   context: SurvivorContext,
   { mayRepair, from }: Options,

@@ -41,7 +41,6 @@ export async function surveyBricks(
   const damagedPaths = await Promise.all(
     dataBricks.map((brick) => ports.findDamaged(brick.node, disputedFiles(brick, dataBricks))),
   );
-  if (damagedPaths.includes(null)) return null;
   for (const [at, brick] of dataBricks.entries()) brick.damagedPaths = new Set(damagedPaths[at]);
   const staleMarks = findStaleMarks(survivors);
   if (change !== null) await clearStaleMarks(staleMarks, change);
