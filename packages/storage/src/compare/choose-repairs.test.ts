@@ -6,6 +6,7 @@ const [key, command, objects] = ['keys/AB12', 'cas/ca/command-1.json', 'ca_objec
 
 /**
  * @param copies for each brick its GFID and its content. `x` and `y` fail their check, and `-` is the arbiter's
+ * @param behind the bricks that all others blame
  * @returns "LOSER<SOURCE" for each repair
  */
 function repairsOf(name: string, copies: string, { behind = '', isSplit = false } = {}) {
@@ -18,7 +19,7 @@ function repairsOf(name: string, copies: string, { behind = '', isSplit = false 
   const listings = byNode(({ gfid, content }) => new Map([[path, `${gfid} ${content}`]]));
   const { differences, repairs } = chooseRepairs({
     ...{ earlier: listings, listings, splitBrains: new Set(isSplit ? [path] : []) },
-    aheadOf: byNode(({ node }) => (behind === '' || node === behind ? [] : [behind as Ip])),
+    aheadOf: byNode(({ node }) => (behind.includes(node) ? [] : ([...behind] as Ip[]))),
     arbiter: bricks.find(({ content }) => content === '-')?.node,
     damagedPaths: byNode(({ content }) => new Set('xy'.includes(content) ? [path] : [])),
   });
@@ -56,6 +57,29 @@ test.each([
   ],
   ['if all are damaged, all stay', command, '1x 1x 1y', {}, ''],
   ['if all pass, the majority decides', command, '1a 1b 1a', {}, '2<1'],
+  [
+    'two reverted bricks do not outvote the one that heals them',
+    objects,
+    '1a 1a 2b',
+    { behind: '12' },
+    '',
+  ],
+  [
+    'their older version does not replace its damaged one',
+    objects,
+    '1a 1a 2x',
+    { behind: '12' },
+    '',
+  ],
+  ['but their copy of the same version does', command, '1a 1a 1x', { behind: '12' }, '3<1'],
+  [
+    'and its intact version replaces their damaged one',
+    objects,
+    '1x 1x 2b',
+    { behind: '12' },
+    '1<3 2<3',
+  ],
+  ['one reverted brick follows the majority', objects, '1a 2b 2b', { behind: '1' }, '1<2'],
   ['two intact contents beside a damaged one stay', command, '1a 1b 1x', {}, ''],
 ])('%s', (_name, name, copies, conditions, repairs) => {
   expect(repairsOf(name, copies, conditions)).toBe(repairs);

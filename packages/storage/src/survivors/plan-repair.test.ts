@@ -1,5 +1,5 @@
-/** What `repair-rules.test.ts` does not model: owners, files without a content check, and other areas. */
-import { expect, test } from '@jest/globals';
+/** What `repair-rules.test.ts` does not model: incomplete and reverted bricks, owners, files without a content check, and other areas. */
+import { describe, expect, test } from '@jest/globals';
 import { dayMs, type Ip, minuteMs } from '@krillmanager/core';
 import type { Entry } from '../brick/brick-tree.ts';
 import { firstGeneration } from '../brick/generation.ts';
@@ -79,6 +79,46 @@ test.each<[string, Changes, Changes, readonly string[]]>([
 test('a brick that was never filled is no source', () => {
   const b = brick('b', { 'krill/old': null }, { isComplete: false });
   expect(summary([brick('a', {}, rebooted), b])).toEqual(['krill/old: a to b']);
+});
+
+describe('a damaged file', () => {
+  const file = 'krill/state.json';
+  const damaged = (name: string, entry: Partial<Entry>, changes: Changes = {}) =>
+    brick(name, { ...changes, [file]: { hash: 'x', ...entry } }, { damagedPaths: new Set([file]) });
+  const intact = (name: string, entry: Partial<Entry>, more: Partial<Survivor> = {}) =>
+    brick(name, { [file]: { hash: 'right', ...entry } }, more);
+  const [unfilled, ahead] = [{ isComplete: false }, { krill: blames('b') }];
+
+  test('comes back from a brick that was never filled, if that has the same version', () => {
+    expect(summary([damaged('a', {}, ahead), intact('b', {}, unfilled)])).toEqual([
+      `${file}: back from b to a`,
+    ]);
+  });
+
+  test.each([
+    ['was never filled', unfilled],
+    ['was reverted', rebooted],
+  ])('does not take another version from a blamed brick that %s', (_what, more) => {
+    const b = intact('b', { gfid: 'older' }, more);
+    expect(summary([damaged('a', {}, ahead), b])).toEqual([`${file}: damaged`]);
+  });
+
+  test('on a brick that was never filled follows the complete one', () => {
+    const b = { ...damaged('b', { gfid: 'older' }), ...unfilled };
+    expect(summary([intact('a', {}), b])).toEqual([`${file}: a to b`]);
+  });
+});
+
+test('two bricks that were never filled are no source for each other', () => {
+  const unfilled = { isComplete: false };
+  const bricks = [brick('a', { 'krill/new': {} }, unfilled), brick('b', {}, unfilled)];
+  expect(planRepair(bricks, bricks)).toMatchObject({ repairs: [], isAgreed: false });
+});
+
+test('a reverted brick that nobody blames gets the later file, and takes none away', () => {
+  const b = brick('b', { 'krill/last': null }, rebooted);
+  expect(summary([brick('a'), b])).toEqual(['krill/last: a to b']);
+  expect(summary([b, brick('a')])).toEqual(['krill/last: a to b']);
 });
 
 test('the operator does not overrule a brick that has all changes', () => {
