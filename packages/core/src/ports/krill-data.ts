@@ -1,4 +1,4 @@
-import type { Listing } from './compare-bricks.ts';
+import type { Listing } from './brick-files.ts';
 
 /** Data of a Krill, unpacked on this server's disk. */
 export interface UnpackedData {

@@ -4,7 +4,7 @@ import { paths } from '@krillmanager/core';
 import { errorCode, withoutLinks } from '@krillmanager/host';
 import { isIntactJson } from '@krillmanager/krill-data';
 import { isIntactKey } from '@krillmanager/krill-data/key-file';
-import { requireOnVolume } from './brick-files.ts';
+import { requireOnVolume } from './list-brick.ts';
 import { hasContentCheck, keyIdOf } from './name-kinds.ts';
 
 /**

@@ -1,6 +1,6 @@
 import type { Difference } from '@krillmanager/core';
 import { loadMembership } from '@krillmanager/host';
-import { historyShares } from '../brick/brick-files.ts';
+import { historyShares } from '../brick/list-brick.ts';
 import type { Repair } from './choose-repairs.ts';
 import { type Comparison, readComparison, recordComparison } from './comparison-record.ts';
 import { examineBricks } from './examine-bricks.ts';

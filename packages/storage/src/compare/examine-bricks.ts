@@ -1,6 +1,6 @@
 import type { Agents, Clock, ClusterSettings, Difference, Ip, Listing } from '@krillmanager/core';
 import { findDifferences, statusOfAll } from '@krillmanager/core';
-import type { ListingScope } from '../brick/brick-files.ts';
+import type { ListingScope } from '../brick/list-brick.ts';
 import { settleMs } from '../brick/run-listing.ts';
 import { chooseRepairs, type Listings, type Repair, withData } from './choose-repairs.ts';
 import { findHolders, isHealStuck, whyUnsettled } from './find-holders.ts';

@@ -1,7 +1,7 @@
 import type { Agents, HostFiles, Ip, Listing, SharedFiles, VolumeFiles } from '@krillmanager/core';
 import { allEnded, onVolume, rootOnly } from '@krillmanager/core';
 import { loadSettings } from '@krillmanager/host';
-import type { ListingScope } from '../brick/brick-files.ts';
+import type { ListingScope } from '../brick/list-brick.ts';
 import { findHolders } from '../compare/find-holders.ts';
 
 interface Ports {

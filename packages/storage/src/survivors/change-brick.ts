@@ -1,8 +1,8 @@
 import { field, paths, recordOf, rootOnly } from '@krillmanager/core';
 import { hostFiles, withoutLinks } from '@krillmanager/host';
-import { requireOnVolume } from '../brick/brick-files.ts';
 import { changeMarks } from '../brick/change-marks.ts';
 import { generationFileOf, generationSchema } from '../brick/generation.ts';
+import { requireOnVolume } from '../brick/list-brick.ts';
 import { repairRecordFileOf, repairRecordSchema } from '../brick/repair-record.ts';
 import { replaceEntries } from '../brick/rewrite/replace-entries.ts';
 import type { SurvivorPorts } from './running-bricks.ts';

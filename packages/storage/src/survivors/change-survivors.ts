@@ -16,9 +16,9 @@ import type { Generation } from '../brick/generation.ts';
 import { hasContentCheck, isKey } from '../brick/name-kinds.ts';
 import type { RepairRecord } from '../brick/repair-record.ts';
 import type { Replacement } from '../brick/rewrite/replace-entries.ts';
-import type { Bricks, Difference, Survivor } from './find-differences.ts';
 import { type AreaRepair, marksAmong } from './plan-repair.ts';
 import type { StaleMarks } from './stale-marks.ts';
+import type { Bricks, Difference, Survivor } from './survivor.ts';
 
 /** An order to one brick: to set and clear marks, or to replace entries by those of `source`. */
 export type BrickChange =

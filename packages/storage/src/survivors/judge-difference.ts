@@ -22,12 +22,7 @@ import {
   neighboursOf,
   snapshotFor,
 } from '../brick/name-kinds.ts';
-import {
-  type Difference,
-  differsInContent,
-  isBlamedFor,
-  type Survivor,
-} from './find-differences.ts';
+import { type Difference, differsInContent, isBlamedFor, type Survivor } from './survivor.ts';
 
 /**
  * - `follow`: the sink takes the source's state.

@@ -4,8 +4,8 @@ import { dayMs, type Ip, minuteMs } from '@krillmanager/core';
 import type { Entry } from '../brick/brick-tree.ts';
 import { firstGeneration } from '../brick/generation.ts';
 import { noRepairRecord } from '../brick/repair-record.ts';
-import { type Survivor, survivorOf } from './find-differences.ts';
 import { planRepair } from './plan-repair.ts';
+import { type Survivor, survivorOf } from './survivor.ts';
 
 const nowMs = 100 * dayMs;
 const pending = '000000000000000000000001';

@@ -15,14 +15,14 @@
  */
 import { type Ip, onVolume } from '@krillmanager/core';
 import { areaOf, isExpendable, isScratch } from '../brick/name-kinds.ts';
+import { type Comparison, judgeDifference, type Ruling } from './judge-difference.ts';
 import {
   type Difference,
   findDifferences,
   isBlamedFor,
   lacksChangeAt,
   type Survivor,
-} from './find-differences.ts';
-import { type Comparison, judgeDifference, type Ruling } from './judge-difference.ts';
+} from './survivor.ts';
 
 export interface AreaRepair {
   readonly area: string;

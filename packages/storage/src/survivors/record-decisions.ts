@@ -8,9 +8,9 @@ import { type Ip, onVolume } from '@krillmanager/core';
 import { areaOf, isExpendable, isScratch } from '../brick/name-kinds.ts';
 import type { RepairRecord } from '../brick/repair-record.ts';
 import type { ChangeBrick } from './change-survivors.ts';
-import type { Bricks } from './find-differences.ts';
 import type { AreaRepair, RepairPlan } from './plan-repair.ts';
 import { agreementOf } from './stale-marks.ts';
+import type { Bricks } from './survivor.ts';
 
 export const isReissueDue = ({ survivors }: Bricks): boolean =>
   survivors.some(({ record }) => record.isReissueDue);

@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { type Ip, onVolume } from '@krillmanager/core';
 import type { BrickTree, Entry } from '../brick/brick-tree.ts';
-import { type Survivor, survivorOf } from './find-differences.ts';
 import type { AreaRepair } from './plan-repair.ts';
 import { isClusterLockRefused } from './refused-locks.ts';
+import { type Survivor, survivorOf } from './survivor.ts';
 
 const lockFile: Entry = {
   gfid: 'lock',

@@ -1,8 +1,8 @@
 /** Finds what keeps the volume from opening a lock file. That has to be repaired without the lock. */
 import { dirname } from 'node:path';
 import { krillLockFiles, onVolume, volumeLockFiles } from '@krillmanager/core';
-import { type Bricks, type Difference, isBlamedFor } from './find-differences.ts';
 import type { AreaRepair } from './plan-repair.ts';
+import { type Bricks, type Difference, isBlamedFor } from './survivor.ts';
 
 const clusterLocks = volumeLockFiles(onVolume.lock);
 const krillLocks = krillLockFiles(onVolume.krillGuard);

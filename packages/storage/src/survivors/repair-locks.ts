@@ -1,8 +1,8 @@
 import { type KrillLocks, krillGraceSeconds, onVolume, repairOfBricks } from '@krillmanager/core';
-import type { Bricks } from './find-differences.ts';
 import type { AreaRepair } from './plan-repair.ts';
 import { isClusterLockRefused, repairOfKrillLocks } from './refused-locks.ts';
 import type { SurvivorPorts } from './running-bricks.ts';
+import type { Bricks } from './survivor.ts';
 
 export interface LockContext {
   readonly machine: {

@@ -23,7 +23,6 @@ import type { JobContext } from '@krillmanager/tasks';
 import { settleMs } from '../brick/run-listing.ts';
 import { recordComparison } from '../compare/comparison-record.ts';
 import { clearOutdatedMarks, repairArea } from './change-survivors.ts';
-import type { Bricks } from './find-differences.ts';
 import { type AreaRepair, planRepair, type RepairPlan } from './plan-repair.ts';
 import {
   isReissueDue,
@@ -35,6 +34,7 @@ import {
 import { type LockContext, repairLocks } from './repair-locks.ts';
 import { hasSurvivors, type RunningBricks } from './running-bricks.ts';
 import { type SurveyPorts, surveyBricks } from './survey-bricks.ts';
+import type { Bricks } from './survivor.ts';
 
 type Machine = LockContext['machine'] &
   SurveyPorts & { readonly clock: Clock; readonly files: Pick<VolumeFiles, 'write'> };

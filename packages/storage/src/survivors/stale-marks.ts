@@ -12,7 +12,7 @@
 
 import { isExpendable, isScratch } from '../brick/name-kinds.ts';
 import type { Agreement } from '../brick/repair-record.ts';
-import type { Bricks, Survivor } from './find-differences.ts';
+import type { Bricks, Survivor } from './survivor.ts';
 
 export interface StaleMarks {
   readonly holder: Survivor;

@@ -2,9 +2,9 @@ import { type Agents, type HostFiles, type Ip, minuteMs, UserError } from '@kril
 import { loadMembership } from '@krillmanager/host';
 import { isBarred } from '../brick/generation.ts';
 import { type ChangeBrick, clearStaleMarks } from './change-survivors.ts';
-import { type Bricks, disputedFiles, type Survivor, survivorOf } from './find-differences.ts';
 import type { RunningBricks, SurvivorPorts } from './running-bricks.ts';
 import { findStaleMarks, withoutStaleMarks } from './stale-marks.ts';
+import { type Bricks, disputedFiles, type Survivor, survivorOf } from './survivor.ts';
 
 export interface SurveyPorts {
   readonly agents: Pick<Agents, 'status'>;

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { parseIp } from '../base/ip.ts';
-import { findDifferences } from './compare-bricks.ts';
+import { findDifferences } from './brick-files.ts';
 
 const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3', '10.0.0.4', '10.0.0.5'].map(parseIp);
 

@@ -4,7 +4,7 @@ import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { expect, test } from '@jest/globals';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
-import { type ListingScope, listBrick, parseListing } from './brick-files.ts';
+import { type ListingScope, listBrick, parseListing } from './list-brick.ts';
 
 const [id, hash] = ['a'.repeat(32), 'b'.repeat(64)];
 const listed = `# file: krill/a b\ntrusted.gfid=0x${id}\n\n${hash}  ./krill/a b\n`;
