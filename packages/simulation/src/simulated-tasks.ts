@@ -46,6 +46,7 @@ export const simulatedAdapters = (node: SimulatedServer): Pick<Machine, Groups> 
   keys: withoutKeys(node),
   survivors: {
     find: async () => ({ running: new Map(), absent: new Map() }),
+    countConnected: refuse,
     ...{ list: refuse, findDamaged: refuse, pack: refuse, change: refuse, stopKrill: refuse },
   },
   storage: {

@@ -17,6 +17,8 @@ export interface AgentAnswers {
   readonly wakeUp: WakeUp;
   /** Null before the agent's first observation of its node. */
   readonly status: () => Promise<NodeStatus | null>;
+  /** That part of the status, which each round of a repair of the survivors needs. */
+  readonly copies: () => Promise<Pick<NodeStatus, 'copies'> | null>;
   readonly doing: () => string;
   readonly heartbeats: () => Promise<object>;
   /** Whether the cluster can do without this node now; null if it is in no cluster. */
@@ -32,6 +34,7 @@ export function agentRoutes(agent: AgentAnswers): Routes {
     return { status: 200, body: await readFacts() };
   };
   const status = nextAnswer(agent.status, clock, minIntervalMs);
+  const copies = nextAnswer(agent.copies, clock, minIntervalMs);
   const readDrainSafety = sharedAnswer(agent.spare, clock, drainSafetyCacheMs);
   return {
     '/facts': facts,
@@ -40,9 +43,9 @@ export function agentRoutes(agent: AgentAnswers): Routes {
       await answerEnrolment({ enrolment, seal }, caller, machine);
       return facts();
     },
-    '/status': async () => {
+    '/status': async (query) => {
       wakeUp.request();
-      const body = await status();
+      const body = await (query.get('only') === 'copies' ? copies() : status());
       return body === null ? { status: 503, body: { doing: doing() } } : { status: 200, body };
     },
     '/live': () => ({ status: 200, body: { live: true } }),

@@ -69,6 +69,11 @@ function nodeRoutes(agent: Agent) {
     release: agent.installedRelease.release,
     wakeUp,
     status,
+    copies: async () => {
+      const mount = state.tick?.view.mount;
+      if (mount === undefined) return null;
+      return { copies: mount.answering ? await agent.mount.connectedBricks() : [] };
+    },
     doing: () => state.doing,
     heartbeats: async () => ({
       ...link.seen(),

@@ -1,5 +1,6 @@
-import { count, type Difference, exitCodes } from '@krillmanager/core';
+import { count, exitCodes } from '@krillmanager/core';
 import { compareBricks } from '@krillmanager/storage/compare/compare-bricks';
+import type { Difference } from '@krillmanager/storage/compare/count-votes';
 import type { Context } from '../run/context.ts';
 import { withSteps } from '../run/run-steps.ts';
 import { continueFromBrick } from './continue-from-brick.ts';

@@ -147,7 +147,7 @@ testWithViews('a brick removes the restored files, and none behind a link', asyn
 
 testWithViews('a listing of a brick has no file behind a link', async () => {
   plant('krill/a');
-  expect(await text(listBrick({ only: ['krill/a/secret'] }, volume))).toBe('end\n');
+  expect(await text(listBrick('files', { only: ['krill/a/secret'] }, volume))).toBe('end\n');
 });
 
 testWithViews('the repair of a brick removes no file behind a link', async () => {

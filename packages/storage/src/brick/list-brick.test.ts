@@ -4,31 +4,32 @@ import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { expect, test } from '@jest/globals';
 import { temporaryDirectory } from '@krillmanager/testkit/temporary-directory';
-import { type ListingScope, listBrick, parseListing } from './list-brick.ts';
+import { type ListingScope, listBrick } from './list-brick.ts';
+import { parseFiles } from './parse-listing.ts';
 
 const [id, hash] = ['a'.repeat(32), 'b'.repeat(64)];
 const listed = `# file: krill/a b\ntrusted.gfid=0x${id}\n\n${hash}  ./krill/a b\n`;
 
 test('a listing has the id and the hash of each file', async () => {
-  const listing = await parseListing(Readable.from([`${listed}end\n`]));
+  const listing = await parseFiles(Readable.from([`${listed}end\n`]));
   expect([...listing]).toEqual([['krill/a b', `${id} ${hash}`]]);
 });
 
 test('a listing by attr 2.6 is the same', async () => {
-  const listing = await parseListing(Readable.from([`${listed.replace(': ', ': ./')}end\n`]));
+  const listing = await parseFiles(Readable.from([`${listed.replace(': ', ': ./')}end\n`]));
   expect([...listing]).toEqual([['krill/a b', `${id} ${hash}`]]);
 });
 
 test('a file without a GFID is not listed', async () => {
-  expect((await parseListing(Readable.from([`${hash}  ./a\nend\n`]))).size).toBe(0);
+  expect((await parseFiles(Readable.from([`${hash}  ./a\nend\n`]))).size).toBe(0);
 });
 
 test('a listing that breaks off is no listing of fewer files', async () => {
-  await expect(parseListing(Readable.from([listed]))).rejects.toThrow('not complete');
+  await expect(parseFiles(Readable.from([listed]))).rejects.toThrow('not complete');
 });
 
 async function namesIn(brick: string, scope: ListingScope): Promise<readonly string[]> {
-  return (await text(listBrick(scope, brick))).match(/(?<=^\w{64} {2}\.\/).*/gm) ?? [];
+  return (await text(listBrick('files', scope, brick))).match(/(?<=^\w{64} {2}\.\/).*/gm) ?? [];
 }
 
 function brickWith(files: readonly string[]): string {
@@ -57,5 +58,5 @@ test('a share has the new commands, its part of the old ones, and all other file
 test('a listing can be limited to some paths, of which one is missing', async () => {
   const brick = brickWith(['-a', 'b/c', 'd']);
   expect(await namesIn(brick, { only: ['-a', 'gone', 'b'] })).toEqual(['-a', 'b/c']);
-  expect(() => listBrick({ only: ['../etc'] }, brick)).toThrow('no file of the volume');
+  expect(() => listBrick('files', { only: ['../etc'] }, brick)).toThrow('no file of the volume');
 });

@@ -1,11 +1,19 @@
+/**
+ * Lists a brick from its own disk, as text for `parse-listing.ts`. Agents send that text to each other.
+ * A mark is a `trusted.afr` attribute: it counts the changes of an entry that another brick has missed.
+ *
+ * Invariant: the last line is "end" only if the listing is complete. Otherwise the rest would seem to be deleted.
+ */
 import { normalize } from 'node:path';
-import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
-import { type Listing, paths } from '@krillmanager/core';
-import { getfattrParser, isGfid } from './parse-getfattr.ts';
+import { paths } from '@krillmanager/core';
+import { completeFileOf, indexOf, stampsFileOf } from './brick-layout.ts';
+import { indexedDirectories } from './brick-tree.ts';
+import { generationFileOf } from './generation.ts';
+import { repairRecordFileOf } from './repair-record.ts';
 import { runListing } from './run-listing.ts';
 
-/** Which files a listing has. Without any field, it has all files. */
+/** Without any field, a listing has the whole brick. */
 export interface ListingScope {
   /** These files and directories. */
   readonly only?: readonly string[];
@@ -19,48 +27,64 @@ export const historyShares = 60;
 const recentCommandCount = 100;
 
 /** Chooses the commands by their names alone, so that all bricks choose the same files. */
-const chooseShareAwk = `match($0, /\\/command-[0-9]+[.]json$/) {
+const chooseShare = `awk -v share="$share" 'share != "" && match($0, /\\/command-[0-9]+[.]json$/) {
   ca = substr($0, 1, RSTART); number = substr($0, RSTART + 9) + 0
   if (number > last[ca]) last[ca] = number
   if (number % ${historyShares} != share) { cas[NR] = ca; numbers[NR] = number; next }
 }
 { print }
-END { for (at in cas) if (numbers[at] > last[cas[at]] - ${recentCommandCount}) print cas[at] "command-" numbers[at] ".json" }`;
+END { for (at in cas) if (numbers[at] > last[cas[at]] - ${recentCommandCount}) print cas[at] "command-" numbers[at] ".json" }'`;
 
-/** A file may be replaced meanwhile, or its disk may fail. The listing then lacks its line. */
-const listFilesScript = `share=$1; shift
-  find "$@" -path ./.glusterfs -prune -o -type f -print |
-  if [ -n "$share" ]; then awk -v share="$share" '${chooseShareAwk}'; else cat; fi |
-  xargs -rd '\\n' sh -c 'getfattr -h -n trusted.gfid -e hex -- "$@"; sha256sum -- "$@"; true' sh && echo end`;
+/** Names with a backslash or a line break are left out: the product makes none. */
+const findEach = `find "$@" '(' -path './.glusterfs*' -o -name '*[\\\\\n]*' ')' -prune -o`;
+const forEach = "xargs -rd '\\n'";
+
+/** The lines "server" (clock, uptime, and the start of process 1, for a container), "complete" and "stored". */
+const records = `echo "server $(date +%s) $(cut -d' ' -f1 /proc/uptime) $(sed 's/.*) //' /proc/1/stat | cut -d' ' -f20)"
+  [ ! -e ${completeFileOf('.')} ] || echo complete
+  for file in ${[stampsFileOf, repairRecordFileOf, generationFileOf].map((of) => of('.')).join(' ')}; do
+    echo "stored $file $(tr -d '\\n' <$file)"
+  done`;
+
+/** The lines "changed": the names in GlusterFS's index. */
+const changedNames = `for directory in ${indexedDirectories.join(' ')}; do
+    gfid=$(getfattr -h -n trusted.gfid -e hex $directory |
+      sed -En 's/^trusted.gfid=0x(.{8})(.{4})(.{4})(.{4})/\\1-\\2-\\3-\\4-/p')
+    find ${indexOf('.', 'entry-changes')}/\${gfid:-none} -type f ! -name '*[\\\\\n]*' -printf "changed $directory/%f\\n"
+  done`;
+
+const marksOf = (type: string): string =>
+  `${findEach} ${type} -print | ${forEach} getfattr -h -d -e hex -m '^trusted\\.(gfid$|afr\\.)' --`;
+const entriesOf = (type: string): string =>
+  `${findEach} ${type} -printf 'entry %y %m:%U:%G %s %T@ %p\\n'`;
+const recentHashes = `${findEach} -type f '(' ! -name 'command-*.json' -o -ctime -7 ')' -print | ${forEach} sha256sum --`;
+
+/** An entry may vanish meanwhile. Any other error fails the listing, because a missing name can be deleted. */
+const strictly = (...steps: readonly string[]): string => `${records}
+  { { ${steps.join('\n')}
+  } 2>&1 >&3 | grep -v 'No such file or directory$' >/dev/null; } 3>&1 || echo end`;
+
+/** The marks come first, so that no mark is newer than the names and contents that it is compared with. */
+const scripts = {
+  /** The GFID and the hash of each file. One that its disk cannot read lacks a line, and so gets repaired. */
+  files: `${findEach} -type f -print | ${chooseShare} |
+    ${forEach} sh -c 'getfattr -h -n trusted.gfid -e hex -- "$@"; sha256sum -- "$@"; true' sh && echo end`,
+  directories: strictly(marksOf('-type d'), entriesOf('-type d')),
+  tree: strictly(marksOf(''), changedNames, entriesOf(''), recentHashes),
+};
 
 export function requireOnVolume(path: string): void {
   if (normalize(`/${path}`) !== `/${path}` || path.startsWith('.glusterfs'))
     throw new Error(`"${path}" is no file of the volume`);
 }
 
-/** The id and the hash of each file of this server's brick, as text for `parseListing`. */
 export function listBrick(
+  kind: keyof typeof scripts,
   { only, share }: ListingScope = {},
   brick: string = paths.brick,
 ): Readable {
   only?.forEach(requireOnVolume);
   const startPaths = only?.map((path) => `./${path}`) ?? ['.'];
-  return runListing(brick, listFilesScript, [String(share ?? ''), ...startPaths]);
-}
-
-/** @throws Error if the text ends early, because all other files would seem to be missing */
-export async function parseListing(text: Readable): Promise<Listing> {
-  const listing = new Map<string, string>();
-  const parseLine = getfattrParser();
-  let line = '';
-  for await (line of createInterface({ input: text })) {
-    const attribute = parseLine(line);
-    if (attribute && isGfid(attribute)) listing.set(attribute.path, attribute.hex);
-    const [, hash, hashedPath = ''] = /^(\w{64}) {2}\.\/(.+)$/.exec(line) ?? [];
-    // Without a GFID, it is no file of the volume.
-    if (hash !== undefined && listing.has(hashedPath))
-      listing.set(hashedPath, `${listing.get(hashedPath)} ${hash}`);
-  }
-  if (line !== 'end') throw new Error('the list of its files is not complete');
-  return listing;
+  const script = `export LC_ALL=C; share=$1; shift\n${scripts[kind]}`;
+  return runListing(brick, script, [String(share ?? ''), ...startPaths]);
 }

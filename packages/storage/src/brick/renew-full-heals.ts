@@ -13,18 +13,16 @@ import { changeMarks, type MarkChange } from './change-marks.ts';
 import { isKey } from './name-kinds.ts';
 import { dumpArgv, parseGetfattr } from './parse-getfattr.ts';
 
-/** While more entries than this are unhealed, GlusterFS's own heal is still running. */
-const maxEntries = 200;
 const onlyFirstCounter = /^(?!0{8})[\da-f]{8}0{16}$/;
 
 /** Orders such heals again. This brick's own self-heal daemon then takes it as the source. */
 export async function renewFullHeals(brick: string = paths.brick): Promise<void> {
   const gfids = (await readdir(indexOf(brick, 'xattrop'))).filter((name) => !name.startsWith('x'));
-  if (gfids.length === 0 || gfids.length > maxEntries) return;
-  // With the slash, only directories are read. getfattr exits with 1 for files, and for entries that
+  if (gfids.length === 0) return;
+  // With the slash, only directories are read. xargs exits with 123 for files, and for entries that
   // are gone meanwhile.
-  const links = gfids.map((gfid) => `${gfidLinkOf(brick, gfid)}/`);
-  const { stdout } = await runCommand([...dumpArgv('-client-'), ...links], { accept: [1] });
+  const input = gfids.map((gfid) => `${gfidLinkOf(brick, gfid)}/`).join('\n');
+  const { stdout } = await runCommand(['xargs', ...dumpArgv('-client-')], { input, accept: [123] });
   const changes: MarkChange[] = [];
   for (const { path: link, name, hex } of parseGetfattr(stdout)) {
     if (!onlyFirstCounter.test(hex)) continue;

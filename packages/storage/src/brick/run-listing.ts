@@ -1,9 +1,6 @@
 import { Readable } from 'node:stream';
 import { streamProgram, withoutLinks } from '@krillmanager/host';
 
-/** A change reaches all bricks within this time. So two listings this far apart show which differences persist. */
-export const settleMs = 2000;
-
 /** The output of a shell script that reads a brick at a low priority. It starts with the first read. */
 export const runListing = (brick: string, script: string, argv: readonly string[]): Readable =>
   Readable.from(

@@ -5,11 +5,10 @@
  *
  * Invariant: content decides before any majority. A damaged copy never replaces an intact one.
  */
-import { type Difference, findDifferences, type Ip, type Listing } from '@krillmanager/core';
-import { isKey } from '../brick/name-kinds.ts';
+import type { Ip } from '@krillmanager/core';
+import { judgeContent } from '../brick/judge-content.ts';
+import { countVotes, type Difference, type Listings } from './count-votes.ts';
 import { type BrickMarks, gfidOf, resolveSplitBrain } from './resolve-split-brain.ts';
-
-export type Listings = ReadonlyMap<Ip, Listing>;
 
 /** One brick has to give up its version of a file. */
 export interface Repair {
@@ -40,7 +39,7 @@ export const withData = (listings: Listings, arbiter: BrickMarks['arbiter']): Li
 
 export function chooseRepairs(evidence: Evidence) {
   const { earlier, listings, arbiter, splitBrains } = evidence;
-  const votes = findDifferences(withData(earlier, arbiter), withData(listings, arbiter));
+  const votes = countVotes(withData(earlier, arbiter), withData(listings, arbiter));
   const choices = [
     ...votes.flatMap((vote) => (splitBrains.has(vote.path) ? [] : byMajority(evidence, vote))),
     ...[...splitBrains].map((path) => bySplitBrain(evidence, path)),
@@ -74,36 +73,24 @@ function bySplitBrain(evidence: Evidence, path: string): Choice {
 function byContent(evidence: Evidence, choice: Choice): Choice {
   const { listings, arbiter, aheadOf, damagedPaths, splitBrains } = evidence;
   const { path } = choice;
-  const replicas = [...withData(listings, arbiter)].flatMap(([node, files]) => {
-    const version = files.get(path);
-    const isDamaged = damagedPaths.get(node)?.has(path) === true;
-    return version === undefined ? [] : [{ node, version, isDamaged }];
-  });
-  const damagedReplicas = replicas.filter(({ isDamaged }) => isDamaged);
-  const intactReplicas = replicas.filter(({ isDamaged }) => !isDamaged);
-  if (damagedReplicas.length === 0) return choice;
-  // All copies are damaged. A split-brain is still resolved, so that the file can at least be written again.
-  if (intactReplicas.length === 0) return splitBrains.has(path) ? choice : undecided(path);
-
   // A majority or a split-brain may have settled which file is the current one.
   const chosenGfid = choice.losers.length > 0 ? gfidOf(choice.right ?? '') : null;
-  const currentReplicas = intactReplicas.filter(({ version }) => gfidOf(version) === chosenGfid);
-  const candidates = currentReplicas.length > 0 ? currentReplicas : intactReplicas;
-  // A key's name is the hash of its public key, so any intact copy of a key is the right one.
-  const isUnanimous = isKey(path) || new Set(candidates.map(({ version }) => version)).size === 1;
-  const hasMissedNothing = (node: Ip): boolean =>
-    [...aheadOf.values()].every((staleNodes) => staleNodes?.includes(node) === false);
-  const isCurrent = ({ node, version }: (typeof replicas)[number]): boolean =>
-    isKey(path) ||
-    currentReplicas.length > 0 ||
-    damagedReplicas.every((replica) => gfidOf(replica.version) === gfidOf(version)) ||
-    hasMissedNothing(node);
-  const winner = isUnanimous ? candidates.find(isCurrent) : undefined;
-  if (winner === undefined) return undecided(path);
+  const replicas = [...withData(listings, arbiter)].flatMap(([node, files]) => {
+    const version = files.get(path);
+    if (version === undefined) return [];
+    const [gfid = '', hash] = version.split(' ');
+    const isDamaged = damagedPaths.get(node)?.has(path) === true;
+    const mayBeBehind = aheadOf.values().some((staleNodes) => staleNodes?.includes(node) !== false);
+    return { version, gfid, hash, isDamaged, mayBeBehind, isPreferred: gfid === chosenGfid };
+  });
+  const winner = judgeContent(path, replicas);
+  // If all copies are damaged, only a split-brain is resolved, so that the file can at least be written again.
+  const isLost = replicas.some(({ isDamaged }) => isDamaged) && !splitBrains.has(path);
+  if (winner === null) return isLost ? undecided(path) : choice;
+  if (winner === 'undecided') return undecided(path);
   const losers = [...listings].flatMap(([node, files]) => {
     const version = files.get(path) ?? '';
-    const isEqual =
-      node === arbiter ? gfidOf(version) === gfidOf(winner.version) : version === winner.version;
+    const isEqual = node === arbiter ? gfidOf(version) === winner.gfid : version === winner.version;
     return isEqual ? [] : node;
   });
   return { path, odd: losers[0] ?? null, right: winner.version, losers };

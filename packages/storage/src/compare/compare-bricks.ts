@@ -1,8 +1,8 @@
-import type { Difference } from '@krillmanager/core';
 import { loadMembership } from '@krillmanager/host';
 import { historyShares } from '../brick/list-brick.ts';
 import type { Repair } from './choose-repairs.ts';
 import { type Comparison, readComparison, recordComparison } from './comparison-record.ts';
+import type { Difference } from './count-votes.ts';
 import { examineBricks } from './examine-bricks.ts';
 import { type ComparisonContext, notRepaired, repairBricks } from './repair-bricks.ts';
 

@@ -1,8 +1,9 @@
-import type { Agents, Clock, ClusterSettings, Difference, Ip, Listing } from '@krillmanager/core';
-import { findDifferences, statusOfAll } from '@krillmanager/core';
+import type { Agents, Clock, ClusterSettings, Ip, Listing } from '@krillmanager/core';
+import { statusOfAll } from '@krillmanager/core';
+import { settleMs } from '../brick/find-differences.ts';
 import type { ListingScope } from '../brick/list-brick.ts';
-import { settleMs } from '../brick/run-listing.ts';
-import { chooseRepairs, type Listings, type Repair, withData } from './choose-repairs.ts';
+import { chooseRepairs, type Repair, withData } from './choose-repairs.ts';
+import { countVotes, type Difference, type Listings } from './count-votes.ts';
 import { findHolders, isHealStuck, whyUnsettled } from './find-holders.ts';
 import { findGfidMismatches } from './resolve-split-brain.ts';
 
@@ -58,7 +59,7 @@ export async function examineBricks(
   const firstContents = withData(firstListings, arbiter);
   const suspectPaths = [
     ...new Set([
-      ...findDifferences(firstContents, firstContents).map(({ path }) => path),
+      ...countVotes(firstContents, firstContents).map(({ path }) => path),
       ...findGfidMismatches(firstListings, firstListings),
     ]),
   ];

@@ -1,6 +1,5 @@
-import { findDifferences, type Ip, type Listing } from '@krillmanager/core';
-
-type Listings = ReadonlyMap<Ip, Listing>;
+import type { Ip } from '@krillmanager/core';
+import { countVotes, type Listings } from './count-votes.ts';
 
 /** An entry of a listing is "GFID HASH". The GFID is GlusterFS's id of the file. */
 export const gfidOf = (entry: string): string => entry.replace(/ .*/, '');
@@ -15,7 +14,7 @@ const onlyGfids = (listings: Listings): Listings =>
 
 /** The paths whose GFID is not the same on all bricks, in two checks. An arbiter has GFIDs, too. */
 export const findGfidMismatches = (first: Listings, second: Listings): readonly string[] =>
-  findDifferences(onlyGfids(first), onlyGfids(second)).map(({ path }) => path);
+  countVotes(onlyGfids(first), onlyGfids(second)).map(({ path }) => path);
 
 export interface BrickMarks {
   /** For each brick, those that lack some of its changes; null if that is not known. */

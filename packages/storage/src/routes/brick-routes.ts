@@ -8,8 +8,9 @@ import type { Jobs } from '@krillmanager/tasks';
 import { askForDamage } from '../brick/ask-for-damage.ts';
 import { uuidOf } from '../brick/brick-layout.ts';
 import { refusedFiles } from '../brick/failed-writes.ts';
-import { type ListingScope, listBrick, parseListing } from '../brick/list-brick.ts';
+import { type ListingScope, listBrick } from '../brick/list-brick.ts';
 import { hasContentCheck } from '../brick/name-kinds.ts';
+import { parseFiles } from '../brick/parse-listing.ts';
 import { gfidOf } from '../compare/resolve-split-brain.ts';
 import { findDamagedFilesJob, linkRestoredJob, unlinkRestoredJob } from '../jobs.ts';
 import { survivorPorts } from '../survivors/running-bricks.ts';
@@ -17,7 +18,7 @@ import { survivorPorts } from '../survivors/running-bricks.ts';
 /** The routes on the cluster port for a comparison or a restore on another node. */
 export const brickRoutes = (jobs: Jobs): Readonly<Record<string, Route>> => ({
   '/brick-files': async (query, response, signal) => {
-    const listing = listBrick({
+    const listing = listBrick('files', {
       ...(query.has('only') && { only: query.getAll('only') }),
       ...(query.has('share') && { share: Number(query.get('share')) }),
     });
@@ -53,8 +54,8 @@ export function clusterBricks(
         scope.only?.map((path): [string, string] => ['only', path]),
       );
       if (scope.share !== undefined) query.set('share', String(scope.share));
-      return parseListing(
-        isHere(node) ? listBrick(scope) : await ask(node, `/brick-files?${query}`),
+      return parseFiles(
+        isHere(node) ? listBrick('files', scope) : await ask(node, `/brick-files?${query}`),
       );
     },
     refused: refusedFiles,

@@ -4,8 +4,7 @@ import { oneAtATime, paths } from '@krillmanager/core';
 import type { Route } from '@krillmanager/host';
 import { readNames } from '@krillmanager/peers/cluster-port/request-node';
 import type { Jobs } from '@krillmanager/tasks';
-import { listTree } from '../brick/brick-tree.ts';
-import { requireOnVolume } from '../brick/list-brick.ts';
+import { listBrick, requireOnVolume } from '../brick/list-brick.ts';
 import { packEntries } from '../brick/rewrite/replace-entries.ts';
 import { replaceOnBrickJob } from '../jobs.ts';
 import { changeBrick } from '../survivors/change-brick.ts';
@@ -20,7 +19,8 @@ export function survivorRoutes(
   return {
     '/brick-tree': async (query, response, signal) => {
       response.writeHead(200).flushHeaders();
-      await pipeline(listTree(query.has('directories')), response, { signal });
+      const listing = listBrick(query.has('directories') ? 'directories' : 'tree');
+      await pipeline(listing, response, { signal });
     },
     'POST /brick-entries': async (_query, response, signal) => {
       const entryPaths = await readNames(response.req);

@@ -14,6 +14,7 @@
  */
 import { dirname } from 'node:path';
 import { awaitsFullHeal, type Entry } from '../brick/brick-tree.ts';
+import { judgeContent } from '../brick/judge-content.ts';
 import {
   hasContentCheck,
   isExpendable,
@@ -88,10 +89,16 @@ function judgeByContent(
       wanted.gfid !== found.gfid && [...source.damagedPaths].some(wouldReplaceIntact);
     return isBlocked ? 'damaged' : null;
   }
-  if (source.damagedPaths.has(path) === sink.damagedPaths.has(path)) return null;
-  if (sink.damagedPaths.has(path)) return 'follow';
-  const isCurrent = isKey(path) || wanted.gfid === found.gfid || !blamedBricks.includes(sink);
-  return isCurrent ? 'restore' : 'damaged';
+  const replicaOn = (brick: Survivor, { gfid, hash }: Entry) => ({
+    gfid,
+    hash,
+    isDamaged: brick.damagedPaths.has(path),
+    isPreferred: brick === source,
+    mayBeBehind: blamedBricks.includes(brick),
+  });
+  const winner = judgeContent(path, [replicaOn(source, wanted), replicaOn(sink, found)]);
+  if (winner === 'undecided') return 'damaged';
+  return winner && (winner.isPreferred ? 'follow' : 'restore');
 }
 
 /** The source lacks what the sink has, or has only an empty entry in its place. */

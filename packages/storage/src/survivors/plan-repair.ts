@@ -17,8 +17,8 @@ import { type Ip, onVolume } from '@krillmanager/core';
 import { areaOf, isExpendable, isScratch } from '../brick/name-kinds.ts';
 import { type Comparison, judgeDifference, type Ruling } from './judge-difference.ts';
 import {
+  compareWithSource,
   type Difference,
-  findDifferences,
   isBlamedFor,
   lacksChangeAt,
   type Survivor,
@@ -119,18 +119,13 @@ function gatherEvidence(
 ) {
   const earlierOf = (brick: Survivor) =>
     earlierSurvey.find(({ node }) => node === brick.node) ?? brick;
-  const versionOf = ({ entries }: Survivor, path: string): string => {
-    const { gfid, rights, size, hash } = entries.get(path) ?? {};
-    return [gfid, rights, size, hash].join();
-  };
   const hasMarks = (brick: Survivor, path: string): boolean =>
     Object.keys(marksAmong(survivors, brick, path)).length > 0;
   return {
     survivors,
     from,
     dataBricks: survivors.filter(({ isComplete, isArbiter }) => isComplete && !isArbiter),
-    isLasting: (source: Survivor, { path, sink }: Difference): boolean =>
-      [source, sink].every((brick) => versionOf(brick, path) === versionOf(earlierOf(brick), path)),
+    earlierOf,
     isMarked: (path: string): boolean =>
       survivors.some((brick) => hasMarks(brick, path) && hasMarks(earlierOf(brick), path)),
   };
@@ -193,7 +188,7 @@ function judgeArea(evidence: Evidence, area: string, paths: readonly string[]): 
 function tryAsSource(evidence: Evidence, comparison: Comparison, paths: readonly string[]) {
   const { survivors, source, isChosen } = comparison;
   const allDifferences = survivors.flatMap((sink) =>
-    sink === source ? [] : findDifferences(source, sink, paths),
+    sink === source ? [] : compareWithSource(source, sink, paths, evidence.earlierOf),
   );
   const rulings = new Map(
     allDifferences.map((each) => [
@@ -201,7 +196,7 @@ function tryAsSource(evidence: Evidence, comparison: Comparison, paths: readonly
       isScratch(each.path) ? 'follow' : judgeDifference(comparison, each),
     ]),
   );
-  const lasting = allDifferences.filter((each) => evidence.isLasting(source, each));
+  const lasting = allDifferences.filter(({ isLasting }) => isLasting);
   // One sink is enough to restore a name. The others are judged again afterwards.
   const restorations = new Map(
     lasting.filter((each) => rulings.get(each) === 'restore').map((each) => [each.path, each]),

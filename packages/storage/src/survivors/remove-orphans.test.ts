@@ -1,15 +1,17 @@
 import { dirname } from 'node:path';
 import { expect, test } from '@jest/globals';
-import { onVolume } from '@krillmanager/core';
 import { testWithViews } from '@krillmanager/host/testing/planted-links';
-import { type Entries, listTree, parseTree } from '../brick/brick-tree.ts';
+import type { Entries } from '../brick/brick-tree.ts';
+import { listBrick } from '../brick/list-brick.ts';
+import { parseTree } from '../brick/parse-listing.ts';
 import { brickOnDisk, type Tree } from '../testing/brick-on-disk.ts';
-import { findMissing, findStrandedMarks } from './remove-orphans.ts';
+import { findMissing } from './remove-orphans.ts';
 
 const testOnBrick = testWithViews;
 
 testOnBrick('a directory is an orphan only if no other brick has it, and no mark', async () => {
-  const list = async (tree: Tree) => (await parseTree(listTree(true, brickOnDisk(tree)))).entries;
+  const list = async (tree: Tree) =>
+    (await parseTree(listBrick('directories', {}, brickOnDisk(tree)))).entries;
   const without = await list({ krill: { id: 1 } });
   const session = { 'krill/session': { id: 2 }, 'krill/session/1': { id: 3 } };
   const own = await list({ krill: { id: 1 }, ...session });
@@ -40,19 +42,4 @@ test.each([
     new Map(names.map((name) => [name, { gfid: name, marks: {} }])) as unknown as Entries;
   const [own, other] = [entriesOf(dirname(path), path), entriesOf(dirname(path))];
   expect(orphansOf(own, [other, other], completeCount).includes(path)).toBe(isOrphan);
-});
-
-test('a mark for a full heal is stranded once no name is pending, but is never renewed for the keys', () => {
-  const entries = new Map(
-    Object.entries({
-      stranded: { 'id-c': '000000010000000000000000' },
-      [onVolume.krillKeys]: { 'id-c': '000000010000000000000000' },
-      pending: { 'id-c': '000000010000000000000001' },
-      seed: { 'id-a': '000000010000000000000000' },
-      changing: { dirty: '000000010000000000000000' },
-    }).map(([path, marks]) => [path, { gfid: path, marks }]),
-  );
-  expect(findStrandedMarks(entries, ['id-b', 'id-c'])).toEqual([
-    { entry: { path: 'stranded', gfid: 'stranded', isDirectory: true }, set: ['id-c'], clear: {} },
-  ]);
 });

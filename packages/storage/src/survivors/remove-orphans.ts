@@ -8,10 +8,9 @@
 import { dirname } from 'node:path';
 import { type Clock, type Ip, onVolume, ownAddress } from '@krillmanager/core';
 import type { JobContext } from '@krillmanager/tasks';
-import type { BrickTree, Entries, Entry } from '../brick/brick-tree.ts';
-import type { MarkChange } from '../brick/change-marks.ts';
+import type { BrickTree, Entries } from '../brick/brick-tree.ts';
+import { settleMs } from '../brick/find-differences.ts';
 import { isExpendable, isKey } from '../brick/name-kinds.ts';
-import { settleMs } from '../brick/run-listing.ts';
 import type { SurvivorPorts } from './running-bricks.ts';
 
 export type OrphanContext = JobContext<{
@@ -40,31 +39,10 @@ export function findMissing(
   });
 }
 
-/** Of a mark's three counters (data, metadata, names), only the first is set. It demands a full heal. */
-const strandedMark = /^(?!0{8})\w{8}0{16}$/;
-
-/**
- * If a brick without the mark for a full heal was the source, its heal leaves that mark on the
- * others. GlusterFS heals a directory only for pending names, so it would stay for good.
- * @returns the changes that make such a heal pending again
- */
-export function findStrandedMarks(
-  directories: ReadonlyMap<string, Pick<Entry, 'gfid' | 'marks'>>,
-  otherIds: readonly string[],
-): readonly MarkChange[] {
-  return [...directories].flatMap(([path, { gfid, marks }]) => {
-    const set = otherIds.filter((id) => strandedMark.test(marks[id] ?? ''));
-    // A full heal would delete a key that only this brick has lost. `renewFullHeals` clears that mark.
-    if (set.length === 0 || isKey(path)) return [];
-    return [{ entry: { path, gfid, isDirectory: true }, set, clear: {} }];
-  });
-}
-
 const maxLookups = 200;
 
 /**
- * Removes the orphans of this server's brick, and renews its stranded marks, if all of three or more
- * bricks run.
+ * Removes the orphans of this server's brick, if all of three or more bricks run.
  * @returns the paths of the orphans
  */
 export async function removeOrphans({ machine }: OrphanContext): Promise<readonly string[]> {
@@ -72,14 +50,10 @@ export async function removeOrphans({ machine }: OrphanContext): Promise<readonl
   const { running, absent } = await survivors.find();
   const self = ownAddress([...running.keys()], machine.addresses());
   if (self === null || absent.size > 0 || running.size < 3) return [];
-  const otherBricks = new Map([...running].filter(([node]) => node !== self));
   const survey = async () => {
-    const nodes = [self, ...otherBricks.keys()];
+    const nodes = [self, ...running.keys().filter((node) => node !== self)];
     const trees = await Promise.all(nodes.map((node) => survivors.list(node, true)));
-    const ownEntries = trees[0]?.entries ?? new Map();
-    const marks = findStrandedMarks(ownEntries, [...otherBricks.values()]);
-    if (marks.length > 0) await survivors.change(self, { marks });
-    return findMissing(ownEntries, trees.slice(1));
+    return findMissing(trees[0]?.entries ?? new Map(), trees.slice(1));
   };
   const firstSurvey = new Set((await survey()).map((each) => JSON.stringify(each)));
   if (firstSurvey.size === 0) return [];

@@ -14,11 +14,11 @@ import { type Ip, onVolume, paths } from '@krillmanager/core';
 import { cluster, settings } from '@krillmanager/core/testing/three-nodes';
 import { testWithViews } from '@krillmanager/host/testing/planted-links';
 import { newKey } from '@krillmanager/krill-data/testing/sample-keys';
-import { busyMs } from '@krillmanager/peers/agent-answer';
 import { seeded } from '@krillmanager/testkit/random';
 import { completeFileOf, damagedDirOf, gfidLinkOf, indexOf } from '../brick/brick-layout.ts';
-import { listTree, parseTree } from '../brick/brick-tree.ts';
 import { findDamagedFiles } from '../brick/check-content.ts';
+import { listBrick } from '../brick/list-brick.ts';
+import { parseTree } from '../brick/parse-listing.ts';
 import { packEntries } from '../brick/rewrite/replace-entries.ts';
 import { synchronousDirectories } from '../brick/synchronous-directories.ts';
 import { brickOnDisk, gfidOf, type Tree } from '../testing/brick-on-disk.ts';
@@ -50,9 +50,9 @@ const behind: Tree = {
 /** Two bricks on this disk, beside an absent one. */
 function survivorsOf(treeOfA: Tree, treeOfB: Tree, { arbiter = '', copyCount = 2 } = {}) {
   const bricks: Record<string, string> = { a: brickOnDisk(treeOfA), b: brickOnDisk(treeOfB) };
-  const treeAt = (node: string) => parseTree(listTree(false, bricks[node]));
+  const treeAt = (node: string) => parseTree(listBrick('tree', {}, bricks[node]));
   const log: string[] = [];
-  const state = { changesLeft: Number.POSITIVE_INFINITY, statusMs: 10_000 };
+  const state = { changesLeft: Number.POSITIVE_INFINITY, isAnswering: true };
   const pack = async (node: string, names: readonly string[]) =>
     packEntries(names, bricks[node] ?? '');
   const lock = (name: string) => async () => {
@@ -60,11 +60,6 @@ function survivorsOf(treeOfA: Tree, treeOfB: Tree, { arbiter = '', copyCount = 2
     return { requireHeld: () => undefined, release: async () => void log.push(`free ${name}`) };
   };
   const machine = {
-    agents: {
-      // A busy agent answers late, and leaves out its brick's report.
-      status: async (_node: string, timeoutMs = busyMs) =>
-        timeoutMs > state.statusMs ? { copies: Array(copyCount) } : null,
-    },
     clock: { now: Date.now, sleep: async () => undefined },
     files: { write: async (path: string) => void log.push(`write ${path}`) },
     local: {
@@ -83,6 +78,10 @@ function survivorsOf(treeOfA: Tree, treeOfB: Tree, { arbiter = '', copyCount = 2
         running: new Map(['a', 'b'].map((node) => [node, `id-${node}`])),
         absent: new Map([['c', 'id-c']]),
       }),
+      countConnected: async (node: string) =>
+        state.isAnswering
+          ? copyCount
+          : Promise.reject(new Error(`the agent on ${node} does not answer`)),
       list: treeAt,
       findDamaged: (node: string, files: readonly string[]) =>
         findDamagedFiles(files, bricks[node]),
@@ -119,7 +118,7 @@ const localFiles = (arbiter: string): Record<string, string> => ({
 
 /** Each entry is reached by its GFID, and no link is left without an entry. */
 async function expectSoundLinks(brick: string): Promise<void> {
-  const { entries } = await parseTree(listTree(false, brick));
+  const { entries } = await parseTree(listBrick('tree', {}, brick));
   for (const [path, { gfid }] of entries)
     expect([path, statSync(gfidLinkOf(brick, gfid)).ino]).toEqual([
       path,
@@ -286,7 +285,7 @@ testOnBrick.each(['../outside', '.glusterfs/indices', '/etc'])('%s is refused', 
 
 testOnBrick('nothing is changed while an agent does not say which bricks it reaches', async () => {
   const { log, state, repair } = survivorsOf(current, behind);
-  state.statusMs = Number.POSITIVE_INFINITY;
+  state.isAnswering = false;
   await expect(repair()).rejects.toThrow('the agent on a does not answer');
   expect(log).toEqual([]);
 });

@@ -20,7 +20,7 @@ import {
 import { leaveEvent, readPause } from '@krillmanager/host';
 import { orderReissue } from '@krillmanager/plan';
 import type { JobContext } from '@krillmanager/tasks';
-import { settleMs } from '../brick/run-listing.ts';
+import { settleMs } from '../brick/find-differences.ts';
 import { recordComparison } from '../compare/comparison-record.ts';
 import { clearOutdatedMarks, repairArea } from './change-survivors.ts';
 import { type AreaRepair, planRepair, type RepairPlan } from './plan-repair.ts';

@@ -1,11 +1,14 @@
 import type { Readable } from 'node:stream';
+import { json } from 'node:stream/consumers';
 import {
   type Agents,
+  field,
   hourMs,
   type Ip,
   ipOfHost,
   minuteMs,
   restartObstacle,
+  schemaOf,
   statusOfAll,
   UserError,
   type VolumeMount,
@@ -14,8 +17,9 @@ import { loadMembership, orWhenMissing } from '@krillmanager/host';
 import type { AskingMachine } from '@krillmanager/peers/cluster-port/ask-agent';
 import { requestNode } from '@krillmanager/peers/cluster-port/request-node';
 import { askForDamage } from '../brick/ask-for-damage.ts';
-import { type BrickTree, parseTree } from '../brick/brick-tree.ts';
+import type { BrickTree } from '../brick/brick-tree.ts';
 import { readBrickIds } from '../brick/own-brick.ts';
+import { parseTree } from '../brick/parse-listing.ts';
 import type { BrickChange } from './change-survivors.ts';
 
 export interface RunningBricks {
@@ -27,6 +31,8 @@ export interface RunningBricks {
 /** A brick is absent, and the others have a quorum. */
 export const hasSurvivors = ({ running, absent }: RunningBricks): boolean =>
   absent.size > 0 && running.size > absent.size;
+
+const connectedSchema = schemaOf(() => field.object({ copies: field.texts.optional() }));
 
 /** The running bricks, each through the agent of its node. */
 export function survivorPorts(
@@ -44,6 +50,10 @@ export function survivorPorts(
         absent: new Map(bricks.filter(([node]) => !connectedNodes.includes(node))),
       };
     },
+    /** It waits as long as for a listing. Agents are busy after a failure, and one missing answer ends the repair. */
+    countConnected: async (node: Ip): Promise<number> =>
+      connectedSchema.parse(await json(await ask(node, '/status?only=copies', minuteMs)))?.copies
+        ?.length ?? 0,
     list: (node: Ip, onlyDirectories: boolean): Promise<BrickTree> =>
       ask(node, `/brick-tree${onlyDirectories ? '?directories' : ''}`, minuteMs).then(parseTree),
     findDamaged: (node: Ip, filePaths: readonly string[]) => askForDamage(machine, node, filePaths),

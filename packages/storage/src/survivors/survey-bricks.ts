@@ -1,4 +1,4 @@
-import { type Agents, type HostFiles, type Ip, minuteMs, UserError } from '@krillmanager/core';
+import type { HostFiles } from '@krillmanager/core';
 import { loadMembership } from '@krillmanager/host';
 import { isBarred } from '../brick/generation.ts';
 import { type ChangeBrick, clearStaleMarks } from './change-survivors.ts';
@@ -7,7 +7,6 @@ import { findStaleMarks, withoutStaleMarks } from './stale-marks.ts';
 import { type Bricks, disputedFiles, type Survivor, survivorOf } from './survivor.ts';
 
 export interface SurveyPorts {
-  readonly agents: Pick<Agents, 'status'>;
   readonly local: HostFiles;
   readonly survivors: SurvivorPorts;
 }
@@ -20,14 +19,12 @@ export interface SurveyPorts {
  * @returns null if these bricks are not to be repaired from each other
  */
 export async function surveyBricks(
-  { agents, local, survivors: ports }: SurveyPorts,
+  { local, survivors: ports }: SurveyPorts,
   { running, absent }: RunningBricks,
   change: ChangeBrick | null,
 ): Promise<Bricks | null> {
   const { settings } = await loadMembership(local);
-  const connectionCounts = await Promise.all(
-    [...running.keys()].map((node) => countConnectedBricks(agents, node)),
-  );
+  const connectionCounts = await Promise.all(running.keys().map(ports.countConnected));
   // Only a link has failed. The node that reaches all bricks heals them.
   if (Math.max(...connectionCounts) > running.size) return null;
   const survivors = await Promise.all(
@@ -45,13 +42,6 @@ export async function surveyBricks(
   const staleMarks = findStaleMarks(survivors);
   if (change !== null) await clearStaleMarks(staleMarks, change);
   return { absent, survivors: survivors.map((brick) => withoutStaleMarks(brick, staleMarks)) };
-}
-
-/** Waits as long as for a listing. Agents are busy after a failure, and one missing answer ends the whole repair. */
-async function countConnectedBricks(agents: SurveyPorts['agents'], node: Ip): Promise<number> {
-  const status = await agents.status(node, minuteMs);
-  if (status === null) throw new UserError(`the agent on ${node} does not answer`);
-  return status.copies?.length ?? 0;
 }
 
 const hasBarredBrick = (survivors: readonly Survivor[]): boolean =>

@@ -4,6 +4,7 @@
 import { dirname } from 'node:path';
 import { hourMs, type Ip, minuteMs } from '@krillmanager/core';
 import { type BrickTree, type Entry, indexedDirectories } from '../brick/brick-tree.ts';
+import { findDifferences } from '../brick/find-differences.ts';
 import { hasContentCheck, isDerived } from '../brick/name-kinds.ts';
 
 /** A brick that runs while another one is absent. */
@@ -99,30 +100,33 @@ export interface Difference {
   readonly found: Entry | undefined;
 }
 
-export function findDifferences(
+const versionOf = (entry: Entry | undefined): string =>
+  [entry?.gfid, entry?.rights, entry?.size, entry?.hash].join();
+
+/** @param earlierOf the same brick in the earlier survey */
+export function compareWithSource(
   source: Survivor,
   sink: Survivor,
-  paths: Iterable<string>,
-): readonly Difference[] {
+  paths: readonly string[],
+  earlierOf: (brick: Survivor) => Survivor,
+): readonly (Difference & { readonly isLasting: boolean })[] {
   const isShared = (path: string): boolean =>
     source.entries.has(path) && source.entries.get(path)?.gfid === sink.entries.get(path)?.gfid;
   const isBelowShared = (path: string): boolean =>
     path === '.' || (isShared(dirname(path)) && isBelowShared(dirname(path)));
-  return [...paths]
-    .filter((path) => path !== '.')
-    .map((path) => ({
-      path,
-      sink,
-      wanted: source.entries.get(path),
-      found: sink.entries.get(path),
-    }))
-    .filter(
-      (each) =>
-        (each.wanted?.gfid !== each.found?.gfid ||
-          each.wanted?.rights !== each.found?.rights ||
-          differsInContent(source, each)) &&
-        isBelowShared(each.path),
-    );
+  const differ = ([wanted, found]: readonly (Entry | undefined)[], path: string): boolean =>
+    (wanted?.gfid !== found?.gfid ||
+      wanted?.rights !== found?.rights ||
+      differsInContent(source, { path, sink, wanted, found })) &&
+    path !== '.' &&
+    isBelowShared(path);
+  const bricks = [source, sink].map((each) => ({
+    earlier: earlierOf(each).entries,
+    later: each.entries,
+  }));
+  return findDifferences(bricks, paths, { differ, versionOf }).map(
+    ({ path, entries: [wanted, found], isLasting }) => ({ path, sink, wanted, found, isLasting }),
+  );
 }
 
 export function differsInContent(source: Survivor, { sink, wanted, found }: Difference): boolean {

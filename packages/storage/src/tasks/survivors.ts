@@ -85,7 +85,7 @@ function faultsOf(result: SurvivorResult, isHeldBack: boolean): readonly Fault[]
   ];
 }
 
-/** Removes the orphaned directories that keep a heal from ever ending. */
+/** Removes what keeps a heal from ever ending: orphaned directories, and demands that GlusterFS has skipped. */
 export const removeOrphans = (ports: StorageTaskPorts): Task => ({
   name: 'orphans',
   isNeeded: (view) => isHealing(ports, view),
@@ -97,6 +97,7 @@ export const removeOrphans = (ports: StorageTaskPorts): Task => ({
   run: async () => {
     if (!ports.actions.permits('orphan-remove', { isDue: false })) return;
     await ports.reverts.check();
+    await ports.brick.renewFullHeals();
     const removedPaths = await ports.jobs.run(removeOrphansJob, undefined);
     if (removedPaths.length > 0)
       ports.actions.record(

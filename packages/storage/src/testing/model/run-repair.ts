@@ -66,7 +66,6 @@ export async function runRepair(
   const lock = async () => ({ requireHeld: () => undefined, release: async () => undefined });
   let changeCount = 0;
   const machine = {
-    agents: { status: async () => ({ copies: running }) },
     clock: { now: () => cluster.nowMs, sleep: async () => undefined },
     files: {
       write: async (path: string) => {
@@ -81,6 +80,7 @@ export async function runRepair(
         running: new Map(running.map(({ node, id }) => [node, id])),
         absent: new Map(absent.map(({ node, id }) => [node, id])),
       }),
+      countConnected: async () => running.length,
       list: async (node: Ip): Promise<BrickTree> => {
         const { entries, bootMs, stamps, record, generation } = brickOf(node);
         const uptimeMs = cluster.nowMs - bootMs;

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { parseIp } from '../base/ip.ts';
-import { findDifferences } from './brick-files.ts';
+import { parseIp } from '@krillmanager/core';
+import { countVotes } from './count-votes.ts';
 
 const nodes = ['10.0.0.1', '10.0.0.2', '10.0.0.3', '10.0.0.4', '10.0.0.5'].map(parseIp);
 
@@ -23,5 +23,5 @@ test.each([
   ['aab', 'bbc', []],
   ['a--', 'a--', []],
 ])('%s, and then %s', (first, second, differences) => {
-  expect(findDifferences(poll(first), poll(second))).toEqual(differences);
+  expect(countVotes(poll(first), poll(second))).toEqual(differences);
 });
