@@ -107,6 +107,7 @@ const volumeIsFull = new StartRefusal('volume-full', 'the volume is full', {
   todo: 'free disk space on its bricks: Krill then starts by itself',
 });
 
+/** Each step ends at a stop, or when a lock is lost. Some steps have a deadline, too. */
 async function superviseUnderLocks(supervision: Supervision): Promise<number> {
   const { paths, log, signal } = supervision;
   const keeper = keepLocks(await acquireLocks(supervision), supervision.majoritySeen);
@@ -114,7 +115,7 @@ async function superviseUnderLocks(supervision: Supervision): Promise<number> {
     const whileLocked = AbortSignal.any([signal, keeper.lost]);
     await awaitShutOutKrill(supervision, whileLocked);
     const revertRisk = await awaitWitnesses(supervision, whileLocked);
-    const prepareSignal = withVolumeTimeout(signal, keeper.lost);
+    const prepareSignal = withVolumeTimeout(whileLocked);
     const preparation = prepare(supervision, revertRisk, prepareSignal);
     const startPlan = await unlessAborted(prepareSignal, preparation);
     // With thousands of CAs, this takes longer than the deadline for an answer of the volume.
@@ -122,7 +123,7 @@ async function superviseUnderLocks(supervision: Supervision): Promise<number> {
       maxStallMs,
       `Krill's data was not read within ${maxStallMs / 1000} s`,
     );
-    const repairSignal = AbortSignal.any([signal, keeper.lost, timeout]);
+    const repairSignal = AbortSignal.any([whileLocked, timeout]);
     const repair = repairData(supervision, startPlan, repairSignal);
     const repairResult = await unlessAborted(repairSignal, repair);
     // Writing a large record may take longer than the deadline for an answer of the volume, too.
@@ -141,7 +142,7 @@ async function superviseUnderLocks(supervision: Supervision): Promise<number> {
 
 function repairData(
   { paths, log }: Supervision,
-  { settings, as: permission }: Pick<StartPlan, 'settings' | 'as'>,
+  { settings, permission }: Pick<StartPlan, 'settings' | 'permission'>,
   signal: AbortSignal,
 ) {
   const { mode, settings: keys = {} } = settings.krill;
@@ -168,9 +169,9 @@ async function recheckStartConditions(supervision: Supervision): Promise<void> {
   await unlessAborted(withVolumeTimeout(signal), runChecks());
 }
 
-const withVolumeTimeout = (...signals: readonly AbortSignal[]): AbortSignal =>
+const withVolumeTimeout = (signal: AbortSignal): AbortSignal =>
   AbortSignal.any([
-    ...signals,
+    signal,
     abortAfter(preparationMs, `the volume did not answer within ${preparationMs / 1000} s`),
   ]);
 
@@ -182,12 +183,12 @@ async function prepare(supervision: Supervision, revertRisk: string | null, sign
   const settings = await readSettings(paths);
   const defaultSeconds = await secondsBetweenSerials(paths, settings.krill, permission);
   const seconds = krillNumber(settings, 'rrdp_delta_interval_min_seconds', defaultSeconds);
-  const hasNewSettings = (await orWhenMissing(null, stat(paths.former))) !== null;
+  const hasFormerSettings = (await orWhenMissing(null, stat(paths.former))) !== null;
   await writeKrillConfiguration(supervision, settings, seconds, signal);
   if (permission !== 'run') await beginInitialisation(paths, settings, signal);
   else if (revertRisk !== null) await recordColdStart(paths, revertRisk, signal);
   await rm(paths.refusal, { force: true });
-  return { settings, as: permission, delayMs: seconds * 1000, hasNewSettings };
+  return { settings, permission, delayMs: seconds * 1000, hasFormerSettings };
 }
 
 async function writeKrillConfiguration(

@@ -24,13 +24,13 @@ export interface Supervision {
 /** How and with which settings Krill starts. */
 export interface StartPlan {
   readonly settings: ClusterSettings;
-  readonly as: Permission;
+  readonly permission: Permission;
   /** How long Krill may collect changes for one serial. */
   readonly delayMs: number;
   /** A CA may have objects that none of Krill's tasks will publish. */
   readonly hasLostTasks: boolean;
-  /** Krill has not started with these settings before. */
-  readonly hasNewSettings: boolean;
+  /** The former settings are still stored, because Krill has not started with these before. */
+  readonly hasFormerSettings: boolean;
   readonly removeLeftovers: () => Promise<void>;
 }
 

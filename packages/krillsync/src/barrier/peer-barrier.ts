@@ -131,11 +131,11 @@ export class PeerBarrier implements Barrier {
   ): Promise<void> {
     const { clock, log } = this.#options;
     for (;;) {
-      const { newer, missing } = this.#board.compare(proposal, clock.now());
+      const { newer, missing } = this.#board.stage(proposal, clock.now());
       const hasScanned = this.#scannedAt > -Infinity;
       if (hasScanned && !newer && missing.length === 0) return;
       if (clock.now() >= deadlineMs) {
-        if (!newer) this.#board.leave(missing);
+        if (!newer) this.#board.stopWaitingFor(missing);
         return;
       }
       if (newer && (await withTimeout(hasMoved(), deadlineMs - clock.now(), clock, stop))) {

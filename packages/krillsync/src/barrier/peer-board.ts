@@ -16,17 +16,17 @@ interface Peer {
 export function peerBoard(liveMs: number) {
   const peers = new Map<string, Peer>();
   /** Nodes that missed a deadline and have not caught up, each with the version that it lacked. */
-  const laggingPeers = new Map<string, Version | undefined>();
+  const laggingPeers = new Map<string, Version | null>();
   /** The version that this node has staged, and the one before it. */
-  let ownVersion: Version | undefined;
-  let previousVersion: Version | undefined;
+  let ownVersion: Version | null = null;
+  let previousVersion: Version | null = null;
 
   /** A slower node may always be one version late. That is enough, unless it missed a deadline. */
   const keepsUp = ({ name, staged }: Marker): boolean => {
     if (isSame(staged, ownVersion)) return true;
     const missedVersion = laggingPeers.get(name) ?? null;
     return (
-      previousVersion !== undefined &&
+      previousVersion !== null &&
       isSame(staged, previousVersion) &&
       !isNewer(missedVersion, previousVersion)
     );
@@ -53,14 +53,14 @@ export function peerBoard(liveMs: number) {
         if (keepsUp(marker)) laggingPeers.delete(marker.name);
       }
     },
-    /** @returns a newer version of another node, and the nodes to wait for. */
-    compare(version: Version, now: number) {
+    /** Records the version as this node's. @returns a newer version of another node, and the nodes to wait for. */
+    stage(version: Version, now: number) {
       if (!isSame(version, ownVersion)) [previousVersion, ownVersion] = [ownVersion, version];
-      const newer = live(now).find(({ staged }) => isNewer(staged, version))?.staged ?? undefined;
+      const newer = live(now).find(({ staged }) => isNewer(staged, version))?.staged ?? null;
       return { newer, missing: lacking(version, now).filter((name) => !laggingPeers.has(name)) };
     },
     /** Stops waiting for these nodes until they have caught up. */
-    leave(names: readonly string[]): void {
+    stopWaitingFor(names: readonly string[]): void {
       for (const name of names) laggingPeers.set(name, ownVersion);
     },
     /** The latest time that any node with this version has for it. Times are seconds since 1970. */
@@ -77,8 +77,8 @@ export function peerBoard(liveMs: number) {
 
 const maxAheadSeconds = 600;
 
-const isSame = (a: Version | null | undefined, b: Version | undefined): boolean =>
-  a != null && a.session === b?.session && a.serial === b.serial;
+const isSame = (a: Version | null, b: Version | null): boolean =>
+  a !== null && a.session === b?.session && a.serial === b.serial;
 
 /** Different sessions have no order, so neither is newer. */
 const isNewer = (a: Version | null, b: Version): a is Version =>

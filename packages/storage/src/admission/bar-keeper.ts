@@ -91,7 +91,8 @@ export function barKeeper({ local, brickState, enforce }: KeeperPorts) {
       await identity.retire();
       bars = endBars(bars, [self]);
     }
-    const hasFormerBrick = isUsed && (await identity.isFormer(hasBrick).catch(() => false));
+    const hasFormerBrick =
+      isUsed && (await identity.adopt(hasBrick).catch(() => null)) === 'former';
     const nodes = activeBars(bars).filter((node) => position.nodes.includes(node));
     await enforce({ nodes, hasFormerBrick }, position);
     if (JSON.stringify(bars) !== JSON.stringify(oldBars))

@@ -34,22 +34,22 @@ export function brickIdentity(local: Pick<HostFiles, 'read' | 'write'>) {
 
   return {
     /**
-     * Whether the brick is a former one. If not, it is recorded as this node's current brick.
+     * Records the brick as this node's current one, unless it is a former one.
      * @param hasBrick is asked again before a write, which would make the directory of a brick that was
      * just moved
      */
-    isFormer: async (hasBrick: () => Promise<boolean>): Promise<boolean> => {
+    adopt: async (hasBrick: () => Promise<boolean>): Promise<'former' | 'current' | 'moving'> => {
       const storedId = await local.read(idFile);
       const { present, former } = await readIds();
-      if (storedId !== null && former.includes(storedId)) return true;
-      if (storedId !== null && storedId === present) return false;
+      if (storedId !== null && former.includes(storedId)) return 'former';
+      if (storedId !== null && storedId === present) return 'current';
       // The operator may be swapping the bricks at this moment.
       const isMoving = async () => !(await hasBrick()) || (await local.read(idFile)) !== null;
-      if (storedId === null && (await isMoving())) return false;
+      if (storedId === null && (await isMoving())) return 'moving';
       const id = storedId ?? randomUUID();
       if (storedId === null) await local.write(idFile, id, rootOnly);
       await replaceCurrent(id);
-      return false;
+      return 'current';
     },
     /** Records the current brick as a former one, so that it can never return. */
     retire: (): Promise<void> => replaceCurrent(null),

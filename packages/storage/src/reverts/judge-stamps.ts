@@ -16,6 +16,14 @@
  *
  * A mark is GlusterFS's record that another brick lacks changes. A brick yields by looking reverted (`own: 1`),
  * so that it is overwritten. It first waits for the answers of all peers, because a silent one may be an ally.
+ *
+ * A boot decides between "older" and "diverged". An older peer has diverged if it has marked this brick:
+ *
+ * | that peer | this brick              | so the peer's changes are                      |
+ * |-----------|-------------------------|------------------------------------------------|
+ * | runs      |                         | perhaps newer than the revert: it has diverged |
+ * | boots     | runs, or has an ally    | from the time of its snapshot: it is older     |
+ * | boots     | boots, and has no ally  | of unknown age: it has diverged                |
  */
 import type { Ip } from '@krillmanager/core';
 import type { Stamps } from '../brick/stamps.ts';

@@ -42,7 +42,7 @@ export async function runKrill(
   const { settings } = startPlan;
   // A Krill that does not answer yet counts as healthy, because reading large data takes long.
   await writeFile(paths.waiting, 'Krill is starting');
-  log(startMessages[startPlan.as]);
+  log(startMessages[startPlan.permission]);
   // No await may come between this check that the locks are still valid and the listener on `keeper.lost` below.
   keeper.check().throwIfAborted();
   signal.throwIfAborted();
@@ -110,7 +110,7 @@ export async function runKrill(
     for (const report of [paths.troubles, paths.ca]) await rm(report, { force: true });
     return 0;
   }
-  if (startPlan.hasNewSettings && (await orWhenMissing(null, stat(paths.former))) !== null) {
+  if (startPlan.hasFormerSettings && (await orWhenMissing(null, stat(paths.former))) !== null) {
     throw new RefusalAfterStart('krill-settings-fail', `it exits with its new settings (${how})`, {
       todo: 'see why in "krillmanager logs krill"; "krillmanager init" brings the former ones back',
       settings,
@@ -173,20 +173,20 @@ function exitSignalOf(krill: KrillProcess): AbortSignal {
 /** Waits until Krill answers, and completes its initialisation if there is one. */
 async function awaitStart(
   { paths, api, log }: Supervision,
-  { as, settings, hasLostTasks, hasNewSettings, removeLeftovers }: StartPlan,
+  { permission, settings, hasLostTasks, hasFormerSettings, removeLeftovers }: StartPlan,
   pid: number,
   exitSignal: AbortSignal,
 ): Promise<void> {
   const { krill } = settings;
-  const makesTestbed = as !== 'run' && krill.mode === 'testbed';
+  const makesTestbed = permission !== 'run' && krill.mode === 'testbed';
   const describe = () =>
     makesTestbed ? describeTestbed(pid, paths.data, krill.cas) : describeStart(pid);
   const startup = new AbortController();
   const stallSignal = followStart(describe, paths, AbortSignal.any([exitSignal, startup.signal]));
   const signal = AbortSignal.any([exitSignal, stallSignal]);
   try {
-    if (as !== 'run') {
-      const resumed = as === 'resume';
+    if (permission !== 'run') {
+      const resumed = permission === 'resume';
       await unlessAborted(
         signal,
         completeInitialisation({ paths, settings, api, signal, resumed }),
@@ -204,24 +204,24 @@ async function awaitStart(
     startup.abort();
   }
   // Krill has answered, so the former settings are not needed any more.
-  if (hasNewSettings && !signal.aborted) void rm(paths.former).catch(() => undefined);
+  if (hasFormerSettings && !signal.aborted) void rm(paths.former).catch(() => undefined);
   await rm(paths.waiting, { force: true });
   if (hasLostTasks) void ifAnswered(api.syncAll('repo'));
   // This may take any time. If files are left, the supervisor of the next Krill removes them.
   void removeLeftovers().catch(() => undefined);
 }
 
-const startMessages: Readonly<Record<StartPlan['as'], string>> = {
+const startMessages: Readonly<Record<StartPlan['permission'], string>> = {
   run: 'starting Krill',
   initialise: 'initialising Krill',
   resume: "resuming Krill's initialisation, which was interrupted",
 };
 
 /** A test bed is never resumed. If a resumed initialisation fails too, starting over may help. */
-function initialisationRefusal(error: unknown, { as, settings }: StartPlan): StartRefusal {
+function initialisationRefusal(error: unknown, { permission, settings }: StartPlan): StartRefusal {
   const because = `its initialisation failed: ${error instanceof Error ? error.message : error}`;
   const remedy =
-    settings.krill.mode === 'testbed' || as === 'resume'
+    settings.krill.mode === 'testbed' || permission === 'resume'
       ? {
           todo: 'remove the cause and run "krillmanager init": it offers to start over',
           startOver: true,

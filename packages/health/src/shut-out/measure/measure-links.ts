@@ -24,6 +24,11 @@ export interface LinkPorts {
   readonly monotonicMs: () => number;
 }
 
+/** Each tick counts as unanswered until its answer arrives. So one such tick is normal. */
+const isOverdue = ({ state }: PeerLink): boolean => state.unanswered > 1;
+/** A lost packet can delay an answer by one more tick. A node that is silent for longer may be down. */
+const isStillAnswering = ({ state }: PeerLink): boolean => state.unanswered <= 2;
+
 /** A node without a brick may run Krill, too. Its glusterd answers the same ping. */
 const pingPortOf = (report: HealthReport | undefined): number | undefined =>
   report?.brick === null ? glusterdPort : report?.brick.port;
@@ -56,7 +61,7 @@ export function measureLinks(ports: LinkPorts, connect: Connect) {
       {
         dialer: () => ports.dialer(peer),
         pinger: ports.pingerOf(peer, () => pingPortOf(peerTable.healthReports.of(peer)?.value)),
-        lacks: () => peersWhere(({ state }) => state.unanswered > 1),
+        overduePeers: () => peersWhere(isOverdue),
         onAnswer: (answer, answerMs) => {
           retransmissions.answered(peer, answerMs);
           noteReports(peerTable, answer);
@@ -95,7 +100,7 @@ export function measureLinks(ports: LinkPorts, connect: Connect) {
       if (peersWhere(mayLosePackets).length > 0) void checkLosses();
       if (peersWhere(({ gauge }) => gauge.suspicion() !== null).length > 0) void checkBrickWaits();
       else brickWaits = new Map();
-      retransmissions.tick(peersWhere(({ state }) => state.unanswered <= 2));
+      retransmissions.tick(peersWhere(isStillAnswering));
       for (const [ip, link] of links) measure(ip, link, ownWriteMs);
       for (const { connection } of links.values()) connection.beat();
     },

@@ -18,7 +18,7 @@ interface LinkOptions {
   readonly dialer: () => RequestOptions;
   readonly pinger: BrickPinger;
   /** The nodes whose reports the other agent is asked to relay. */
-  readonly lacks: () => readonly Ip[];
+  readonly overduePeers: () => readonly Ip[];
   readonly onAnswer: (answer: HealthAnswer, answerMs: number) => void;
   readonly mtu: () => number;
   readonly monotonicMs: () => number;
@@ -31,7 +31,7 @@ export type PeerLink = ReturnType<typeof openPeerLink>;
 
 /** The connection to one other agent. Each request is padded to fill a whole packet, and so tests the link. */
 export function openPeerLink(options: LinkOptions, connect: Connect) {
-  const { dialer, pinger, lacks, onAnswer, mtu, monotonicMs } = options;
+  const { dialer, pinger, overduePeers, onAnswer, mtu, monotonicMs } = options;
   const gauge = peerGauge(pinger, monotonicMs);
   // `unanswered` counts the ticks since the last answer, and `wasDown` tells whether the peer was down in them.
   // `strain` is the link's degradation score: it rises while answers are overdue and packets are lost.
@@ -45,7 +45,7 @@ export function openPeerLink(options: LinkOptions, connect: Connect) {
     handshakeMs: 10_000,
     retryMs: 2500,
     dialer,
-    question: (askedAt) => lineOf({ askedAt, lacks: lacks() }, mtu()),
+    question: (askedAt) => lineOf({ askedAt, lacks: overduePeers() }, mtu()),
     answers: (take) => readLines(answerSchema, take),
     onReply: (answer) => {
       state.unanswered = 0;
