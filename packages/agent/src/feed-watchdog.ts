@@ -1,4 +1,5 @@
 import { notifySystemd } from '@krillmanager/host';
+import { every } from '@krillmanager/tasks';
 import type { Logger } from 'pino';
 
 const watchdogMs = 10_000;
@@ -24,6 +25,5 @@ export function feedWatchdog(
       logger.error({ error: String(error) }, 'watchdog not fed');
     void notify('WATCHDOG=1').catch(logFailure);
   };
-  const timer = setInterval(feed, watchdogMs);
-  return () => clearInterval(timer);
+  return every(watchdogMs, feed);
 }

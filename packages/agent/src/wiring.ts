@@ -1,15 +1,14 @@
-/** Connects single components of the agent to the real server. `runAgent` gives them their order. */
+/** Connects single components of the agent to the real server. `openAgent` gives them their order. */
 
 import { accessOf, paths, usualSettings } from '@krillmanager/core';
-import { renewHintsEveryMs, volumeChanges } from '@krillmanager/health/heartbeats/volume-changes';
 import { lagAfterMs } from '@krillmanager/health/lag/lag';
 import { membershipWatch } from '@krillmanager/health/membership/membership-watch';
-import { migrateConnections, monotonicMs } from '@krillmanager/host';
+import { migrateConnections, monotonicMs, type Route } from '@krillmanager/host';
 import type { Machine } from '@krillmanager/machine/machine';
-import { cachedReads } from '@krillmanager/storage/volume/cached-reads';
 import { keptContext } from '@krillmanager/tls/certificates/kept-context';
 import type { Logger } from 'pino';
 import type { NodePorts } from './reconcile/node-ports.ts';
+import type { View } from './reconcile/view.ts';
 import { nginxHealth } from './status/ask-nginx.ts';
 import { greetRsyncd } from './status/served-content.ts';
 import { serviceChecks, watchServices } from './status/service-health.ts';
@@ -34,28 +33,14 @@ export function watchServing(adapters: Machine, state: Readonly<AgentState>) {
   return { serving, services: watchServices(adapters.containers, checks) };
 }
 
-/** Caches the volume's files until the local brick shows a change. krillsync is told of such changes, too. */
-export function watchVolume(files: Machine['files']) {
-  let areBricksInSync = (): boolean => false;
-  const changes = volumeChanges({
-    brick: paths.brick,
-    hintDirectory: paths.heartbeats,
-    areBricksInSync: () => areBricksInSync(),
-    monotonicMs,
-  });
-  const timer = setInterval(changes.renewHints, renewHintsEveryMs);
-  return {
-    ...cachedReads(files, changes.changedAt, monotonicMs),
-    /** Until this is called, every read goes to the volume. */
-    trustWhile: (condition: () => boolean): void => {
-      areBricksInSync = condition;
-    },
-    close: (): void => {
-      clearInterval(timer);
-      changes.close();
-    },
-  };
-}
+/** @param routes what the cluster's port answers, once a task has opened it */
+export const taskPorts = (agent: Agent, routes: Readonly<Record<string, Route>>) => ({
+  ...agent,
+  link: { ...agent.link, follow: (view: View) => agent.link.follow(view, routes) },
+  isDegraded: () => (agent.link.health()?.faults().length ?? 0) > 0,
+  hasShutOut: () => Boolean(agent.link.health()?.shutOut()),
+  release: () => agent.installedRelease.release,
+});
 
 export const loopPorts = (agent: Agent): NodePorts => ({
   ...agent,

@@ -52,4 +52,5 @@ export const storageSubject = {
     ...ports.reverts.routes,
     ...ports.admission.routes,
   }),
+  timers: [({ admission }) => admission.startTimer()],
 } satisfies Subject<StorageTaskPorts, RoutePorts>;

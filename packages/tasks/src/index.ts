@@ -1,4 +1,5 @@
 export { nodeChooser } from './choose-node.ts';
+export { every } from './every.ts';
 export { answerJob, childJobs, type Job, type JobContext, type Jobs, jobRunner } from './job.ts';
 export { heartbeatTimeoutMs, type SeenByHeartbeats } from './link.ts';
 export * from './node-view.ts';

@@ -30,10 +30,11 @@ async function watched(name: 'nginx' | 'rsyncd', byDocker: Partial<ContainerStat
     ...byDocker,
   };
   const run = jest.fn<() => Promise<unknown>>(timeOut);
-  const { list } = watchServices(
+  const { list, startTimer } = watchServices(
     { list: async () => [container] },
     { [name]: { ...checksWith({})[name], run } },
   );
+  startTimer();
   await list();
   const after = async (seconds: number) => {
     for (let second = 0; second < seconds; second += 1) {

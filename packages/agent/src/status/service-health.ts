@@ -5,9 +5,11 @@
  * Invariant: load makes no service unhealthy, because a restart would break its downloads. A busy
  * service answers late, and one that hangs never does. So a check waits for a whole minute.
  */
+
 import { type ContainerState, type Containers, messageOf } from '@krillmanager/core';
 import { errorCode } from '@krillmanager/host';
 import { sharedAnswer } from '@krillmanager/peers/limit-answers';
+import { every } from '@krillmanager/tasks';
 import type { ServedContent } from './served-content.ts';
 
 const checkEveryMs = 10_000;
@@ -103,9 +105,6 @@ export function watchServices(
     if (isSameRun(currentRun, checkedRun))
       runs.set(name, afterCheck(currentRun, failure, maxFailures));
   };
-  const timer = setInterval(() => {
-    for (const [name, each] of Object.entries(checks)) void check(name, each);
-  }, checkEveryMs);
 
   const runOf = ({ name, id, startedAtMs }: ContainerState): ContainerRun => {
     const lastRun = runs.get(name);
@@ -126,7 +125,10 @@ export function watchServices(
         return { ...each, health, illness };
       });
     },
-    close: (): void => clearInterval(timer),
+    startTimer: () =>
+      every(checkEveryMs, () => {
+        for (const [name, each] of Object.entries(checks)) void check(name, each);
+      }),
   };
 }
 

@@ -8,7 +8,7 @@ import { withoutOverlap } from '@krillmanager/health/without-overlap';
 import { applyNftRules, monotonicMs } from '@krillmanager/host';
 import type { Machine } from '@krillmanager/machine/machine';
 import { lastIfLate } from '@krillmanager/peers/limit-answers';
-import { isDrained, selfOf } from '@krillmanager/tasks';
+import { every, isDrained, selfOf } from '@krillmanager/tasks';
 import type { View } from '../reconcile/view.ts';
 import { isReached, isReady } from './readiness.ts';
 import { isSyncAlive } from './service-health.ts';
@@ -76,6 +76,9 @@ export function watchFreshness(ports: FreshnessPorts) {
 
   const onError = (error: unknown) =>
     warn(`cannot tell whether this node is current: ${messageOf(error)}`);
-  const timer = setInterval(withoutOverlap(check, onError), stepAsideEveryMs);
-  return { report, faults, close: () => clearInterval(timer) };
+  return {
+    report,
+    faults,
+    startTimer: () => every(stepAsideEveryMs, withoutOverlap(check, onError)),
+  };
 }

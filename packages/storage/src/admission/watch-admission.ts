@@ -4,6 +4,7 @@
  * up. It has its own timer, because the agent's loop waits for the volume. The two parts do not wait for each other:
  * a brick's disk may hang.
  */
+
 import { type Actions, type Fault, type Glusterd, type Ip, messageOf } from '@krillmanager/core';
 import {
   absentNodeRules,
@@ -13,7 +14,7 @@ import {
   within,
 } from '@krillmanager/host';
 import type { AskingMachine } from '@krillmanager/peers/cluster-port/ask-agent';
-import { heartbeatTimeoutMs, type TaskPorts } from '@krillmanager/tasks';
+import { every, heartbeatTimeoutMs, type TaskPorts } from '@krillmanager/tasks';
 import { readTlsFile } from '../glusterd/glusterfs-tls-files.ts';
 import { readPoolPeers } from '../glusterd/read-pool-peers.ts';
 import { absentNodes } from './absent-nodes.ts';
@@ -46,7 +47,7 @@ export function watchAdmission(ports: AdmissionPorts) {
   });
   const bars = barWatch(ports, lists.membership);
   const firewall = keepRules(applyNftRules, monotonicMs);
-  let timer: NodeJS.Timeout | undefined;
+  let isStarted = false;
   let isUpdating = false;
   let lastError = '';
   let loggedClosed = '';
@@ -140,10 +141,11 @@ export function watchAdmission(ports: AdmissionPorts) {
         firstRoundMs,
         tick(() => true),
       );
-      timer = setInterval(tick, everyMs, hasHeartbeats);
+      isStarted = true;
     },
+    startTimer: () => every(everyMs, () => isStarted && tick(hasHeartbeats)),
     close: async (): Promise<void> => {
-      clearInterval(timer);
+      isStarted = false;
       await bars.release();
     },
     routes: bars.routes,

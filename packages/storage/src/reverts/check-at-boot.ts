@@ -20,7 +20,7 @@ const everyMs = 250;
  * this process answers on the agent's port meanwhile.
  */
 export async function checkBrickAtBoot(
-  machine: Omit<RevertPorts, 'isBarred'> & { readonly units: Units; readonly keys: KeyPorts },
+  machine: RevertPorts & { readonly units: Units; readonly keys: KeyPorts },
   log: (line: string) => void,
 ): Promise<void> {
   const { local, clock, units } = machine;
@@ -45,9 +45,13 @@ export async function checkBrickAtBoot(
     log(`the brick's last keys are not stored: ${messageOf(error)}`),
   );
   const knownBars = await updateBars();
-  const { check, routes } = revertWatch({ ...machine, isBarred: bars.isBarred }, true, (text) => {
-    log(text);
-    void leaveEvent(local, { atMs: clock.now(), kind: 'action', code: 'brick-overwrite', text });
+  const { check, routes } = revertWatch(machine, {
+    isBooting: true,
+    isBarred: bars.isBarred,
+    record: (text) => {
+      log(text);
+      void leaveEvent(local, { atMs: clock.now(), kind: 'action', code: 'brick-overwrite', text });
+    },
   });
   const server = await openClusterPort({
     self,

@@ -34,6 +34,13 @@ const answerSchema = recordOf(() => ({
 export interface RevertPorts extends AskingMachine {
   readonly brick: Pick<OwnBrick, 'report'>;
   readonly clock: Clock;
+}
+
+interface RevertOptions {
+  readonly isBooting: boolean;
+  readonly record: (text: string) => void;
+  /** Is called while the stamps still show the revert, of this brick or another. */
+  readonly onRevert?: () => void;
   /** Such a brick is neither healed, nor does it overwrite another. */
   readonly isBarred: (node: Ip) => boolean;
 }
@@ -42,15 +49,12 @@ export interface RevertPorts extends AskingMachine {
  * GlusterFS takes a brick that was reverted to a snapshot for a current one. This finds such a brick, and has it
  * healed from the newer ones. Each brick stores two rising numbers (stamps) for each peer: its `own`, and the peer's
  * as last `seen`. An `own` below the peer's `seen` proves a revert.
- * @param onRevert is called while the stamps still show the revert, of this brick or another
  */
 export function revertWatch(
   machine: RevertPorts,
-  isBooting: boolean,
-  record: (text: string) => void,
-  onRevert: () => void = () => undefined,
+  { isBooting, isBarred, record, onRevert = () => undefined }: RevertOptions,
 ) {
-  const { local, brick, clock, isBarred } = machine;
+  const { local, brick, clock } = machine;
   const enqueue = oneAtATime();
   /** One at a time, so that no stamp is sent before it is durable. Otherwise a power cut would look like a revert. */
   const updateStamps = (change: (oldStamps: StampsByNode) => StampsByNode): Promise<StampsByNode> =>

@@ -1,3 +1,5 @@
+import { keepMemorySmall } from '@krillmanager/host';
+import { feedWatchdog } from '../../feed-watchdog.ts';
 import type { AgentSubject } from '../agent.ts';
 import { checkAccounts } from './accounts.ts';
 import { checkBlockedClients } from './blocked-clients.ts';
@@ -34,5 +36,11 @@ export const serverSubject: AgentSubject = {
     checkBlockedClients,
     checkAccounts,
     installOrderedRelease,
+  ],
+  timers: [
+    // No new agent could start on a stalled disk, and this one has to keep clients away.
+    ({ watchdog, state, logger }) =>
+      feedWatchdog({ hangs: () => watchdog.isHung() && !state.isDiskStalled }, logger),
+    () => keepMemorySmall(),
   ],
 };

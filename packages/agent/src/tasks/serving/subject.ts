@@ -1,3 +1,5 @@
+import { renewHintsEveryMs } from '@krillmanager/health/heartbeats/volume-changes';
+import { every } from '@krillmanager/tasks';
 import { watchHeldUpdate } from '../../reconcile/watch-reports.ts';
 import type { AgentSubject } from '../agent.ts';
 import { resolveOrigins } from './origins.ts';
@@ -16,5 +18,10 @@ export const servingSubject: AgentSubject = {
     resolveOrigins,
     fetchPeerCertificate,
   ],
-  timers: [({ wakeUp }) => watchHeldUpdate(() => wakeUp.request())],
+  timers: [
+    ({ wakeUp }) => watchHeldUpdate(() => wakeUp.request()),
+    ({ services }) => services.startTimer(),
+    ({ freshness }) => freshness.startTimer(),
+    ({ volumeCache }) => every(renewHintsEveryMs, volumeCache.renewHints),
+  ],
 };
