@@ -41,6 +41,8 @@ nav:
   - Guides:
       - Set up:
           - docs/sizing.md
+          - docs/other-setups.md
+          - docs/special-upgrades.md
           - docs/packages.md
           - docs/ansible.md
           - docs/moving-in.md
@@ -60,6 +62,8 @@ nav:
       - Investigate and repair:
           - docs/events.md
           - docs/logs.md
+          - docs/probe.md
+          - docs/disasters.md
           - docs/snapshots-and-clocks.md
           - docs/after-a-theft.md
       - Serve from more servers:
@@ -71,6 +75,10 @@ nav:
       - docs/commands.md
       - docs/configuration.md
       - docs/reference.md
+      - docs/alerts.md
+      - docs/certificate-details.md
+      - docs/hold-rules.md
+      - docs/backup-details.md
       - docs/requests-to-krill.md
       - docs/performance.md
       - docs/security.md

@@ -1,4 +1,4 @@
-# Rules for Prometheus: what relying parties notice, or soon will. See docs/monitoring.md.
+# Rules for Prometheus: what relying parties notice, or soon will. See docs/alerts.md.
 groups:
   - name: krillmanager
     rules:

@@ -92,7 +92,7 @@ export function decideStart(evidence: Evidence): Permission {
           'krill-no-record',
           'there is a repository, but no record that it was initialised here',
           {
-            todo: `restore ${hostPath}/guard/state.json, or write a new one: see "Restoring Krill's data" in /opt/krillmanager/current/docs/backup-and-restore.md`,
+            todo: `restore ${hostPath}/guard/state.json, or write a new one: see "What a restore changes" in /opt/krillmanager/current/docs/backup-details.md`,
           },
         );
       }

@@ -181,7 +181,7 @@ const checkBrick: Check<Advice> = ({ name, facts: { brick = 'absent' }, brickUse
   if (brickUse === 'new') {
     const remedy =
       brick === 'used'
-        ? `it is an old brick, and may be the last copy of Krill's keys: see "An old brick" in docs/install.md. Rename it to brick.old, do not delete it, and run this command again`
+        ? `it is an old brick, and may be the last copy of Krill's keys: see "An old brick" in docs/disasters.md. Rename it to brick.old, do not delete it, and run this command again`
         : 'it has other data: move that elsewhere, and run this command again';
     return advise('is not empty', remedy);
   }

@@ -166,7 +166,7 @@ async function changeRepository(): Promise<void> {
 
 async function deleteKeysAndServer(): Promise<void> {
   await run(guide('Delete the keys and the servers')[0]);
-  const steps = sectionOf('install.md', 'Removing it all').match(/^[1-3]\. .*/gm) ?? [];
+  const steps = sectionOf('leaving.md', 'Removing it all').match(/^[1-3]\. .*/gm) ?? [];
   for (const command of steps.join().match(/(?<=`)(krillmanager|gluster) [^`]+/g) ?? [])
     await run(command);
   // In the lab, one directory is a mount point.
@@ -176,7 +176,7 @@ async function deleteKeysAndServer(): Promise<void> {
   expect(await run('find /srv /var/{backups,lib}/krillmanager -type f 2>/dev/null; true')).toBe('');
 }
 
-const removal = () => blocksOf('install.md', '', 'Removing it all')[0];
+const removal = () => blocksOf('leaving.md', '', 'Removing it all')[0];
 
 test('the last lines of a removal delete nothing on a node', async () => {
   await expect(run(removal())).rejects.toThrow('is a member of a cluster');

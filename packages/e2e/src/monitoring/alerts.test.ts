@@ -312,7 +312,7 @@ test('each alert has a test and a row in the manual, and says what to do', () =>
   const names = rules.map((rule) => rule.slice(0, rule.indexOf('\n')));
   const tested = new Set([...faults.map(([name]) => name), 'Fault', 'NotMonitored']);
   expect(names.toSorted()).toEqual([...tested].toSorted());
-  const manual = readFileSync(join(dirname(alertRules), '../monitoring.md'), 'utf8');
+  const manual = readFileSync(join(dirname(alertRules), '../alerts.md'), 'utf8');
   expect([...manual.matchAll(/^\| `(\w+)` \|/gm)].map(([, name]) => name)).toEqual(names);
   for (const rule of rules) {
     expect(rule).toMatch(/ summary: .*\n +todo: .*\n +manual: /);

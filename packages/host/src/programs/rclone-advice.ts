@@ -24,7 +24,7 @@ export function remoteAdvice(error: unknown, remote: string): string {
     [wrongKey, "the store does not accept the key: correct it in this node's rclone.conf"],
     [
       refusedPattern,
-      "check the bucket's name and the key's rights (docs/backup-and-restore.md#rights-on-s3)",
+      "check the bucket's name and the key's rights (docs/backup-details.md#rights-on-s3)",
     ],
     [unreachablePattern, `the store is unreachable or down: ${check}`],
   ] as const;

@@ -59,7 +59,7 @@ const checkVolumeImport: CheckNode = (ip, { gluster }, { facts, self, volume }) 
   return finding(
     `GlusterFS ${gluster.version} on ${ip} cannot import the volume from an older GlusterFS`,
     {
-      hint: 'install Debian 12 there. Or first upgrade this server to Debian 13: see docs/upgrading.md',
+      hint: 'install Debian 12 there. Or first upgrade this server to Debian 13: see docs/special-upgrades.md',
     },
   );
 };
