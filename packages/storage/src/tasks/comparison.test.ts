@@ -59,13 +59,16 @@ test('a revert is compared at once, even if its heal ends between two looks', as
   expect(comparedAfter).toHaveLength(2);
 });
 
-test.each(['volume-file-stale', 'backup-fails'] as const)(
+test.each([
+  ['volume-file-stale', [0, 30, 90, 210, 450, 930, 1890]],
+  ['backup-fails', [15, 45, 105, 225, 465, 945, 1905]],
+] as const)(
   '%s lets any agent compare soon, and then less and less often',
-  async (code) => {
+  async (code, seconds) => {
     const { keeper, comparedAfter, pass } = keeperOf();
     keeper.ports.state.nodeFaults = [fault(code, '', '')];
     await pass(hourMs, false, 5000);
-    expect(comparedAfter.map((ms) => ms / 1000)).toEqual([15, 45, 105, 225, 465, 945, 1905]);
+    expect(comparedAfter.map((ms) => ms / 1000)).toEqual(seconds);
   },
 );
 

@@ -122,6 +122,21 @@ export function containersContract(make: () => Promise<ContainersSubject>): void
       expect(await subject.containers.history('other')).toEqual([]);
     });
 
+    test('is replaced although the source of a conditional bind is missing', async () => {
+      const before = await only();
+      const bind = {
+        type: 'bind',
+        source: '/nonexistent',
+        target: '/data',
+        readOnly: true,
+        ifOnDiskOf: '/',
+      } as const;
+      await subject.containers.apply({ ...spec(), mounts: [bind] });
+      const after = await only();
+      expect(after?.running).toBe(true);
+      expect(after?.id).not.toBe(before?.id);
+    });
+
     test('takes signals', async () => {
       await subject.containers.signal('idle', 'SIGHUP');
       await expect(subject.containers.signal('nobody', 'SIGHUP')).rejects.toThrow(UserError);

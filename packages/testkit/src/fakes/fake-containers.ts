@@ -124,7 +124,9 @@ export class FakeContainers implements Containers {
     this.#host.answer(what);
     if (!this.#host.images.has(image)) throw new UserError(`${what}: No such image: ${image}`);
     if (this.damagedImages.has(image)) throw new UserError(`${what}: no such file or directory`);
-    const missing = mounts.find((mount) => mount.type === 'bind' && !this.#exists(mount.source));
+    const missing = mounts.find(
+      (mount) => mount.type === 'bind' && !mount.ifOnDiskOf && !this.#exists(mount.source),
+    );
     if (missing) throw new UserError(`${what}: a bind source does not exist`);
   }
 
