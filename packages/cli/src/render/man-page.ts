@@ -1,4 +1,4 @@
-/** The man page krillmanager(8), from the definitions of the commands. */
+/** The man pages krillmanager(8) and krillsync(1), from the definitions of their commands and options. */
 
 import { paths } from '@krillmanager/core';
 import type { Command } from 'commander';
@@ -73,6 +73,27 @@ export function manPage(program: Command): string {
     item(paths.configuration, 'the configuration'),
     item(`${paths.release}/docs`, 'the manual'),
     `.SH "SEE ALSO"\n${roff('krillc(8), open-cluster-ports(8), krillsync(1)')}`,
+  ];
+  return `${lines.join('\n')}\n`;
+}
+
+export function krillsyncManPage(command: Command): string {
+  const help = command.createHelp();
+  const groups = Map.groupBy(help.visibleOptions(command), (option) => option.helpGroupHeading);
+  const lines = [
+    '.TH KRILLSYNC 1 "" "Krill Manager" "User commands"',
+    '.nh\n.ad l',
+    '.SH NAME\nkrillsync \\- keep local copies of an RPKI repository',
+    `.SH SYNOPSIS\n\\fBkrillsync\\fR ${roff(command.usage())}`,
+    `.SH DESCRIPTION\n${roff(command.description())}`,
+    ...command.registeredArguments.map((argument) => item(argument.name(), argument.description)),
+    ...notesOf(command),
+    '.SH OPTIONS',
+    ...[...groups].flatMap(([heading = 'Other', options]) => [
+      `.SS ${heading.replace(/:$/, '')}`,
+      ...options.map((option) => item(option.flags, help.optionDescription(option))),
+    ]),
+    `.SH "SEE ALSO"\n${roff('rpki-client(8), rsyncd.conf(5)')}`,
   ];
   return `${lines.join('\n')}\n`;
 }

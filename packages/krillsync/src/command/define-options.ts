@@ -37,9 +37,10 @@ export function defineOptions({ stdout, stderr, version }: Screen) {
 /** What is copied, and how. The names and defaults of the first three groups are those of krill-sync 0.3.1. */
 const addCopyOptions = (command: TypedCommand) =>
   command
+    .optionsGroup('Source:')
     .option(
       '--source-uri-base <base>',
-      'read the RRDP files from this directory, or from this https URI, which must end in a slash',
+      'read the RRDP files from this directory, or from this https URI, which must end in a slash (default: where the notification URI points)',
       nonEmpty,
     )
     .option(
@@ -63,13 +64,23 @@ const addCopyOptions = (command: TypedCommand) =>
       'also trust the TLS CAs in this PEM file, for the source and for --tal',
       nonEmpty,
     )
-    .option('-s, --state-dir <dir>', 'state directory', nonEmpty, '/var/lib/krill-sync')
+    .optionsGroup('Output:')
+    .option(
+      '-s, --state-dir <dir>',
+      'directory for the state, the lock and health.json',
+      nonEmpty,
+      '/var/lib/krill-sync',
+    )
     .option(
       '--rrdp-dir <dir>',
       'RRDP files for the HTTPS server (default: STATE-DIR/rrdp)',
       nonEmpty,
     )
-    .option('--rsync-dir <dir>', 'trees for rsyncd (default: STATE-DIR/rsync)', nonEmpty)
+    .option(
+      '--rsync-dir <dir>',
+      'trees for rsyncd, which serves current/ (default: STATE-DIR/rsync)',
+      nonEmpty,
+    )
     .option('--rsync-disable', 'write no rsync trees')
     .option('--rsync-include-host', 'put host and module into the paths below current/')
     .option(
@@ -111,7 +122,7 @@ const addCopyOptions = (command: TypedCommand) =>
     .option('--gzip', 'put compressed copies beside snapshots and deltas, for NGINX (gzip_static)')
     .option(
       '--cleanup-after <s>',
-      'how long to keep files that are no longer published',
+      'seconds to keep files that are no longer published',
       wholeNumber(0),
       3600,
     )
@@ -122,10 +133,11 @@ const addCopyOptions = (command: TypedCommand) =>
     )
     .option(
       '--min-free <percent>',
-      'if less than this percentage of the disk is free, remove old files early, but keep each for at least 10 minutes',
+      'if less than this percentage of the disk is free, remove old files early, but keep each for at least 10 minutes; 0 turns that off',
       wholeNumber(0, 99),
       5,
     )
+    .optionsGroup('Checks:')
     .option(
       '--tal <file...>',
       'validate each update with rpki-client and these trust anchors',
@@ -138,7 +150,7 @@ const addCopyOptions = (command: TypedCommand) =>
     .option('--offline-validation', 'with --tal: fetch no trust anchor certificates')
     .option(
       '--pre-validate <script>',
-      'run this script before publishing, with the new files in STATE-DIR/pre-validate-staging; warn if it fails',
+      'run this script before publishing, with the new files in STATE-DIR/pre-validate-staging; warn if it fails; may be repeated',
       appendNonEmpty,
     )
     .option(
@@ -182,10 +194,15 @@ const addCopyOptions = (command: TypedCommand) =>
 
 const addRunOptions = (command: TypedCommand) =>
   command
+    .optionsGroup('Checks:')
     .option('--dry-run', 'print what an update would do, and do nothing')
     .option('--verify', 'check all served files against their hashes')
     .option('--repair', 'with --verify: repair what is damaged')
-    .option('--watch', 'keep running, and update whenever the source changes')
+    .optionsGroup('Running:')
+    .option(
+      '--watch',
+      'keep running, and update whenever the source changes; SIGHUP checks everything again, and SIGTERM ends it',
+    )
     .option(
       '--poll-hints <dir>',
       'poll the source directory and the barrier rarely, while another program counts their changes in this directory',
@@ -223,17 +240,17 @@ Examples:
   # every minute from cron, from a publication server that is not public itself
   krillsync https://rrdp.example.net/rrdp/notification.xml \\
       --source-uri-base https://hidden.example.net/rrdp/ --max-removal 20
-
   # beside the publication server, as a daemon
   krillsync https://rrdp.example.net/rrdp/notification.xml \\
       --source-uri-base /var/lib/krill/data/repo/rrdp/ --watch --metrics 127.0.0.1:9657 \\
       --max-removal 20
-
   # check all files that are served, and repair them
   krillsync https://rrdp.example.net/rrdp/notification.xml --verify --repair
 
 "krillsync verify URI" is the same as --verify. "krillsync accept" is the same as --accept
 with the directory of -s.
+
+krillsync reads https_proxy and no_proxy for sources over https, and NOTIFY_SOCKET from systemd.
 
 The exit code is 0 if the update is done or there is nothing new, and 1 otherwise.
 `;
