@@ -50,7 +50,7 @@ export async function buildFor(suites: readonly Suite[]): Promise<Tally> {
   if (anyNeeds(suites, 'routinator'))
     builds.push(['Routinator', 'scripts/cargo-tool', 'routinator']);
   for (const commit of new Set(suites.flatMap(({ releases }) => releases))) {
-    builds.push([`release ${commit}`, 'scripts/earlier-release', '--trial', commit]);
+    builds.push([`release ${commit}`, 'scripts/earlier-release', commit]);
   }
   const tallies: Tally[] = [];
   for (const [what, ...command] of builds)

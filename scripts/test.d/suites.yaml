@@ -781,7 +781,7 @@ upgrade:
   needs: [hosts, routinator]
   releases: ["9f153c8f"]
   minutes: 14
-  proves: A cluster of the last release with the oldest defaults is upgraded by `upgrade FILE`, gets today's defaults and TLS, is rolled back, and is upgraded by hand. No request fails, no ROA is lost, the session stays
+  proves: A cluster of the last release with the oldest defaults is upgraded by `upgrade FILE`, gets today's defaults and TLS, is rolled back, and is upgraded by hand. No request fails, no ROA is lost, the session stays, and a user stays logged in
   paths:
     - packages/rrdp/src/objects/der
     - packages/machine/src/{store,krill/supervisor-reports}
@@ -795,7 +795,7 @@ upgrade-cleartext:
   needs: [hosts]
   releases: ["9f153c8f"]
   minutes: 4
-  proves: A server of the previous release with a remote without encryption is upgraded and rolled back. The remote gets no backup until the operator allows that
+  proves: A server of the previous release whose remote has an empty password is upgraded and rolled back. The remote gets no backup until it has a password
   paths:
     - packages/backup/src/{retention/cleartext-remote,tasks/check-encryption}
     - "{scripts/release,packages/cli/src/upgrade}"

@@ -126,9 +126,9 @@ const examplesByCommand: Readonly<Record<string, readonly string[]>> = {
   recover: ['krillmanager recover --dry-run', 'krillmanager recover'],
   'replace-keys': ['krillmanager replace-keys --dry-run', 'krillmanager replace-keys'],
   upgrade: [
-    'krillmanager upgrade --dry-run krillmanager-2.0.0.tar.gz',
-    'krillmanager upgrade krillmanager-2.0.0.tar.gz',
-    'krillmanager upgrade --without 10.0.0.3 krillmanager-2.0.0.tar.gz',
+    'krillmanager upgrade --dry-run krillmanager-2.1.0.tar.gz',
+    'krillmanager upgrade krillmanager-2.1.0.tar.gz',
+    'krillmanager upgrade --without 10.0.0.3 krillmanager-2.1.0.tar.gz',
     'krillmanager upgrade --rollback',
     'krillmanager upgrade --defaults --dry-run',
     'krillmanager upgrade --defaults',

@@ -23,11 +23,13 @@ import {
 import { hostFiles, localStore } from '@krillmanager/host';
 import { checkData, readRepository } from '@krillmanager/krill-data';
 import { runKrillsync } from '@krillmanager/krillsync';
+import { readArchivedCommands } from '@krillmanager/logs/events/command-archive';
 import { eventLog } from '@krillmanager/logs/events/event-log';
 import { parseRoaFile } from '@krillmanager/roas/roa-file';
 import { addresses, freshWorld } from '@krillmanager/simulation/crash-scenarios';
 import { initWith, krillmanager } from '@krillmanager/simulation/run-command';
 import type { Conditions } from '@krillmanager/simulation/simulated-machine';
+import { keyStore } from '@krillmanager/storage/keys/key-store';
 import { storedBy, storedReleases } from '@krillmanager/testkit/stored-releases';
 
 const node = '10.56.0.1';
@@ -56,6 +58,11 @@ function filesBelow(root: string): HostFiles {
     list: (path) => files.list(join(root, path)),
   };
 }
+
+const linesIn = (directory: string) =>
+  globSync(`${directory}/*.jsonl`)
+    .flatMap((file) => readFileSync(file, 'utf8').trim().split('\n'))
+    .map((line) => JSON.parse(line));
 
 /** The simulated cluster has no real certificates, so it keeps its own TLS CA. */
 const withoutTlsCa: Conditions = {
@@ -150,6 +157,10 @@ describe.each(storedReleases)('of release %s', (release) => {
     expect([session, null]).not.toContain((await world.at(ip).status())?.session);
     const { stdout } = await krillmanager(world, ip, `roas export --from ${backup}`);
     expect(stdout.trim().split('\n').slice(1)).toEqual([...roas, 'testbed,none,,,']);
+    const users = await krillmanager(world, ip, 'users list --json');
+    expect(users.json).toMatchObject({
+      users: isSince('2.0.0') ? [{ name: 'joe', role: 'admin' }] : [],
+    });
   });
 
   testSince('1.1.0', 'its export of ROAs can be applied', () => {
@@ -159,10 +170,25 @@ describe.each(storedReleases)('of release %s', (release) => {
     });
   });
 
+  testSince('2.0.0', "the key store has each of Krill's keys intact", async () => {
+    const { id } = JSON.parse(read(onTheVolume(onVolume.cluster)));
+    const store = keyStore(filesBelow(server), id);
+    const keys = join(onTheVolume(onVolume.krillData), 'keys');
+    const names = globSync('*', { cwd: at(keys) });
+    expect(names).not.toEqual([]);
+    for (const name of names) expect(await store.read(name)).toBe(read(join(keys, name)));
+  });
+
+  testSince('2.0.0', 'no recorded command is lost', async () => {
+    const written = linesIn(at(onTheVolume(onVolume.commands)));
+    expect(JSON.stringify(written)).toContain('users add');
+    expect(await readArchivedCommands(filesBelow(at(paths.volume)), 0)).toEqual(
+      written.map((event) => ({ ...event, node })),
+    );
+  });
+
   testSince('1.3.0', 'no event is lost', async () => {
-    const written = globSync(`${at(paths.events)}/*.jsonl`)
-      .flatMap((file) => readFileSync(file, 'utf8').trim().split('\n'))
-      .map((line) => JSON.parse(line));
+    const written = linesIn(at(paths.events));
     expect(JSON.stringify(written)).toContain('pause');
     const log = eventLog(filesBelow(server), { now: () => 0 });
     expect(await log.read({ sinceMs: 0, afterId: 0 })).toEqual({ events: written, hasMore: false });

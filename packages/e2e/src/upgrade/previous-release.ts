@@ -10,7 +10,7 @@ const root = fileURLToPath(new URL('../../../..', import.meta.url));
 export async function previousRelease(): Promise<string> {
   const options = { env: process.env, timeoutMs: 15 * 60_000 };
   const program = `${root}/scripts/earlier-release`;
-  const { code, stdout, stderr } = await runProgram(program, ['--trial', previousCommit], options);
+  const { code, stdout, stderr } = await runProgram(program, [previousCommit], options);
   if (code !== 0) throw new Error(`release ${previousCommit} cannot be built: ${stderr}`);
   return stdout.trim();
 }

@@ -10,18 +10,28 @@ const place = { dir: '/var/tmp/krillmanager-lab-cleartext', net: '10.88.0', net6
 const cluster = new Cluster(place);
 const { lab } = cluster;
 const store = '/srv/store';
-const remote = '[store]\ntype = webdav\nurl = http://127.0.0.1:8080\noff_site = true\n';
 
 jest.setTimeout(20 * minuteMs);
 afterAll(() => lab.down());
 
 const run = (script: string) => lab.sh('h1', script, { timeoutMs: 10 * minuteMs });
-const configureRclone = (text: string) =>
-  lab.sh('h1', 'mkdir -p /root/.config/rclone; cat >/root/.config/rclone/rclone.conf', {
-    stdin: text,
-  });
+async function configureRclone(password: string): Promise<void> {
+  await run(`mkdir -p /root/.config/rclone; cat >/root/.config/rclone/rclone.conf <<END
+[store]
+type = webdav
+url = http://127.0.0.1:8080
+off_site = true
+[vault]
+type = crypt
+remote = store:
+filename_encryption = off
+password = $(rclone obscure '${password}')
+password2 = $(rclone obscure 'a salt of the lab')
+END`);
+}
+
 const storedBackups = async () =>
-  (await run(`find ${store} -name 'backup-*.tgz'`)).split('\n').filter(Boolean).toSorted();
+  (await run(`find ${store} -name 'backup-*.tgz.bin'`)).split('\n').filter(Boolean).toSorted();
 
 async function changeRelease(argument: string, archive: string): Promise<string> {
   let output = '';
@@ -34,8 +44,8 @@ async function changeRelease(argument: string, archive: string): Promise<string>
 
 beforeAll(async () => {
   cluster.release = await previousRelease();
-  await cluster.prepare(['h1'], `${smallTestbed.configuration}backup: { remote: "store:krill" }\n`);
-  await configureRclone(remote);
+  await cluster.prepare(['h1'], `${smallTestbed.configuration}backup: { remote: "vault:krill" }\n`);
+  await configureRclone('');
   await run(`mkdir ${store}; systemd-run -q rclone serve webdav --addr=127.0.0.1:8080 ${store}`);
   await cluster.initWith([]);
   await cluster.awaitHealthy();
@@ -43,12 +53,15 @@ beforeAll(async () => {
   await run('krillmanager backup');
 });
 
-test('a remote without encryption does not stop the upgrade, and gets no backup afterwards', async () => {
+test('a remote with an empty password does not stop the upgrade, and gets no backup afterwards', async () => {
   await lab.push('h1', ownRelease(), '/root/next.tar.gz');
   await changeRelease('/root/next.tar.gz', ownRelease());
   const earlier = await storedBackups();
   expect(earlier).not.toEqual([]);
-  expect(JSON.parse(await run('krillmanager backup --json'))).toMatchObject({ offSite: false });
+  expect(await lab.tryExec('h1', ['krillmanager', 'backup'])).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('is empty'),
+  });
   const { faults } = await eventually(
     () => cluster.status('h1'),
     ({ ok }) => !ok,
@@ -59,7 +72,7 @@ test('a remote without encryption does not stop the upgrade, and gets no backup 
 });
 
 test("the changelog's step resumes the uploads, and the previous release accepts it after a rollback", async () => {
-  await configureRclone(`${remote}allow_cleartext = true\n`);
+  await configureRclone('a password of the lab');
   expect(JSON.parse(await run('krillmanager backup --json'))).toMatchObject({ offSite: true });
   await changeRelease('--rollback', await previousRelease());
   expect(JSON.parse(await run('krillmanager backup --json'))).toMatchObject({ offSite: true });

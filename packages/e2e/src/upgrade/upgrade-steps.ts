@@ -106,6 +106,30 @@ export function previousCluster(formedWith: string, steps: () => void): void {
   });
 }
 
+/** The token of a login that was made with the previous release. */
+let loginToken = '';
+
+/** Any node passes the request on to Krill. */
+const askKrill = (path: string, options: string): Promise<string> =>
+  lab.sh('h2', `curl -fsSk --connect-to ::127.0.0.1: ${options} https://krill.lab${path}`);
+
+export function hasLoggedInUser(): void {
+  test('has a user who is logged in', async () => {
+    const password = 'a password of the lab';
+    await lab.sh('h1', 'krillmanager users add joe --role admin --yes', { stdin: password });
+    await cluster.awaitHealthy();
+    loginToken = JSON.parse(await askKrill('/auth/login', `-X POST -u 'joe:${password}'`)).token;
+    expect(loginToken).not.toBe('');
+  });
+}
+
+export function keepsLogin(): void {
+  test('still accepts that login', async () => {
+    const answer = await askKrill('/api/v1/cas', `--oauth2-bearer '${loginToken}'`);
+    expect(JSON.parse(answer).cas).toContainEqual({ handle: 'testbed' });
+  });
+}
+
 export function upgradesByHand(): void {
   test('becomes one of this release by hand, and has nothing left to do', async () => {
     cluster.release = null;
