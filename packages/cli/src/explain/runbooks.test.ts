@@ -36,7 +36,7 @@ describe('commands', () => {
   const commandsIn = (text: string): readonly string[] =>
     text.match(/(?<=(?:[`"]|^ *)krillmanager )[^`"|>#\n]+/gm)?.map((each) => each.trim()) ?? [];
 
-  /** Each command first asks for the server's role. This server ends it there, so nothing runs. */
+  /** Each command first asks for the server's role or release. This server ends it there, so nothing runs. */
   async function usageErrorOf(command: string): Promise<string | null> {
     const parsed = new Error('parsed');
     const machine = {
@@ -45,6 +45,7 @@ describe('commands', () => {
       get role(): never {
         throw parsed;
       },
+      release: () => Promise.reject(parsed),
     } as unknown as CommandMachine;
     const error = await runProgram(command.split(' '), machine).catch((each) => each);
     return error === parsed ? null : `${command}: ${error}`;

@@ -35,7 +35,13 @@ describe('least privilege', () => {
     [
       krillsync,
       [`${paths.volume}/barrier`, paths.publish],
-      [`${paths.volume}/krill`, paths.heartbeats, `${paths.serving}/peers`, installed],
+      [
+        `${paths.volume}/krill`,
+        `${paths.brick}/krill`,
+        paths.heartbeats,
+        `${paths.serving}/peers`,
+        installed,
+      ],
     ],
     [nginx, [paths.accessLogs], [paths.serving, paths.publish]],
     [rsyncd, [paths.accessLogs], [paths.serving, paths.publish]],
@@ -142,6 +148,7 @@ describe('krillsync', () => {
       'krillsync',
       'https://rrdp.lab/rrdp/notification.xml',
       '--source-uri-base=/krill/data/repo/rrdp/',
+      '--source-copy=/brick/data/repo/rrdp/',
       '--poll-without-listing',
       '--state-dir=/publish/state',
       '--rrdp-dir=/publish/rrdp',
