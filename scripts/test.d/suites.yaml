@@ -550,7 +550,7 @@ drill:
   proves: Three minutes of the drill. Then an agent whose volume hangs, `drain`, and `recover` without two servers. With `--full` also a restore of damaged data
   paths:
     - packages/rrdp/src/objects/der
-    - packages/agent/src/{cluster,reconcile,open-agent,run-agent,watch-volume,wiring,tasks/agent,api/all-routes,tasks/open-tasks,tasks/start-tasks,tasks/all-subjects,tasks/state,tasks/task-ports,tasks/krill/docker,tasks/swarm/swarm-state}
+    - packages/agent/src/{cluster,reconcile,open-agent,run-agent,tasks/watch-volume,wiring,tasks/agent,api/all-routes,tasks/open-tasks,tasks/start-tasks,tasks/all-subjects,tasks/state,tasks/task-ports,tasks/krill/docker,tasks/swarm/swarm-state}
     - packages/health/src/{failover,heartbeats,lag,membership,peer-table,pulse,shut-out,watch-peers}
     - packages/storage/src/{brick,compare,routes,glusterd/storage-tls,jobs,reverts,tasks,volume}
     - packages/{core/src/config/policy,host/src/files/confined-files,supervisor,krill-locks,tasks}

@@ -21,7 +21,7 @@ import { watchFreshness } from './status/watch-freshness.ts';
 import type { Agent } from './tasks/agent.ts';
 import { openTasks } from './tasks/open-tasks.ts';
 import { newAgentState } from './tasks/state.ts';
-import { watchVolume } from './watch-volume.ts';
+import { watchVolume } from './tasks/watch-volume.ts';
 import { watchServing } from './wiring.ts';
 
 export async function openAgent(

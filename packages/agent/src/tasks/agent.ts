@@ -12,9 +12,9 @@ import type { WakeUp } from '../reconcile/wake-up.ts';
 import type { watchServices } from '../status/service-health.ts';
 import type { ServingWatch } from '../status/serving-watch.ts';
 import type { watchFreshness } from '../status/watch-freshness.ts';
-import type { watchVolume } from '../watch-volume.ts';
 import type { Tasks } from './open-tasks.ts';
 import type { TaskPorts } from './task-ports.ts';
+import type { watchVolume } from './watch-volume.ts';
 
 /** A running agent, as its routes and timers see it: the machine, and the agent's own components. */
 export type Agent = Machine &

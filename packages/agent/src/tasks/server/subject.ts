@@ -1,11 +1,11 @@
 import { keepMemorySmall } from '@krillmanager/host';
-import { feedWatchdog } from '../../feed-watchdog.ts';
 import type { AgentSubject } from '../agent.ts';
 import { checkAccounts } from './accounts.ts';
 import { checkBlockedClients } from './blocked-clients.ts';
 import { checkClock } from './clock.ts';
 import { checkClosedPorts } from './closed-ports.ts';
 import { checkDisks } from './disks.ts';
+import { feedWatchdog } from './feed-watchdog.ts';
 import { keepFirewall } from './firewall.ts';
 import { checkImages } from './images.ts';
 import { keepPaths } from './paths.ts';
