@@ -76,6 +76,8 @@ describe('one server', () => {
     await expectPublishing();
     expect(await cluster.vrpsOn('h1')).toEqual(expect.arrayContaining([...vrps]));
     expect(await sh('gluster volume info')).toContain('server.ssl: on');
+    // Otherwise it would have restarted glusterd in the middle of `recover`.
+    expect(await sh('journalctl -u krillmanager-agent')).not.toContain('changing GlusterFS to TLS');
   });
 });
 

@@ -51,8 +51,7 @@ export const storageTlsHandlers: Handlers<StorageTlsStep> = {
       // After an interrupted key rollover, the entry has a second certificate, which must stay.
       const ownEntry = plannedEntry.includes(ownCertificate) ? plannedEntry : [ownCertificate];
       const completeList = { ...certificates, [desired.self]: ownEntry };
-      // If the volume is mounted, the agent turns TLS on instead, because that needs a remount.
-      if (isOn && !(await ports.mount.state()).mounted) await ports.storageTls.turn(true);
+      if (isOn) await turnTlsOn(context);
       await distributeTrust({ certificates: completeList }, awaited, context);
     },
   },
@@ -89,6 +88,18 @@ export const storageTlsHandlers: Handlers<StorageTlsStep> = {
     apply: ({ nodes }, context) => rollOverKeys(nodes, context),
   },
 };
+
+/**
+ * If the volume is in use, the agent does that instead, because it needs a remount. A mount that has outlived the
+ * volume's records is ended here: the agent would restart glusterd while the next steps create the volume.
+ */
+async function turnTlsOn({ ports: { mount, pool, storageTls } }: StepContext): Promise<void> {
+  if ((await mount.state()).mounted) {
+    if ((await pool.volume(volumeName)) !== null) return;
+    await mount.unmount();
+  }
+  await storageTls.turn(true);
+}
 
 /** This retries, because agents restart glusterd when they see the options, which may cut off its reply. */
 async function setTlsOptions({ ports: { pool, clock }, progress }: StepContext): Promise<void> {
