@@ -18,16 +18,18 @@ unit:
   minutes: 11
   proves: Each package by itself, and the commands on a simulated cluster
   longFiles:
-    - packages/{backup/src/retention/off-site,storage/src/survivors/repair-survivors}
+    - packages/{storage/src/survivors/repair-rules,simulation/src/membership,storage/src/survivors/repair-survivors,simulation/src/converge}
     - scripts/test.d/main
-    - packages/simulation/src/{restore,converge,membership}
-    - packages/host/src/firewall/foreign/client-access
-    - packages/simulation/src/{absent-node,migration}
-    - packages/e2e/src/{monitoring/alerts,web/caching}
-    - packages/{cli/src/wizard/wizard,krillsync/src/update/crash,storage/src/brick/rewrite/remove-without-gfid}
-    - packages/krillsync/src/{source/hostile-source,source/hostile-https,checks/removal.property}
-    - packages/e2e/src/{web/download-limits,web/probe-self,web/own-lines.effects,workspace/pins}
-    - packages/{simulation/src/changing-lists,host/src/firewall/real-firewalls}
+    - packages/{backup/src/retention/off-site,simulation/src/upgrade-defaults,simulation/src/restore}
+    - packages/{simulation/src/changing-lists,supervisor/src/supervise,simulation/src/absent-node,simulation/src/a-year}
+    - packages/{host/src/firewall/real-firewalls,simulation/src/migration,health/src/shut-out/simulation,supervisor/src/supervise.refusal}
+    - packages/{e2e/src/monitoring/alerts,host/src/firewall/foreign/client-access,e2e/src/web/caching,simulation/src/replaced-servers}
+    - packages/krillsync/src/source/{hostile-https,hold-peers}
+    - packages/simulation/src/{backup-verbs,storage-tls,upgrade,copies,recovery}
+    - packages/{krillsync/src/update/crash,cli/src/wizard/wizard,e2e/src/web/probe-self,simulation/src/changed-servers,simulation/src/stop}
+    - packages/simulation/src/{own-settings,plan-review}
+    - packages/{storage/src/brick/rewrite/remove-without-gfid,e2e/src/web/download-limits,e2e/src/workspace/pins}
+    - packages/krillsync/src/{source/hostile-source,checks/removal.property}
 cluster:
   needs: [hosts]
   minutes: 7
