@@ -51,6 +51,13 @@ const rows = Array.from(
   (_, number) => `benchmark-0,${64_512 + (number % 40)},10.0.0.${Math.floor(number / 40)}/32,32\n`,
 );
 await shell('cat >large.csv', `ca,asn,prefix,max_length\n${rows.join('')}`);
+// Each has an origin of the file. Most are covered by no ROA.
+const routes = Array.from(
+  { length: 100_000 },
+  (_, number) =>
+    `${64_512 + (number % 40)},10.${number >> 16}.${(number >> 8) & 255}.${number & 255}/32\n`,
+);
+await shell('cat >routes.csv', `asn,prefix\n${routes.join('')}`);
 await shell(`${onNode('apply large.csv --yes --allow-removal')} >output
   { cat large.csv; echo benchmark-0,64512,10.0.0.255/32,32; } >one-more.csv
   ${onNode('export')} >all.csv`);
@@ -67,6 +74,9 @@ await compare({
   'history of a prefix without changes': onNode('history 192.0.2.0/24'),
   'export of all CAs': onNode('export'),
   'apply --dry-run of all CAs': onNode('apply all.csv --dry-run'),
+  'apply --dry-run of one more ROA': onNode('apply one-more.csv --dry-run'),
+  'the same with 100,000 routes': onNode('apply one-more.csv --dry-run --routes routes.csv'),
+  'the same with --base': onNode('apply one-more.csv --dry-run --base large.csv'),
 });
 await compare({
   'apply of one more ROA': onNode('apply one-more.csv --yes'),
