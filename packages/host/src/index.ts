@@ -61,7 +61,7 @@ export {
   localStore,
 } from './local-store.ts';
 export * from './lock/lock-file.ts';
-export { askHttp, readAtMost } from './network/http.ts';
+export { askHttp, readAtMost, sendRequest } from './network/http.ts';
 export * from './network/krill-sockets.ts';
 export {
   addressTowards,

@@ -1,9 +1,9 @@
 import type { X509Certificate } from 'node:crypto';
-import { once } from 'node:events';
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { request } from 'node:https';
 import { isIPv6, type LookupFunction } from 'node:net';
 import type { SecureContext, TLSSocket } from 'node:tls';
+import { sendRequest } from '@krillmanager/host';
 
 export interface Client {
   /** The TLS CAs that relying parties trust. */
@@ -89,15 +89,12 @@ async function fetchOnce<T>(
     rejectUnauthorized: false,
   };
   const asked = request(url, options);
-  // An error after the response also fails the reading of the body.
-  asked.on('error', () => undefined);
   asked.once('socket', (socket) => {
     socket.once('connect', () => Object.assign(ms, { connect: elapsedMs() }));
     socket.once('secureConnect', () => Object.assign(ms, { tls: elapsedMs() }));
   });
   try {
-    asked.end();
-    const [response] = (await once(asked, 'response', { signal })) as [IncomingMessage];
+    const response = await sendRequest(asked);
     const answer = elapsedMs();
     // Read first, because the connection may be gone once the body is read.
     const presented = presentedBy(response.socket as TLSSocket);

@@ -3,7 +3,13 @@ import { basename, dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { exitCodes, type Ip, paths, supervisorReports, UserError } from '@krillmanager/core';
-import { errorCode, type Route, withoutLinks, withSmallMemory } from '@krillmanager/host';
+import {
+  errorCode,
+  type Route,
+  sendRequest,
+  withoutLinks,
+  withSmallMemory,
+} from '@krillmanager/host';
 import { type AskingMachine, askNode } from '@krillmanager/peers/cluster-port/ask-agent';
 import { exportAtRest } from './export-at-rest.ts';
 
@@ -27,13 +33,9 @@ const askSupervisor = (socketPath: string): Promise<IncomingMessage | null> =>
   withoutLinks(dirname(socketPath), (view) => askSocket(join(view, basename(socketPath))));
 
 const askSocket = (socketPath: string): Promise<IncomingMessage | null> =>
-  new Promise((resolve, reject) => {
-    request({ socketPath, path: exportPath, agent: false })
-      .once('response', resolve)
-      .once('error', (error) =>
-        ['ENOENT', 'ECONNREFUSED'].includes(errorCode(error) ?? '') ? resolve(null) : reject(error),
-      )
-      .end();
+  sendRequest(request({ socketPath, path: exportPath, agent: false })).catch((error: unknown) => {
+    if (['ENOENT', 'ECONNREFUSED'].includes(errorCode(error) ?? '')) return null;
+    throw error;
   });
 
 /**

@@ -16,6 +16,7 @@ import {
   messageOf,
   until,
 } from '@krillmanager/core';
+import { sendRequest } from '@krillmanager/host';
 import { annotationHeaders } from '@krillmanager/krill-api';
 
 interface KrillProxyOptions {
@@ -121,18 +122,14 @@ async function send(
   options: KrillProxyOptions,
 ): Promise<IncomingMessage> {
   const socket = await connectToKrill(node, options);
-  return new Promise((resolve, reject) => {
-    const adminHeaders = { host: krillTlsName, authorization: `Bearer ${options.token}` };
-    const upstreamRequest = request({
-      createConnection: () => socket,
-      method,
-      path: url,
-      headers: { ...headers, ...annotationHeaders(options), ...adminHeaders, connection: 'close' },
-    });
-    upstreamRequest.once('response', resolve);
-    upstreamRequest.on('error', reject);
-    upstreamRequest.end(body);
+  const adminHeaders = { host: krillTlsName, authorization: `Bearer ${options.token}` };
+  const upstreamRequest = request({
+    createConnection: () => socket,
+    method,
+    path: url,
+    headers: { ...headers, ...annotationHeaders(options), ...adminHeaders, connection: 'close' },
   });
+  return sendRequest(upstreamRequest, body);
 }
 
 const connectToKrill = (

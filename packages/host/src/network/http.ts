@@ -1,5 +1,5 @@
 import { once } from 'node:events';
-import { request as http, type IncomingMessage } from 'node:http';
+import { type ClientRequest, request as http, type IncomingMessage } from 'node:http';
 import { request as https, type RequestOptions } from 'node:https';
 import type { SecureContext } from 'node:tls';
 import { mebibyte } from '@krillmanager/core';
@@ -15,6 +15,12 @@ export interface HttpQuestion extends RequestOptions {
   readonly secureContext?: SecureContext;
   /** Sees the answer while its connection is open. If it throws, the request fails. */
   readonly inspect?: (answer: IncomingMessage) => void;
+}
+
+/** Returns when the answer begins. From then on, the answer's own end tells of a failure. */
+export async function sendRequest(request: ClientRequest, body?: string | Buffer) {
+  const [answer] = await once(request.on('error', () => undefined).end(body), 'response');
+  return answer as IncomingMessage;
 }
 
 /** A short request, over a connection of its own. @throws Error unless the whole answer comes in time */
@@ -39,10 +45,7 @@ export async function askHttp(url: string, question: HttpQuestion) {
     request.once('close', stopTimer).once('socket', (socket) => socket.once('connect', stopTimer));
   }
   try {
-    const response = once(request, 'response') as Promise<[IncomingMessage]>;
-    // Once there is an answer, its own end tells of a failure.
-    request.on('error', () => undefined).end(body);
-    const [answer] = await response;
+    const answer = await sendRequest(request, body);
     inspect?.(answer);
     const { statusCode: status = 0, headers } = answer;
     return { status, headers, body: await readAtMost(answer, largestBytes) };

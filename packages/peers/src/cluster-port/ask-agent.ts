@@ -1,7 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { request } from 'node:https';
 import { clusterPort, type HostFiles, type Ip, ownAddress, UserError } from '@krillmanager/core';
-import { localStore } from '@krillmanager/host';
+import { localStore, sendRequest } from '@krillmanager/host';
 import { type Dial, dial } from './cluster-port.ts';
 import { readIdentity } from './identity.ts';
 
@@ -14,34 +14,24 @@ const keepAliveMs = 5000;
  * @param body makes the request a POST
  * @throws Error if there is none in time
  */
-export function askAgent(
+export async function askAgent(
   connection: Dial,
   path: string,
   answerMs: number = beginTimeoutMs,
   body?: string,
 ): Promise<IncomingMessage> {
-  return new Promise((resolve, reject) => {
-    const outgoing = request({
-      ...dial(connection),
-      path,
-      method: body === undefined ? 'GET' : 'POST',
-    });
-    const giveUp = () => outgoing.destroy(new Error(`no answer in ${answerMs} ms`));
-    const timer = setTimeout(giveUp, answerMs);
-    // The answer to a POST may take long to begin.
-    if (body !== undefined) outgoing.setSocketKeepAlive(true, keepAliveMs);
-    outgoing.once('response', (answer) => {
-      // From now on there is no time limit, as long as the other machine is up.
-      clearTimeout(timer);
-      answer.socket.setKeepAlive(true, keepAliveMs);
-      outgoing.on('error', () => undefined);
-      resolve(answer);
-    });
-    outgoing
-      .once('error', reject)
-      .once('close', () => clearTimeout(timer))
-      .end(body);
-  });
+  const method = body === undefined ? 'GET' : 'POST';
+  const outgoing = request({ ...dial(connection), path, method });
+  const timer = setTimeout(
+    () => outgoing.destroy(new Error(`no answer in ${answerMs} ms`)),
+    answerMs,
+  );
+  // The answer to a POST may take long to begin.
+  if (body !== undefined) outgoing.setSocketKeepAlive(true, keepAliveMs);
+  const answer = await sendRequest(outgoing, body).finally(() => clearTimeout(timer));
+  // From now on there is no time limit, as long as the other machine is up.
+  answer.socket.setKeepAlive(true, keepAliveMs);
+  return answer;
 }
 
 export interface AskingMachine {

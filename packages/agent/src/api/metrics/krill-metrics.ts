@@ -6,6 +6,7 @@ import {
   nginxHealthPort,
   paths,
 } from '@krillmanager/core';
+import { sendRequest } from '@krillmanager/host';
 import { metricsType } from '@krillmanager/host/files/metrics-text';
 import type { ContextOf } from '@krillmanager/tls/certificates/kept-context';
 import type { Answer } from '../serve.ts';
@@ -29,24 +30,17 @@ export function krillMetrics(local: HostFiles, contextOf: ContextOf, proxy = kri
       headers: { host: krillTlsName },
       timeout: timeoutMs,
     };
-    return new Promise((resolve) => {
-      const fail = (reason: string) =>
-        resolve({
-          status: 503,
-          body: { error: `Krill gives no metrics: ${reason}; see "krillmanager status"` },
-        });
-      const krillRequest = request(options, (answer) => {
-        if (answer.statusCode === 200) {
-          return resolve({ status: 200, body: answer, type: metricsType });
-        }
-        answer.resume();
-        return fail(`status ${answer.statusCode}`);
-      });
-      krillRequest.on('timeout', () =>
-        krillRequest.destroy(new Error(`no answer within ${timeoutMs} ms`)),
-      );
-      krillRequest.on('error', (error) => fail(messageOf(error)));
-      krillRequest.end();
-    });
+    const krillRequest = request(options);
+    krillRequest.on('timeout', () =>
+      krillRequest.destroy(new Error(`no answer within ${timeoutMs} ms`)),
+    );
+    try {
+      const answer = await sendRequest(krillRequest);
+      if (answer.statusCode === 200) return { status: 200, body: answer, type: metricsType };
+      throw new Error(`status ${answer.resume().statusCode}`);
+    } catch (cause) {
+      const error = `Krill gives no metrics: ${messageOf(cause)}; see "krillmanager status"`;
+      return { status: 503, body: { error } };
+    }
   };
 }
