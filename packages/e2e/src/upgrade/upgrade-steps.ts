@@ -117,7 +117,7 @@ export function hasLoggedInUser(): void {
   test('has a user who is logged in', async () => {
     const password = 'a password of the lab';
     await lab.sh('h1', 'krillmanager users add joe --role admin --yes', { stdin: password });
-    await cluster.awaitHealthy();
+    await awaitUpgraded();
     loginToken = JSON.parse(await askKrill('/auth/login', `-X POST -u 'joe:${password}'`)).token;
     expect(loginToken).not.toBe('');
   });
