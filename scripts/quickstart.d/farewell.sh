@@ -12,9 +12,9 @@ Add a user, and apply a file of ROAs with that login, from outside the hosts:
   scripts/lab exec h1 krillmanager users add you --role admin --yes
   read -rsp 'The same password: ' KRILL_CLI_PASSWORD && export KRILL_CLI_PASSWORD
   export KRILL_CLI_SERVER=https://krill.lab KRILL_CLI_USER=you KRILL_HTTPS_ROOT_CERTS=$LAB_DIR/shared/ca.pem
-  scripts/lab outside h2 bin/krillmanager.js roas export >$LAB_DIR/roas.csv
-  echo benchmark-0,64999,10.0.0.0/24,24,my first ROA >>$LAB_DIR/roas.csv
-  scripts/lab outside h2 bin/krillmanager.js roas apply $LAB_DIR/roas.csv --yes
+  scripts/lab outside h2 bin/krillmanager.js roas export >$LAB_DIR/shared/roas.csv
+  echo benchmark-0,64999,10.0.0.0/24,24,my first ROA >>$LAB_DIR/shared/roas.csv
+  scripts/lab outside h2 bin/krillmanager.js roas apply $LAB_DIR/shared/roas.csv --yes
 
 Remove it: scripts/lab down
 TEXT

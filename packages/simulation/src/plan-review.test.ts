@@ -160,6 +160,14 @@ test.each([
   ]);
 });
 
+test('an init that repeats its variable has nothing to do, and leaves the file', async () => {
+  const { world, text } = await changedElsewhere(applyVariable);
+  const replace = () => ({ environment: { KRILLMANAGER_LOG_LEVEL: 'debug' } });
+  const { stdout } = await krillmanager(world, h1, 'init --dry-run', { replace });
+  await krillmanager(world, h1, 'init', { replace });
+  expect([stdout, await fileOf(world)]).toEqual([expect.stringContaining('nothing to do'), text]);
+});
+
 test('the same text applies if it is named, or written again', async () => {
   const named = (await changedElsewhere(applyDraft)).world;
   await krillmanager(named, h1, `init --config=${paths.configuration}`);

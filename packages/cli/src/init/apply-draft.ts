@@ -1,5 +1,6 @@
 import { exitCodes, type NamedText, rootOnly, UserError } from '@krillmanager/core';
 import { askChoice, isTerminal, Stopped, WentBack } from '../ask.ts';
+import { parseIfValid } from '../configuration/applied-text.ts';
 import { currentSettings } from '../configuration/current-settings.ts';
 import { type Draft, saveConfiguration } from '../configuration/draft.ts';
 import type { Options } from '../given-options.ts';
@@ -62,7 +63,7 @@ export async function applyDraft(
 /** A run may fail after it has stored the settings. `init` then completes it with the new file. */
 async function isApplied({ text }: NamedText, { machine }: Context): Promise<boolean> {
   const settings = (await currentSettings(machine).catch(() => null))?.settings;
-  return settings != null && driftedKeys(text, settings)?.length === 0;
+  return settings != null && driftedKeys(parseIfValid(text), settings)?.length === 0;
 }
 
 /** @returns false: the operator wants to change the draft. @throws Stopped */

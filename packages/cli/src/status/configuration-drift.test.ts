@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { type ClusterSettings, parseIp, usualSettings } from '@krillmanager/core';
+import { parseIfValid } from '../configuration/applied-text.ts';
 import { driftedKeys } from './configuration-drift.ts';
 
 const applied: ClusterSettings = {
@@ -20,5 +21,5 @@ test.each([
   ['has another CA', `${file}krill: { ca: other }\n`, ['krill.ca']],
   ['is not valid', `${file}tls: {}\n`, null],
 ])('the file on this server %s', (_what, text, keys) => {
-  expect(driftedKeys(text, applied)).toEqual(keys);
+  expect(driftedKeys(parseIfValid(text), applied)).toEqual(keys);
 });

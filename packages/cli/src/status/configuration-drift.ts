@@ -1,5 +1,6 @@
 import {
   type ClusterSettings,
+  type Configuration,
   decodeText,
   paths,
   serviceSettings,
@@ -29,13 +30,15 @@ export async function configurationDrift({
     .catch(() => null);
   const applied = localState?.settings ?? null;
   if (text === null || applied === null) return null;
-  const keys = driftedKeys(text, applied);
+  const keys = driftedKeys(parseIfValid(text), applied);
   return keys?.length === 0 ? null : { file, keys };
 }
 
-/** The keys that differ from the applied settings; null if the file is not valid. */
-export function driftedKeys(text: string, applied: ClusterSettings): readonly string[] | null {
-  const configuration = parseIfValid(text);
+/** The keys that differ from the applied settings; null without a valid configuration. */
+export function driftedKeys(
+  configuration: Configuration | null,
+  applied: ClusterSettings,
+): readonly string[] | null {
   if (configuration === null) return null;
   return changedKeys(
     { ...servicesOf(applied), nodes: applied.nodes },

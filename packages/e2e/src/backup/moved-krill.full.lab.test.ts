@@ -66,7 +66,8 @@ test('the wizard lets a Krill 0.9.6 move in, and serves nothing before', async (
 
 test('a Krill 0.13.1 takes its place', async () => {
   const restore = ['krillmanager', 'restore', '--yes', '/root/krill-0.13.1.tar.xz'];
-  await lab.exec('h1', restore, { timeoutMs: 5 * minuteMs });
+  // Without its parent, the ROAs cannot be verified.
+  expect(await lab.tryExec('h1', restore, { timeoutMs: 5 * minuteMs })).toMatchObject({ code: 7 });
   await isPublished();
 });
 

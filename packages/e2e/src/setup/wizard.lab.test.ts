@@ -114,7 +114,8 @@ test('edit applies a changed text, and keeps the file before', async () => {
     code: 0,
   });
   expect(await lab.exec('h1', ['cat', file])).toContain('# a small server');
-  expect(await lab.sh('h1', `cat ${file}.*`)).not.toContain('maxConnections');
+  expect(await lab.sh('h1', `cat ${file}.[0-9]*`)).not.toContain('maxConnections');
+  expect(await lab.sh('h1', `cat ${file}.draft-*`)).toContain('maxConnections: many');
   await cluster.awaitHealthy('h1');
 });
 
